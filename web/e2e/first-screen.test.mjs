@@ -123,6 +123,7 @@ test("a URL that names a view opens it under the story’s card, and a later vis
   for (const part of [person.replica(0), person.button("Next")]) await part.waitFor();
   assert.ok(await views.isVisible(), "the tabs stay under the pointer");
   await person.open("v=1&at=50", "?group=meta");
+  await person.timelineMenu("Metadata group");
   await page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
   await person.open("v=1&story=a5&at=40", "?table=disk");
   await page.getByRole("button", { name: "Disks", pressed: true }).waitFor();
@@ -157,10 +158,11 @@ test("Settings lists the changed settings, and Runs and branches counts the show
   await changed.getByText("Default: 5 s.").waitFor();
   await person.view("Logs");
   await person.panel("Runs and branches");
+  await person.timelineMenu("Metadata group");
   await page.getByRole("tab", { name: /^metadata\s+view 1/ }).waitFor();
   assert.equal(await page.locator("dt:has-text('view changes') + dd").innerText(), "1");
 
-  await person.button("Run until…").click();
+  await person.timelineMenu("Run until…");
   await person.button("Commit").click();
   const [notice, header] = [await page.locator(".notice").boundingBox(), await page.locator("vsr-header").boundingBox()];
   assert.ok(notice.y > header.y + header.height, "the notice leaves the header free");

@@ -173,7 +173,7 @@ test("play, step, scrub, go back and return to live", async () => {
 test("the log is one stop for Tab, and arrows go through its rows", async () => {
   const person = await Person.shared(site);
   await person.open(RUNNING);
-  await person.button("As a list").press("Enter");
+  await person.timelineMenu("As a list", (control) => control.press("Enter"));
   await person.page.getByRole("tab", { name: "On the timeline" }).press("ArrowRight");
   await tabTo(person, /^Event log$/);
   const tickOf = async () => Number.parseInt(await focusedName(person), 10);

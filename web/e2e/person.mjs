@@ -277,6 +277,26 @@ export class Person {
     await this.loaded();
   }
 
+  /** Opens free play's timeline, which is one line on a small screen. */
+  async openTimeline() {
+    const toggle = this.page.getByRole("button", { name: "Timeline", exact: true, expanded: false });
+    if (await toggle.isVisible()) await this.#uncoverAndPress(toggle);
+  }
+
+  /**
+   * Presses an item of the timeline's menu. The menu then closes, unless the item has opened another.
+   * @param {string} name
+   * @param {(control: Locator) => Promise<void>} press
+   */
+  async timelineMenu(name, press = (control) => control.click()) {
+    await this.openTimeline();
+    await press(this.button("Timeline options"));
+    const menu = this.page.getByRole("group", { name: "Timeline options" });
+    await press(menu.getByRole("button", { name, exact: true }));
+    if (name !== "Run until…" && (await menu.isVisible())) await this.page.keyboard.press("Escape");
+    await this.loaded();
+  }
+
   /** Opens the event log, and adds kinds of event to it. @param {string[]} filters */
   async listEvents(...filters) {
     await this.panel("Events");
@@ -299,9 +319,9 @@ export class Person {
   /** @param {string} name */
   async #openPanel(name) {
     if (name === "Events" || name === "Settings") await this.freePlay();
+    if (name === "Events") return this.timelineMenu("As a list");
     const header = this.page.locator("vsr-header");
     const opener = {
-      Events: this.button("As a list"),
       Settings: header.getByRole("button", { name: /^Settings/ }),
       Faults: this.page.getByRole("group", { name: "Fault tools" }).getByRole("button", { name: "More faults" }),
       Invariants: header.locator("vsr-verdict button"),
@@ -333,8 +353,9 @@ export class Person {
   /** Chooses a picture or a level of the timeline, in free play. @param {string} name Cluster, Logs, Disks, Overview, Messages, Tasks or Charts */
   async view(name) {
     await this.freePlay();
+    if (!["Cluster", "Logs", "Disks"].includes(name)) await this.openTimeline();
     await this.#uncoverAndPress(this.page.getByRole("tab", { name: name === "Charts" ? "Overview" : name, exact: true }));
-    if (name === "Charts" && (await this.button(name).getAttribute("aria-pressed")) !== "true") await this.button(name).click();
+    if (name === "Charts" && !(await this.button("Percentiles").isVisible())) await this.timelineMenu(name);
   }
 
   /** Opens a tab of Find bugs. @param {string} name */
@@ -366,6 +387,7 @@ export class Person {
 
   /** Plays as fast as the page can, until something is seen; then stands still. @param {Locator} seen */
   async playUntil(seen) {
+    await this.openTimeline();
     await this.speed.selectOption("0.5×");
     await this.button("Play").click();
     await seen.waitFor();

@@ -58,6 +58,8 @@ test("a vertical swipe changes no run, wherever it starts", async () => {
     await assertSwipesChangeNothing(target);
 
   await person.visit("v=1&seed=7&replicas=5&at=300");
+  await assertSwipesChangeNothing(person.timeline);
+  await person.openTimeline();
   await assertSwipesChangeNothing(person.speed, 0.9);
   await assertSwipesChangeNothing(person.timeline);
   await person.view("Logs");
@@ -88,6 +90,7 @@ test("a vertical swipe changes no run, wherever it starts", async () => {
   await swipe(track.x + track.width * 0.7, track.y + 10, -track.width / 2, 5);
   await page.waitForFunction(() => document.querySelector("vsr-app").tick < 150);
   const { link } = await person.place();
+  await person.button("Timeline").tap();
   await person.timeline.tap();
   await person.elsewhere(link);
 });

@@ -59,13 +59,13 @@ test("paused actions share a tick, through undo, redo, a branch and the URL", as
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(`v=1&seed=211&${QUICK}&at=14`, "?speed=0.1&idle=play");
-  await person.button("Run until…").press("Enter");
+  await person.timelineMenu("Run until…", (control) => control.press("Enter"));
   await person.button("Run until this message is sent").press("Enter");
   await page
-    .getByText(/^Tick \d+: .*Prepare/)
+    .getByText(/^[\d.]+ s: .*Prepare/)
     .first()
     .waitFor();
-  await person.button("Step one tick").click();
+  await person.timelineMenu("Step one tick");
   await person.stands();
   const tick = (await person.place()).tick + 1;
   const prepares = page.getByRole("button", { name: /^Select packet/ }).filter({ hasText: /Prepare\b/ });
@@ -109,7 +109,7 @@ test("Run until works by touch in an embed, and says why it stays put", async ()
   await person.button("Run until…").tap();
   await person.button("View change").tap();
   await page
-    .getByText(/^Tick \d+: .*view 1/)
+    .getByText(/^[\d.]+ s: .*view 1/)
     .first()
     .waitFor();
   const { link } = await person.place();

@@ -68,7 +68,7 @@ test("a row that has room for all, once the page's type has come, points to no m
   const isOpen = new Promise((resolve) => (letCome = resolve));
   await page.route("**/fonts/*", (route) => isOpen.then(() => route.continue()));
   await person.open("v=1");
-  await person.view("Logs");
+  await person.timelineMenu("Metadata group");
   await page.locator("vsr-groups vsr-strip").waitFor();
   letCome();
   await page.waitForFunction(() => document.fonts.size > 0);
@@ -142,8 +142,9 @@ test("of two branches the longer is whole, and so is its name", async () => {
     await person.seconds(-2);
     await page.keyboard.press("3");
     await person.acts(person.button("Crash replica 2"));
+    await person.openTimeline();
     const rail = page.getByRole("group", { name: "Other branches" }).getByRole("button", { name: /^Go to branch/ });
-    const name = rail.getByText(/to tick 500$/);
+    const name = rail.getByText(/to 5\.00 s$/);
     await name.waitFor();
     const all = await boxOf(rail);
     const text = await boxOf(name);
@@ -229,7 +230,9 @@ test("at 400% zoom the page scrolls vertically to every control", async () => {
   const person = await Person.calm(site, { viewport: { width: 320, height: 240 } });
   await person.open("v=1&at=50");
   assert.equal(await person.page.evaluate(() => document.documentElement.scrollWidth), 320);
-  for (const name of ["Play", "Pause", "As a list", "Close the panel", "Share"]) await person.button(name).click();
+  for (const name of ["Play", "Pause", "Timeline", "Timeline options", "As a list", "Close the panel", "Share"]) {
+    await person.button(name).click();
+  }
   await person.close();
 });
 
@@ -238,7 +241,7 @@ sweep("header and toolbar controls are whole and apart at every width", async ()
   const { page } = person;
   await person.open("v=1&story=opening&at=24");
   await page.waitForFunction(() => document.fonts.size > 0);
-  const controls = page.locator("vsr-header, .toolbar, vsr-transport .bar, vsr-playback .bar, .levels, .guided-tools, .guided-steps, vsr-card .row").locator("button:visible, a:visible, input:visible, select:visible");
+  const controls = page.locator("vsr-header, .toolbar, vsr-transport .bar, vsr-playback, .guided-tools, .guided-steps, vsr-card .row").locator("button:visible, a:visible, input:visible, select:visible");
   for (const [height, isFree] of [[390, false], [900, false], [390, true], [900, true]]) {
     if (isFree) await person.freePlay();
     for (const width of sized([320, 760, 1120], [320, 360, 390, 570, 600, 700, 760, 821, 900, 960, 1000, 1040, 1120, 1140, 1260, 1440])) {

@@ -292,7 +292,7 @@ sweep("from every checkpoint, going on and acting gives what a fresh replay give
   const end = await isAsReplayed(person);
   const all = await person.checkpoints();
   assert.ok(all.length >= 4, `checkpoints at ${all}`);
-  await person.button("Whole run").click();
+  await person.timelineMenu("Whole run");
   const width = (await person.timeline.boundingBox())?.width ?? 0;
   assert.ok(width > 0);
   const ticksPerPixel = end.tick / width;
@@ -326,9 +326,9 @@ test("a link shows the place that it names, and nothing before", async () => {
       requestAnimationFrame(look);
       const app = /** @type {any} */ (document.querySelector("vsr-app"));
       const page = document.querySelector("vsr-page")?.shadowRoot?.querySelector("vsr-free-play")?.shadowRoot;
-      const where = page?.querySelector("vsr-playback")?.shadowRoot?.querySelector(".where")?.textContent;
+      const where = page?.querySelector("vsr-playback")?.shadowRoot?.querySelector(".clock")?.textContent;
       if (app?.runHash) seen.add(String(app.tick));
-      if (where) seen.add(/tick (\S+)/.exec(where)?.[1] ?? where);
+      if (where) seen.add(String(Math.round(100 * Number.parseFloat(where))));
     };
     requestAnimationFrame(look);
     Object.assign(window, { seen });

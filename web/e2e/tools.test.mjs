@@ -59,14 +59,14 @@ for (const viewport of sized(SIZES.slice(-1), SIZES)) {
           await press(person.button(/^Menu/));
           await press(place.or(person.button(name)));
         };
-        await press(person.button("Charts"));
+        await person.timelineMenu("Charts", press);
         await see(
           page
             .getByRole("region", { name: "Overview" })
             .getByText(/latency/i)
             .first(),
         );
-        await press(person.button("Charts"));
+        await person.timelineMenu("Charts", press);
         await view("Messages");
         await see(page.getByRole("region", { name: "Messages" }).getByText("R1", { exact: true }));
         await view("Overview");

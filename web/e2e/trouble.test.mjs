@@ -55,7 +55,7 @@ test("after a trap the page says so, keeps the link, and reloads just before", a
   await person.page.evaluate(() => {
     /** @type {any} */ (window).trapNext = true;
   });
-  await person.button("Step one tick").click();
+  await person.timelineMenu("Step one tick");
   const banner = person.page.getByRole("alert").filter({ hasText: "The engine crashed after tick 240." });
   await banner.waitFor();
   const text = await banner.innerText();
@@ -64,7 +64,7 @@ test("after a trap the page says so, keeps the link, and reloads just before", a
   assert.match((await person.place()).link, /act=205\.crash\.0&at=240/);
   await banner.getByRole("button", { name: "Copy URL" }).click();
   await person.page.getByRole("status").getByText("URL copied.").waitFor();
-  await person.button("Step one tick").click();
+  await person.timelineMenu("Step one tick");
   await person.button("Step one event").click();
   await person.page.keyboard.press("Home");
   assert.equal(await person.page.evaluate(() => /** @type {any} */ (window).callsAfterTrap), 0, "a trapped instance is never called again");

@@ -2,26 +2,6 @@
 
 export const TICK_MS = 10;
 
-/**
- * @param {number} tick
- * @returns {string} `00:07.310`
- */
-export function clockText(tick) {
-  const ms = tick * TICK_MS;
-  const minutes = Math.floor(ms / 60_000);
-  const seconds = Math.floor(ms / 1000) % 60;
-  return `${pad(minutes, 2)}:${pad(seconds, 2)}.${pad(ms % 1000, 3)}`;
-}
-
-/**
- * @param {number} value
- * @param {number} digits
- * @returns {string}
- */
-function pad(value, digits) {
-  return String(value).padStart(digits, "0");
-}
-
 /** Ticks a second, from slow motion to a hundred times real time. */
 export const PACES = [0.5, 1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 10_000];
 

@@ -1,7 +1,7 @@
 /** The undo and redo stacks of one run. */
 
+import { secondsText } from "../pure/format.js";
 import { actsUpTo, tickOf } from "../pure/link.js";
-import { minutesText } from "../pure/strip/time.js";
 
 /** @import { Position } from "../pure/link.js" */
 /** @import { Branch } from "./branches.js" */
@@ -61,6 +61,6 @@ function lastOfUrl({ id, acts }, shown) {
   const tick = tickOf(last);
   const { length } = acts.filter((act) => tickOf(act) === tick);
   const what = length === 1 ? last.split(".")[1] : `${length} actions`;
-  const words = `${what} at ${minutesText(tick, true)}`;
+  const words = `${what} at ${secondsText(tick)}`;
   return { words, from: id, at: { tick: tick - 1, step: 0 }, branch: id, result: acts };
 }

@@ -174,9 +174,8 @@ export function showsGroups(state) {
   const { caption } = state.story;
   if (!frame || frame.groups.length < 2) return false;
   if (caption) return branchOf(state)?.telling?.playback.some(({ setting }) => setting.kind === "group") ?? false;
-  // The metadata group would distract from the cluster, so it is offered with the detailed views.
-  const isDetailed = state.route.level !== "overview" || state.selection.table !== null;
-  return isDetailed || frame.groups.length > 2 || group !== null || frame.group !== "g0";
+  // With one topic partition, the timeline's menu leads to the metadata group.
+  return frame.groups.length > 2 || group !== null || frame.group !== "g0";
 }
 
 /**

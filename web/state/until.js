@@ -1,5 +1,6 @@
 /** "Run until": searches ahead in a copy of the run and seeks to what it finds, so a failed or cancelled search changes nothing. */
 
+import { secondsText } from "../pure/format.js";
 import { rowText } from "../pure/labels.js";
 import { comparePositions } from "../pure/link.js";
 import { CHUNK_TICKS, inSlices } from "../sim/replay.js";
@@ -37,5 +38,5 @@ export async function runUntil({ store, time, copies }, goal, signal, onProgress
   if (comparePositions(at, shown) === 0) return { is: "already" };
   await time.seek(at);
   if (comparePositions(store.state.run.shown, at) !== 0) return { is: "cancelled" };
-  return { is: "reached", text: `Tick ${at.tick}: ${reached.row ? rowText(reached.row) : `${goal} is true`}.` };
+  return { is: "reached", text: `${secondsText(at.tick)}: ${reached.row ? rowText(reached.row) : `${goal} is true`}.` };
 }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { restOf, sidesAct } from "../pure/acts.js";
-import { clockText, listText, offsetText, paceText, percentText } from "../pure/format.js";
+import { listText, offsetText, paceText, percentText, secondsText } from "../pure/format.js";
 import { toggleReplica } from "../state/slices/selection.js";
 import { Store } from "../state/store.js";
 import { isQuiet, signatureOf, skippableTicks } from "../state/pacing.js";
@@ -71,8 +71,8 @@ test("sides of a cut are digits before and behind a dash", () => {
 });
 
 test("numbers read as people say them", () => {
-  assert.equal(clockText(731), "00:07.310");
-  assert.equal(clockText(360_000), "60:00.000");
+  assert.equal(secondsText(731), "7.31 s");
+  assert.equal(secondsText(360_000), "3600.00 s");
   assert.deepEqual([0, 1, 90_000, -4_940_000, 3_605_000_000].map(offsetText), ["+0 µs", "+1 µs", "+90 ms", "−4.9 s", "+1 h"]);
   assert.equal(paceText(2), "0.02×");
   assert.equal(paceText(100), "1×");

@@ -22,7 +22,7 @@ test("a lost write is found from the shown tick, and opens as a branch with the 
   await page.addInitScript(() => Object.defineProperty(navigator, "hardwareConcurrency", { value: 3 }));
   await person.open("v=1&load=0&mutations=M01&act=20.pause.2_40.resume.2_300.crash.1&at=100");
   const start = await person.place();
-  await person.button("Run until…").click();
+  await person.timelineMenu("Run until…");
   await person.button("Search from here…").click();
   const panel = panelOf(person);
   await panel.getByLabel("Goal").selectOption("A lost write");

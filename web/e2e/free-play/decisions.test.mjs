@@ -26,7 +26,7 @@ test("stepping through a commit fills its tally, and the sentence says what each
   await drawn(person, "1 of 2 acks").waitFor();
   await person.open("v=1&load=0&act=30.send.c0.hi&at=39");
   await person.page.locator("vsr-headline", { hasText: "has a quorum" }).waitFor();
-  await person.button("Step one tick").click();
+  await person.timelineMenu("Step one tick");
   await sentence(person, /This step: C0 got the reply/).waitFor();
   await person.close();
 });

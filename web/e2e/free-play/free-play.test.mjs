@@ -31,6 +31,7 @@ for (const [name, options, press] of [
     await press(person.button("More topic partitions"));
     await press(person.button("Start"));
     await person.replica(3).waitFor();
+    await person.openTimeline();
     await page.getByRole("tab", { name: /^topic partition 1/ }).waitFor();
     assert.match((await person.place()).link, /replicas=4&clients=2&partitions=2&load=1&.*ordered=yes&own-client=yes/);
     await press(person.button("Settings · 4 replicas"));
@@ -41,7 +42,7 @@ for (const [name, options, press] of [
     await person.seconds(7);
     await page.getByRole("heading", { name: /^[1-9]\d+ writes acknowledged, 0 lost$/ }).waitFor();
     await isClean(person, "free play");
-    await press(person.button("As a list"));
+    await person.timelineMenu("As a list", press);
     await press(person.button(/Outage: no reply to C1 for [4-7]/));
     await page.getByText("Cause: R0 crashed.").waitFor();
     await person.close();

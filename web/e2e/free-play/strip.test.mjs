@@ -27,7 +27,7 @@ test("an outage late in a run opens with its facts and proved cause, survives sh
   await person.open(CHAOS);
   const outages = person.timeline.locator(".outage");
   const followed = await outages.count();
-  await person.button("Whole run").click();
+  await person.timelineMenu("Whole run");
   await outages.nth(followed).waitFor();
   await page.mouse.click(...(await centreOf(person.timeline.getByText(/5\.\d s$/).last())));
   const cause = await cardOf(person)
@@ -54,8 +54,7 @@ test("by keyboard, the list has the same spans, and removing a fault opens a bra
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(SCRIPT);
-  const list = person.button("As a list");
-  await list.press("Enter");
+  await person.timelineMenu("As a list", (control) => control.press("Enter"));
   const entries = listOf(person).getByRole("button", { name: /^\d+\.\d\d s/ });
   await entries.first().waitFor();
   assert.match((await entries.allInnerTexts()).join(), /R0 is primary of view 0.*R3–R4 cut, for 3\.0 s.*Outage: no reply for.*R1 is primary of view 1/s);
@@ -78,7 +77,7 @@ test("a card names no cause by chance, selects its outage's group, and measures 
   const openLast = async (link, hasText) => {
     await person.page.goto("about:blank");
     await person.open(link);
-    await person.button("As a list").click();
+    await person.timelineMenu("As a list");
     await listOf(person).getByRole("button").filter({ hasText }).last().click();
   };
   await openLast("v=1&seed=1&clients=4&sessions=3&load=1&act=100.crash.2_150.restart.2&at=4000", "Outage");
@@ -112,6 +111,7 @@ test("a fault's chip opens its card, which leads to the outage and undoes the fa
 test("a card that was opened during an outage follows it to its end", async () => {
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
   await person.open("v=1&load=0.1&retry=50&act=100.crash.0&at=550");
+  await person.openTimeline();
   await person.page.touchscreen.tap(...(await centreOf(person.timeline.locator(".outage"))));
   await cardOf(person)
     .getByRole("heading", { name: /^No reply for 4\.\d s so far$/ })
@@ -131,7 +131,7 @@ test("a timeout and a view change open their cards, which lead to the messages",
   await page.mouse.click(...(await centreOf(person.timeline.getByText("waiting 5 s for a heartbeat from R0"))));
   await cardOf(person, "Timeout").getByText("R1, 5 s from 1.96 s").waitFor();
   await person.replica(1).and(page.locator('[aria-pressed="true"]')).waitFor();
-  await person.button("As a list").click();
+  await person.timelineMenu("As a list");
   await listOf(person).getByRole("button", { name: "View change to view 1" }).click();
   await cardOf(person, "View").getByText("R1 became primary after 130 ms.").waitFor();
   assert.match(await cardOf(person, "View").innerText(), /R1 voted.*R2 voted.*merged the logs.*started view 1/s);

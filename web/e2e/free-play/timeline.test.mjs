@@ -61,7 +61,7 @@ const WAYS = {
   list: {
     options: PHONE,
     async mark(person, name) {
-      await person.button("As a list").press("Enter");
+      await person.timelineMenu("As a list", (control) => control.press("Enter"));
       await isClean(person, `the list with ${name}`);
       await person.card.getByRole("button", { name }).first().press("Enter");
     },
@@ -73,6 +73,7 @@ for (const [name, { options, mark, button }] of Object.entries(WAYS)) {
   test(`by ${name}, two presses lead from an outage to its messages, and two more to the poll`, async () => {
     const person = await Person.calm(site, options);
     await person.open(`${RUN}&at=1000`);
+    await person.openTimeline();
     await mark(person, OUTAGE);
     await button(person.button("Show messages"));
     await atLevel(person, "Messages");
@@ -94,7 +95,7 @@ test("the URL keeps the level and the range, through a reload, Back and Share", 
   const person = await Person.calm(site, DESKTOP);
   const { page } = person;
   await person.open(`${RUN}&at=730`, "?view=messages&range=650-730");
-  await person.button("Zoom in").click();
+  await person.timelineMenu("Zoom in");
   await hasQuery(person, "range", "690-730");
   const isRestored = async () => {
     await atLevel(person, "Messages");

@@ -85,7 +85,7 @@ test("Back closes one layer at a time, keeps what was done meanwhile, and skips 
   const { page } = person;
   await person.open("v=1&seed=9&at=33");
   await person.visit("v=1&load=0.1&act=100.crash.0&at=300");
-  await person.button("As a list").click();
+  await person.timelineMenu("As a list");
   await person.card.getByRole("button", { name: /R0 crashed/ }).click();
   await person.button("Watch both runs").click();
   await page.locator("vsr-pair").waitFor();
@@ -128,7 +128,7 @@ test("Undo and Redo name one action each, by button and by key, in the shown run
   await person.visit("v=1&seed=5&at=50");
   assert.deepEqual([await person.button("Undo").isDisabled(), await person.button("Redo").count()], [true, 0]);
   await person.visit("v=1&act=100.crash.2_250.cut.0-1&at=300");
-  await person.button("Undo: cut at 0:02.5").click();
+  await person.button("Undo: cut at 2.50 s").click();
   await person.at(249);
   assert.deepEqual((await person.place()).acts, ["100.crash.2"]);
   await person.close();
@@ -149,6 +149,7 @@ test("free play fits the window with no clipped text, also in the past and while
     ]) {
       await page.setViewportSize({ width, height });
       await person.picture(`free-play-${width}`);
+      await person.openTimeline();
       for (const part of ["vsr-totals h2", "vsr-playback .where", "vsr-free-play"]) {
         const hidden = await page.locator(part).evaluate((it) => Math.max(it.scrollWidth - it.clientWidth, it.scrollHeight - it.clientHeight));
         assert.ok(hidden <= 2, `${width}×${height}: ${hidden} px of ${part} are hidden`);

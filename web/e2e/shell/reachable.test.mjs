@@ -18,19 +18,21 @@ const ABILITIES = {
   [RUN]: [
     ["inject, heal and undo faults", [], ["Crash", "Partition", "Clog", "Heal", "Undo", "Reset", "Restart"]],
     ["write and read", [], ["Message", "Send", "Read"]],
-    ["play, step and scrub", [], ["Play", "Step one event", "Step one tick", "One event back", "Speed", "Timeline"]],
+    ["play, step and scrub", [], ["Play", "Step one event", "One event back", "Timeline"]],
+    ["choose a speed, step by ticks and zoom", ["Timeline options"], ["Speed", "Step one tick", "Zoom in", "Zoom out"]],
+    ["see the metadata group", ["Timeline options", "Metadata group"], ["metadata", "topic partition 0"]],
     ["choose a seed and a fault profile", ["Settings"], ["seed", "New run with a random seed", "Random faults"]],
-    ["run until an event", ["Run until"], ["View change", "Condition"]],
+    ["run until an event", ["Timeline options", "Run until"], ["View change", "Condition"]],
     ["inject any other fault", ["More faults"], ["Wipe", "Kill", "Corrupt an op", "Skew", "Cut inbound", "Change members", "Quiesce"]],
     ["change settings", ["Settings"], ["Replicas", "Clients", "Load", "Heartbeat timeout", "Packet loss", "Changed", "All", "Rules"]],
     ["inspect a replica", ["Replica 0", "All fields"], ["Show WAL and superblock"]],
     ["list replicas and packets", ["Menu", "Cluster as a list"], ["Select packet"]],
     ["check the invariants", ["Invariants hold"], ["Filter invariants"]],
-    ["remove a fault, or watch without it", ["As a list", "1.00 s R2 crashed"], ["Remove this fault", "Watch both runs"]],
-    ["see logs, view changes, disks and groups", ["Logs"], ["View change", "Disks", "metadata"]],
-    ["filter events", ["As a list", "All events", "Filter"], ["Search events", "packets"]],
-    ["see messages and charts", ["Overview", "Charts", "Messages"], ["Heartbeats", "Zoom in", "Zoom out"]],
-    ["step by polls", ["Tasks"], ["Next poll"]],
+    ["remove a fault, or watch without it", ["Timeline options", "As a list", "1.00 s R2 crashed"], ["Remove this fault", "Watch both runs"]],
+    ["see logs, view changes and disks", ["Logs"], ["View change", "Disks"]],
+    ["filter events", ["Timeline options", "As a list", "All events", "Filter"], ["Search events", "packets"]],
+    ["see messages and charts", ["Timeline options", "Charts", "Messages"], ["Heartbeats"]],
+    ["step by polls", ["Tasks"], ["Next poll", "Step one tick"]],
     ["open a URL and switch branches", ["Menu", "Runs and branches"], ["URL or command line", "seed 4"]],
     ["present, get help and choose a theme", ["Menu"], ["Present", "Help", "Dark", "Docs", "Article", "Make a story"]],
     ["share", ["Share"], ["Copy URL", "Picture", "Embed"]],
@@ -70,12 +72,14 @@ for (const viewport of [
     for (const [link, abilities] of Object.entries(ABILITIES)) {
       for (const [ability, path, offered] of abilities) {
         await person.visit(link);
+        if (["Timeline options", "Tasks"].includes(path[0])) await person.openTimeline();
         for (const name of path) await (PLACES.includes(name) ? person.goTo(name) : control(person, name).tap());
         for (const name of offered)
           await control(person, name)
             .waitFor()
             .catch(() => missing.push(`${ability}: ${name}`));
         await person.page.keyboard.press("Escape");
+        if (path.includes("Run until")) await person.page.keyboard.press("Escape");
         await person.button("Dismiss").evaluateAll((all) => all.map((button) => button.click()));
       }
     }

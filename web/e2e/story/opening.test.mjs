@@ -242,7 +242,7 @@ test("under reduced motion it opens paused, and a story that was opened in free 
   assert.equal((await person.place()).tick, 0);
   await person.view("Logs");
   const groups = person.page.getByRole("tablist", { name: "Shown group" });
-  await groups.getByRole("tab", { name: /^metadata/ }).click();
+  await person.timelineMenu("Metadata group");
   await person.page.waitForURL(/group=meta/);
   await person.page.reload();
   await person.stands();

@@ -2,7 +2,6 @@
 
 import { html, nothing } from "lit";
 import { classMap } from "lit/directives/class-map.js";
-import { LEVELS } from "../../pure/routes.js";
 import { LOGS } from "../../pure/table/choice.js";
 import { openCard, showsGroups } from "../../state/store.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
@@ -11,21 +10,18 @@ import { cardSheet } from "../details/sheet.js";
 import { shared } from "../panel.js";
 import "../settings/run-controls.js";
 import { Screen } from "../shell/screen.js";
-import { freePlay, logTable, pair, probability } from "../shell/secondary.js";
+import { freePlay, logTable, pair } from "../shell/secondary.js";
 import { RENDER } from "../shell/views.js";
 import "../stage/active-faults.js";
 import "../stage/disabled-rules.js";
 import "../stage/fault-tools.js";
 import "../stage/narration.js";
 import "../stage/tool-prompt.js";
-import "../timeline/timeline.js";
-import { Grip } from "./grip.js";
-import "./playback.js";
 import "./headline.js";
 import { freePlayStyles } from "./styles.js";
+import { TimeSection, timeSectionStyles } from "./time-section.js";
 import "./undo.js";
 
-/** @import { Level } from "../../pure/routes.js" */
 /** @import { State } from "../panel.js" */
 
 /** @type {Record<string, { label: string, table: import("../../pure/table/choice.js").TableChoice | null }>} */
@@ -43,43 +39,19 @@ function pictureOf({ selection: { table } }) {
 
 export class FreePlay extends Screen {
   /** @override */
-  static styles = [shared, segmentStyles, freePlayStyles];
+  static styles = [shared, segmentStyles, freePlayStyles, timeSectionStyles];
 
-  #grip = new Grip(this);
-  /** On a short screen, Overview's lanes take the place of the sentence, so they open only on request. */
-  #wantsLanes = false;
+  #time = new TimeSection(this);
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
     const { route, run, jobs } = state;
-    return [openCard(state), pictureOf(state), showsGroups(state), this.#hasLogs, this.#hasLanes, route, run.beside, jobs.estimate === null];
+    return [openCard(state), pictureOf(state), showsGroups(state), this.#hasLogs, this.#time.hasLanes, route, run.beside, jobs.estimate === null];
   }
 
   /** Logs and Disks give way to the cluster while a tool asks for its target. */
   get #hasLogs() {
     return pictureOf(this.state) !== "cluster" && this.state.selection.tool === null;
-  }
-
-  /** Where room is short, the whole-run bar stands in for the lanes. */
-  get #hasLanes() {
-    const { level, charts } = this.state.route;
-    return this.size === "wide" || level !== "overview" || charts || this.#wantsLanes;
-  }
-
-  /** @param {Level} level */
-  #zoom(level) {
-    const { route } = this.app.store;
-    this.#wantsLanes = true;
-    route.zoom(level);
-    if (level !== "overview" && !this.#hasLanes) route.closePanel();
-  }
-
-  #toggleLanes() {
-    const { route, selection } = this.app.store;
-    this.#wantsLanes = !this.#hasLanes;
-    selection.clear();
-    route.closePanel();
-    route.setCharts(false);
   }
 
   /** @override */
@@ -90,11 +62,11 @@ export class FreePlay extends Screen {
       screen: true,
       "with-card": hasCard,
       "with-pair": state.run.beside !== null,
-      "with-lanes": this.#hasLanes,
-      detailed: this.#hasLanes && state.route.level !== "overview",
+      "with-lanes": this.#time.hasLanes,
+      detailed: this.#time.hasLanes && state.route.level !== "overview",
     };
     return html`<div class=${classMap(classes)}>
-      ${this.#picture()} ${this.#tryThis()} ${hasCard ? this.#card() : nothing} ${this.#timeline()}
+      ${this.#picture()} ${this.#tryThis()} ${hasCard ? this.#card() : nothing} ${this.#time.render()}
     </div>`;
   }
 
@@ -133,34 +105,6 @@ export class FreePlay extends Screen {
         <vsr-disabled-rules .app=${app}></vsr-disabled-rules>
         <vsr-latest-requests .app=${app} .hasWrites=${true} .hasCluster=${!this.#hasLogs}></vsr-latest-requests>
       </div>`;
-  }
-
-  #timeline() {
-    const { app, state } = this;
-    const { route } = app.store;
-    const { level, panel } = state.route;
-    const isListed = panel === "list" || panel === "events";
-    const toggleList = () => (isListed ? route.closePanel() : route.showPanel("list"));
-    const groups = showsGroups(state) ? freePlay(html`<vsr-groups .app=${app}></vsr-groups>`) : nothing;
-    // A small screen has no room for the groups beside the level's controls, so they take the place of the totals.
-    const isDetailed = level !== "overview" || pictureOf(state) !== "cluster";
-    const isGroupsTitle = this.size !== "wide" && isDetailed && showsGroups(state);
-    const verb = this.#hasLanes ? "Hide" : "Show";
-    const toggle = html`<button class="quiet lanes" @click=${this.#toggleLanes}>${verb} lanes</button>`;
-    const extras = [isGroupsTitle ? nothing : groups, this.size !== "wide" && level === "overview" ? toggle : nothing];
-    const lanes = html`<vsr-timeline .app=${app}>${extras}</vsr-timeline>`;
-    return html`<section class="time" aria-label="Time">
-      ${this.#hasLanes ? this.#grip.render() : nothing}
-      <vsr-playback .app=${app} ?keeps-title=${isGroupsTitle}>
-        <div slot="title">${isGroupsTitle ? groups : freePlay(html`<vsr-totals .app=${app}></vsr-totals>`)}</div>
-        <div slot="end" class="levels">
-          ${tabList("Timeline level", LEVELS, level, (name) => this.#zoom(name))}
-          <button class="quiet" aria-expanded=${isListed} title="List the events" @click=${toggleList}>As a list</button>
-        </div>
-        ${state.jobs.estimate ? probability(html`<vsr-probability-strip .app=${app}></vsr-probability-strip>`) : nothing}
-      </vsr-playback>
-      ${this.#hasLanes ? lanes : html`<div class="track"><vsr-run-bar .app=${app}></vsr-run-bar>${extras}</div>`}
-    </section>`;
   }
 }
 

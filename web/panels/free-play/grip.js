@@ -18,6 +18,10 @@ export class Grip {
     this.#screen = screen;
   }
 
+  get isUsed() {
+    return this.#height !== null;
+  }
+
   render() {
     return html`<div class="grip" role="separator" tabindex="0" aria-label="Height of the timeline"
       title="Drag or press to resize the timeline" aria-valuemin=${HEIGHT.min} aria-valuemax=${HEIGHT.max}

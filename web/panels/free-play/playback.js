@@ -1,163 +1,138 @@
-/** Free play's playback controls, with the clock, and slots for the totals and the timeline's levels. */
+/** Free play's playback row, with the clock, the menu, and slots for the totals and the timeline's levels. */
 
 import { css, html, nothing } from "lit";
-import { clockText } from "../../pure/format.js";
+import { secondsText } from "../../pure/format.js";
 import { comparePositions, positionText } from "../../pure/link.js";
 import { liveOf } from "../../state/store.js";
+import { TimelineMenu, timelineMenuStyles } from "../timeline/menu.js";
 import { Transport } from "../timeline/transport.js";
+
+/** @import { State } from "../panel.js" */
 
 const styles = css`
   .frame {
     display: grid;
-    grid-template: "bar where note title end" 42px "track track track track track" auto / auto minmax(0, 1fr) auto auto auto;
-    gap: 0 10px;
+    grid-template: "bar speed where title levels menu toggle" 38px
+      / auto auto minmax(164px, 1fr) minmax(0, max-content) auto auto auto;
     align-items: center;
   }
-  slot:not([name]) {
-    grid-area: track;
+  .frame.folded {
+    grid-template: "bar where line toggle" 37px / auto 170px minmax(0, 1fr) auto;
+  }
+  select {
+    grid-area: speed;
   }
   slot[name="title"] {
     grid-area: title;
+    margin-right: 14px;
   }
-  slot[name="end"] {
-    grid-area: end;
+  slot[name="levels"] {
+    grid-area: levels;
+    justify-self: end;
   }
-  .skips {
-    border-radius: 2px;
-    color: var(--ink);
-    background: var(--mark);
-    box-shadow: 0 0 0 3px var(--mark);
+  slot[name="line"] {
+    grid-area: line;
+  }
+  slot[name="toggle"] {
+    grid-area: toggle;
+    justify-self: end;
+    margin-left: 4px;
+  }
+  .options {
+    grid-area: menu;
   }
   .where {
     grid-area: where;
     display: flex;
-    gap: 10px;
+    flex-wrap: wrap;
+    gap: 0 8px;
     align-items: center;
-    height: 27px;
+    margin-left: 8px;
     font-size: 13px;
+    line-height: 14px;
     white-space: nowrap;
-    container-type: inline-size;
   }
   .clock {
     font-size: 14px;
     font-weight: 600;
   }
-  .note {
-    grid-area: note;
-    justify-self: end;
-    color: var(--soft);
-    font-size: 13px;
-    white-space: nowrap;
-  }
-  .past {
-    margin-right: 6px;
-    padding: 1px 8px;
-    border-radius: 5px;
-    background: var(--mark);
-    color: var(--ink);
-  }
-  .note button {
+  .where button {
+    min-height: 24px;
     padding: 0;
     color: var(--ink);
   }
-  @container (width < 400px) {
-    .long {
-      display: none;
-    }
+  .past {
+    padding: 0 4px;
+    border-radius: 4px;
+    background: var(--mark);
+    font-size: 12px;
   }
-  @container (width < 200px) {
-    .where:has(.proof) .clock {
-      display: none;
-    }
-  }
-  @container transport (width < 1200px) {
+  @container transport (width < 760px) {
     .frame {
-      grid-template: "bar where end" 38px "title title note" 24px "track track track" auto / auto minmax(0, 1fr) auto;
+      grid-template: "bar bar where toggle toggle" 38px "speed title title levels menu" 34px
+        / auto auto minmax(0, 1fr) auto auto;
     }
   }
-  @container transport (width < 800px) {
+  @container transport (width < 560px) {
+    .frame {
+      grid-template: "bar bar where toggle toggle" 40px "speed levels levels levels menu" 34px
+        "title title title title title" minmax(20px, auto) / 76px auto minmax(0, 1fr) auto 34px;
+    }
+    .frame.folded {
+      grid-template: "bar where toggle" 40px "line line line" 30px / auto minmax(0, 1fr) auto;
+    }
+  }
+  @container transport (width < 360px) {
+    .step-name {
+      display: none;
+    }
     .where {
-      flex-wrap: wrap;
-      gap: 0 6px;
-      justify-content: end;
-      align-content: center;
-      height: 40px;
-      line-height: 1.15;
-    }
-    .bar {
-      gap: 0;
-    }
-    .speed {
-      margin-left: 2px;
-    }
-    .speed output {
-      display: none;
-    }
-    .icon.quiet {
-      width: min(30px, 7.5vw);
-    }
-  }
-  @container transport (width < 610px) {
-    .frame {
-      grid-template: "bar where" 40px "end end" auto "track track" auto "title title" minmax(24px, auto) / auto minmax(0, 1fr);
-      gap: 2px 6px;
-    }
-    .note,
-    slot[name="title"] {
-      justify-self: center;
-    }
-  }
-  /* Without room for both, the note about the past takes the title's place. */
-  @container transport ((width < 610px) or (1200px <= width < 1380px)) {
-    .note {
-      grid-area: title;
-    }
-    .note:not(:has(.past)), .note:has(.past) + slot {
-      visibility: hidden;
-    }
-    /* A title with controls stays, and the note gives way instead. */
-    :host([keeps-title]) .frame {
-      .note + slot {
-        justify-self: stretch;
-        min-width: 0;
-        margin-right: 84px;
-        visibility: visible;
-      }
-      .note {
-        justify-self: end;
-      }
-      .past {
-        display: none;
-      }
+      gap: 0 4px;
+      margin-left: 0;
+      font-size: 12px;
     }
   }
 `;
 
 export class Playback extends Transport {
   /** @override */
-  static styles = [...Transport.styles, styles];
+  static properties = { ...Transport.properties, isFolded: { attribute: false } };
+
+  /** @override */
+  static styles = [...Transport.styles, timelineMenuStyles, styles];
+
+  #menu = new TimelineMenu(this);
+
+  constructor() {
+    super();
+    /** Whether the timeline is one line, which leaves out the speed and the menu. */
+    this.isFolded = false;
+  }
+
+  /** @override @param {Readonly<State>} state */
+  watched(state) {
+    return [...super.watched(state), state.route];
+  }
 
   /** @override */
   render() {
-    const { isTickOpen, shown, seeking } = this.state.run;
-    const { play, current, verified } = this.parts();
-    const isPast = comparePositions(shown, liveOf(this.state)) < 0;
-    const isSharing = isTickOpen && !this.state.playback.isPlaying;
-    const past = html`<span class="past">Acting here forks the run.</span>
-      <button class="link" @click=${() => this.app.time.returnToLive()}>Return to live</button>`;
-    return html`<div class="frame">
-      ${this.stepControls({ play, current })}
-      <div class="where num">
-        <span class="clock">${clockText(shown.tick)}</span>
-        <span class="soft">tick <span>${positionText(shown)}</span></span>
-        ${verified}
-        ${seeking ? html`<span class="soft long">replaying tick ${seeking.at} of ${seeking.to}</span>` : nothing}
+    const { isFolded, state } = this;
+    const { shown } = state.run;
+    const isPast = comparePositions(shown, liveOf(state)) < 0;
+    const past = html`<button class="link" @click=${() => this.app.time.returnToLive()}>Return to live</button>
+      <span class="past">Acting here forks the run.</span>`;
+    return html`<div class="frame ${isFolded ? "folded" : ""}">
+        <div class="bar" role="group" aria-label="Playback">${this.playButton()} ${this.stepButtons()}</div>
+        ${isFolded ? nothing : this.speedMenu()}
+        <div class="where num">
+          <span class="clock" title="Tick ${positionText(shown)}">${secondsText(shown.tick)}</span>
+          ${isPast ? past : this.proofTag()}
+        </div>
+        ${isFolded ? html`<slot name="line"></slot>` : html`<slot name="title"></slot><slot name="levels"></slot>`}
+        ${isFolded ? nothing : this.#menu.render()}
+        <slot name="toggle"></slot>
       </div>
-      <p class="note" ?hidden=${!isPast && !isSharing}>${isPast ? past : "More actions join this tick."}</p>
-      <slot name="title"></slot>
-      <slot name="end"></slot>
-      <slot></slot>
-    </div>`;
+      <slot></slot>`;
   }
 }
 

@@ -70,7 +70,7 @@ export const freePlayStyles = css`
     min-width: 64px;
   }
   .screen:has(vsr-stage[has-field]) .send,
-  :is(.send, .track, vsr-timeline, [slot="title"]) > [aria-busy="true"] {
+  :is(.send, vsr-timeline, [slot="title"]) > [aria-busy="true"] {
     display: none;
   }
   .screen > vsr-details {
@@ -86,29 +86,6 @@ export const freePlayStyles = css`
   }
   vsr-playback {
     container: transport / inline-size;
-  }
-  .levels, .track {
-    display: flex;
-    gap: 0 8px;
-    align-items: start;
-  }
-  .levels {
-    justify-content: space-between;
-  }
-  .levels > button, button.lanes {
-    flex: none;
-    padding-inline: 6px;
-    font-size: 14px;
-  }
-  .levels > [aria-expanded="true"] {
-    background: var(--press);
-    color: var(--ink);
-  }
-  vsr-run-bar {
-    flex: 1;
-  }
-  .track vsr-groups {
-    max-width: 45%;
   }
   /* The rest of the screen needs --reserved, with the smallest cluster. */
   vsr-timeline {

@@ -1,7 +1,6 @@
-/** The replies up to the shown tick: how many writes were acknowledged and lost, and what the other replies were. */
+/** How many writes were acknowledged and lost, up to the shown tick. */
 
 import { css, html, nothing } from "lit";
-import { otherRepliesText } from "../../pure/strip/spans.js";
 import { Panel, shared } from "../panel.js";
 
 export class Totals extends Panel {
@@ -9,27 +8,9 @@ export class Totals extends Panel {
   static styles = [
     shared,
     css`
-      :host {
-        display: flex;
-        flex-wrap: wrap;
-        gap: 0 8px;
-        align-content: center;
-        min-width: 0;
-        font: 400 13.5px/15px var(--sans);
-        white-space: nowrap;
-      }
-      h2,
-      p {
+      h2 {
         margin: 0;
-        overflow: hidden;
-        font: inherit;
-        text-overflow: ellipsis;
-      }
-      @container transport (1200px <= width < 1600px) {
-        :host {
-          flex-flow: column;
-          align-items: end;
-        }
+        font: 400 13.5px/15px var(--sans);
       }
       .harmed {
         color: var(--bad);
@@ -57,8 +38,7 @@ export class Totals extends Panel {
     if (this.app.now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
     if (!this.#headline) return nothing;
     const { acknowledged, lost, is_harmed: isHarmed } = this.#headline;
-    return html`<h2 class="num">${acknowledged}, <span class=${isHarmed ? "harmed" : ""}>${lost}</span></h2>
-      <p class="soft num">${otherRepliesText(this.#headline)}</p>`;
+    return html`<h2 class="num">${acknowledged}, <span class=${isHarmed ? "harmed" : ""}>${lost}</span></h2>`;
   }
 }
 

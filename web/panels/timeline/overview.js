@@ -1,7 +1,6 @@
 /** The timeline's Overview: it gathers what `drawOverview` needs, and draws again only when some of that changes. */
 
 import { html, nothing } from "lit";
-import { isEmbed } from "../../browser/host.js";
 import { shownHistory } from "../../pure/analysis/history.js";
 import { gutterOf } from "../../pure/strip/bar.js";
 import { drawOverview, lanesHeight, overviewHeight } from "../../pure/strip/draw.js";
@@ -83,12 +82,8 @@ export class Level {
   }
 
   controls() {
-    const { route, selection } = this.#app.store;
-    const showLatency = () => selection.select({ kind: "latency" });
-    const percentiles = html`<button class="quiet" @click=${showLatency}>Percentiles</button>`;
-    const toggle = html`<button class="quiet" title="Throughput and latency" aria-pressed=${this.#hasCharts}
-      @click=${() => route.setCharts(!this.#hasCharts)}>Charts</button>`;
-    return html`${this.#hasCharts ? percentiles : nothing} ${isEmbed ? nothing : toggle}`;
+    const showLatency = () => this.#app.store.selection.select({ kind: "latency" });
+    return this.#hasCharts ? html`<button class="quiet" @click=${showLatency}>Percentiles</button>` : nothing;
   }
 
   dispose() {

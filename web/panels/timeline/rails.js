@@ -1,6 +1,7 @@
 /** The other branches of the run, each as a rail under the timeline. */
 
 import { css, html, nothing } from "lit";
+import { secondsText } from "../../pure/format.js";
 import { RAILS_MAX, railsOf } from "../../state/scale.js";
 import { short, upright } from "../controls/sizes.js";
 import { figure } from "../panel.js";
@@ -91,7 +92,7 @@ export function rails(app, x, end) {
     const way = live.tick > end ? `H${to - 12}l3 -3 4 6 3 -3H${to}` : `H${to}`;
     return html`<div class="track"><button class="rail" @click=${() => app.time.switchBranch(id)} aria-label="Go to branch ${id}: ${name}">
       <svg aria-hidden="true"><path class="thread" d="M${from} 0V4${way}" /></svg>
-      <b data-left=${from + 2}>${name}, to tick ${live.tick}</b>
+      <b data-left=${from + 2}>${name}, to ${secondsText(live.tick)}</b>
     </button><button class="quiet beside" aria-label="Side by side with branch ${id}: ${name}" @click=${() => app.beside.openBranch(id)}>Side by side</button></div>`;
   };
   return html`<div class="rails" role="group" aria-label="Other branches">${others.map(rail)}</div>`;

@@ -27,6 +27,12 @@ const styles = css`
     cursor: pointer;
     touch-action: pan-y pinch-zoom;
   }
+  @media (forced-colors: active) {
+    svg {
+      forced-color-adjust: none;
+      background: var(--paper);
+    }
+  }
   svg {
     position: absolute;
     width: 100%;

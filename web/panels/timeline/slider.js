@@ -1,8 +1,8 @@
 /** The slider named "Timeline", which is the whole-run bar or Overview's lanes. */
 
 import { html } from "lit";
-import { clockText } from "../../pure/format.js";
-import { comparePositions, positionText } from "../../pure/link.js";
+import { secondsText } from "../../pure/format.js";
+import { comparePositions } from "../../pure/link.js";
 import { historyOf } from "../../state/branches.js";
 import { liveOf } from "../../state/store.js";
 
@@ -14,7 +14,7 @@ export function slider(app, content) {
   const live = liveOf(app.store.state).tick;
   return html`<div class="slider" role="slider" tabindex="0" aria-label="Timeline"
     aria-valuemin="0" aria-valuemax=${live} aria-valuenow=${shown.tick}
-    aria-valuetext="tick ${positionText(shown)}, ${clockText(shown.tick)}, of ${live}"
+    aria-valuetext="${secondsText(shown.tick)} of ${secondsText(live)}"
     @keydown=${(/** @type {KeyboardEvent} */ event) => seekByKey(app, event)}>${content}</div>`;
 }
 

@@ -39,12 +39,6 @@ export const timelineStyles = css`
     min-width: 0;
     max-width: max-content;
   }
-  .hint {
-    flex: 1 1 0;
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
-  }
   .controls {
     flex-wrap: wrap;
     gap: 0 4px;
@@ -85,7 +79,7 @@ export const timelineStyles = css`
     }
   }
   @container (width < 600px) {
-    .whole > span > span, .hint {
+    .whole > span > span {
       display: none;
     }
   }
@@ -97,6 +91,13 @@ export const timelineStyles = css`
     overflow: hidden auto;
     scrollbar-width: thin;
     contain: strict;
+  }
+  /* The drawing keeps the theme's colours, so it needs the theme's background too. */
+  @media (forced-colors: active) {
+    .lanes {
+      forced-color-adjust: none;
+      background: var(--paper);
+    }
   }
   .surface {
     position: relative;

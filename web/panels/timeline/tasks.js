@@ -1,6 +1,6 @@
 /** The timeline's Tasks level: a page of ticks, poll by poll, which stays put until the playhead leaves it. */
 
-import { html } from "lit";
+import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { drawTasks } from "../../pure/executor/draw.js";
 import { HEAD_HEIGHT, KEY_HEIGHT, NAME_HEIGHT, pageAround, ROW, withoutIdleTicks } from "../../pure/executor/layout.js";
@@ -101,8 +101,10 @@ export class Level {
     const { selection } = this.#app.store;
     const isOpen = this.#app.store.state.selection.target.kind === "poll";
     const toggleCard = () => selection.select({ kind: isOpen ? "none" : "poll" });
+    const isFreePlay = !isEmbed && this.#app.store.state.route.screen === "free";
+    const stepTick = html`<button @click=${() => this.#app.time.stepTicks(1)}>Step one tick</button>`;
     return html`<button @click=${() => this.#stepper.step(-1)}>Previous poll</button>
-      <button @click=${() => this.#stepper.step(1)}>Next poll</button>
+      <button @click=${() => this.#stepper.step(1)}>Next poll</button> ${isFreePlay ? stepTick : nothing}
       <button aria-expanded=${isOpen} @click=${toggleCard}>Explain poll</button>`;
   }
 }

@@ -24,12 +24,17 @@ import { Viewport } from "./viewport.js";
 
 /** The room under the lanes, unless the drawing says where they end. */
 const AXIS_HEIGHT = 18;
-const POINTER_HINT = "Press a mark for its explanation, or twice to zoom in.";
 const KEYS_HINT = "Left and Right go to each mark, Up and Down skip messages and waits, and Enter opens the card.";
 
 export class Timeline extends Panel {
   /** @override */
-  static properties = { ...Panel.properties, level: {}, charts: { attribute: false }, hasBar: { attribute: false } };
+  static properties = {
+    ...Panel.properties,
+    level: {},
+    charts: { attribute: false },
+    hasBar: { attribute: false },
+    hasZoom: { attribute: false },
+  };
 
   /** @override */
   static styles = [shared, timelineStyles, railStyles];
@@ -54,6 +59,8 @@ export class Timeline extends Panel {
     this.charts = null;
     /** False where the screen has a scrubber of its own, and no branches. */
     this.hasBar = true;
+    /** False where a menu has the zoom buttons. */
+    this.hasZoom = true;
   }
 
   get viewport() {
@@ -188,16 +195,18 @@ export class Timeline extends Panel {
     return html`<div class="head">
       ${this.hasBar && !isOverview ? bar : nothing}
       <slot></slot>
-      <p class="hint soft" ?hidden=${!isOverview || this.level !== null}>${POINTER_HINT}</p>
       ${this.#sentence()}
-      <div class="controls">
-        ${isOverview ? this.#wholeRunButton() : nothing} ${viewport.level?.controls()}
-        <span class="zoom">
-          <button class="quiet" aria-label="Zoom out" title="Zoom out (−)" @click=${() => viewport.zoom(2)}>−</button>
-          <button class="quiet" aria-label="Zoom in" title="Zoom in (+)" @click=${() => viewport.zoom(0.5)}>+</button>
-        </span>
-      </div>
+      <div class="controls">${viewport.level?.controls()} ${this.hasZoom ? this.#zoomButtons() : nothing}</div>
     </div>`;
+  }
+
+  #zoomButtons() {
+    const { viewport } = this;
+    return html`${viewport.name === "overview" ? this.#wholeRunButton() : nothing}
+      <span class="zoom">
+        <button class="quiet" aria-label="Zoom out" title="Zoom out (−)" @click=${() => viewport.zoom(2)}>−</button>
+        <button class="quiet" aria-label="Zoom in" title="Zoom in (+)" @click=${() => viewport.zoom(0.5)}>+</button>
+      </span>`;
   }
 
   #sentence() {

@@ -4,7 +4,7 @@
 
 import { css, html, nothing, svg } from "lit";
 import { live } from "lit/directives/live.js";
-import { clockText, paceText } from "../../pure/format.js";
+import { paceText, secondsText } from "../../pure/format.js";
 import { positionText } from "../../pure/link.js";
 import { AUTO } from "../../pure/speed.js";
 import { verdictOf } from "../../pure/verdict.js";
@@ -21,7 +21,7 @@ const MENU_PACES = [2, 10, 50, 100, 1000];
 const ICONS = {
   play: svg`<path d="M4 2.2v11.6L13.6 8z" fill="currentColor"/>`,
   pause: svg`<path d="M3.6 2.5h3.1v11H3.6zM9.3 2.5h3.1v11H9.3z" fill="currentColor"/>`,
-  event: svg`<path d="M3 2.6v10.8L10 8z" fill="currentColor"/><circle cx="12.6" cy="8" r="1.7" fill="currentColor"/>`,
+  event: svg`<path d="m6 3.5 4.5 4.5L6 12.5" fill="none" stroke="currentColor" stroke-width="1.8"/>`,
   tick: svg`<path d="M3 2.6v10.8L10 8z" fill="currentColor"/><path d="M12.5 2.6v10.8" stroke="currentColor" stroke-width="2"/>`,
   until: svg`<path d="M.5 3.4v9.2L6.5 8zM6.5 3.4v9.2L12.5 8z" fill="currentColor"/><path d="M14 2.6v10.8" stroke="currentColor" stroke-width="2"/>`,
 };
@@ -64,24 +64,19 @@ export class Transport extends Panel {
       .flip svg {
         transform: scaleX(-1);
       }
-      .speed {
-        display: flex;
-        gap: 6px;
-        align-items: center;
-        margin-left: 6px;
-        color: var(--soft);
-        font-size: 13px;
-        white-space: nowrap;
+      .icon.step {
+        width: 26px;
       }
-      .speed select {
-        width: 78px;
-        padding: 0 2px 0 6px;
-        border-color: var(--rule);
-        color: var(--ink);
+      .step-name {
+        color: var(--soft);
         font-size: 14px;
       }
-      output {
-        width: 44px;
+      select {
+        width: 72px;
+        margin-left: 4px;
+        padding: 0 2px 0 6px;
+        border-color: var(--rule);
+        font-size: 14px;
       }
       .brief {
         display: flex;
@@ -94,7 +89,7 @@ export class Transport extends Panel {
         min-width: 0;
       }
       .brief .tick {
-        min-width: 5em;
+        min-width: 4em;
         margin-left: 8px;
         white-space: nowrap;
       }
@@ -102,13 +97,6 @@ export class Transport extends Panel {
         display: flex;
         gap: 2px;
         align-items: center;
-        color: var(--soft);
-        font-size: 13px;
-      }
-      @media (width < 480px) {
-        .compact output {
-          display: none;
-        }
       }
       .proof {
         color: var(--soft);
@@ -125,58 +113,73 @@ export class Transport extends Panel {
     this.stepping = null;
   }
 
-  /** @override @param {Readonly<import("../../state/store.js").State>} state */
-  watched(state) {
-    return [state.run.proof, state.playback.isPlaying, state.playback.isAutoPace, state.playback.pace, state.playback.speed, state.playback.skipsQuiet, state.playback.isSkipping, state.run.shown, state.run.branches, state.run.seeking];
+  /** @override @param {Readonly<import("../../state/store.js").State>} state @returns {unknown[]} */
+  watched({ run, playback: { isPlaying, isAutoPace, pace, skipsQuiet } }) {
+    return [run.proof, run.shown, run.branches, run.seeking, isPlaying, isAutoPace, pace, skipsQuiet];
   }
 
   /** @override */
   render() {
-    const { play, current, verified } = this.parts();
-    if (isEmbed) return html`<div class="compact">${play} ${this.#until()} ${current}</div>`;
-    return html`<div class="brief">${play}${this.#briefStepping()}<slot></slot>${verified}<slot name="end"></slot></div>`;
-  }
-
-  /** What every layout of the controls shares. */
-  parts() {
-    const { isPlaying, isAutoPace, pace, speed, isSkipping } = this.state.playback;
-    const { seeking, proof } = this.state.run;
-    const { time } = this.app;
-    const current = html`<output class="num ${isSkipping && !isEmbed ? "skips" : ""}" aria-live="off" aria-label="Current speed" title="Current speed, relative to real time">${paceText(isPlaying ? speed : isAutoPace ? 0 : pace)}</output>`;
-    const play = icon(isPlaying ? "Pause" : "Play", isPlaying ? ICONS.pause : ICONS.play, () => time.togglePlay(), "main");
-    const verified = proof?.is === "verified" && !seeking ? html`<span class="tag proof" title="The replay matches the hash in the URL">${proofText(this.state.run.frame)}</span>` : nothing;
-    return { play, current, verified };
-  }
-
-  /** The step buttons, Run until and the speed. @param {{ play?: unknown, current?: unknown, end?: unknown }} parts */
-  stepControls({ play, current, end }) {
-    const { time } = this.app;
-    const { shown } = this.state.run;
-    return html`<div class="bar" role="group" aria-label="Playback">
-      ${icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet flip", shown.tick === 0 && shown.step === 0)} ${play}
-      ${icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet")}
-      ${icon("Step one tick", ICONS.tick, () => time.stepTicks(1), "quiet")} ${this.#until()}
-      <span class="speed">${this.#speedMenu()} ${current}</span> ${end}
+    if (isEmbed) return html`<div class="compact">${this.playButton()} ${this.runUntilButton("icon")}</div>`;
+    return html`<div class="brief">
+      ${this.playButton()}${this.#briefStepping()}<slot></slot>${this.proofTag()}<slot name="end"></slot>
     </div>`;
+  }
+
+  playButton() {
+    const [name, drawing] = this.state.playback.isPlaying ? ["Pause", ICONS.pause] : ["Play", ICONS.play];
+    return icon(name, drawing, () => this.app.time.togglePlay(), "main");
+  }
+
+  proofTag() {
+    const { seeking, proof, frame } = this.state.run;
+    if (proof?.is !== "verified" || seeking) return nothing;
+    return html`<span class="tag proof" title="The replay matches the hash in the URL">${proofText(frame)}</span>`;
+  }
+
+  stepButtons() {
+    const { time } = this.app;
+    const { tick, step } = this.state.run.shown;
+    const isAtStart = tick === 0 && step === 0;
+    return html`${icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet step flip", isAtStart)}
+      <span class="step-name" aria-hidden="true">Step</span>
+      ${icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet step")}`;
+  }
+
+  /** @param {Event} event a press on the button of a popover */
+  placeMenu({ currentTarget }, width = UNTIL_WIDTH) {
+    const button = /** @type {HTMLButtonElement} */ (currentTarget);
+    placePopover(/** @type {HTMLElement} */ (button.popoverTargetElement), button, width);
+  }
+
+  closeMenus() {
+    /** @type {HTMLElement | null} */ (this.renderRoot.querySelector(":popover-open"))?.hidePopover();
+  }
+
+  /** Escape closes a menu, and must not reach the page's shortcuts or an embed's host. @param {KeyboardEvent} event */
+  keepEscape(event) {
+    if (event.key === "Escape" && this.renderRoot.querySelector(":popover-open")) event.stopPropagation();
   }
 
   #briefStepping() {
     if (this.stepping === null) return nothing;
     const { shown } = this.state.run;
-    const end = html`<span class="tick soft num" title=${clockText(shown.tick)}>tick <span>${positionText(shown)}</span></span>`;
-    const controls = this.stepControls({ end });
+    // An author writes ticks into the script.
+    const clock = this.state.route.screen === "editor" ? `tick ${positionText(shown)}` : secondsText(shown.tick);
+    const controls = html`<div class="bar" role="group" aria-label="Playback">
+      ${this.stepButtons()} ${icon("Step one tick", ICONS.tick, () => this.app.time.stepTicks(1), "quiet")}
+      ${this.runUntilButton("icon")} ${this.speedMenu()} <span class="tick soft num">${clock}</span>
+    </div>`;
     if (this.stepping === "inline") return controls;
-    const menu = () => /** @type {HTMLElement} */ (this.renderRoot.querySelector("#stepping"));
-    const place = (/** @type {Event} */ event) => placePopover(menu(), /** @type {Element} */ (event.currentTarget), UNTIL_WIDTH);
-    const keepEscape = (/** @type {KeyboardEvent} */ event) => event.key === "Escape" && menu().matches(":popover-open") && event.stopPropagation();
-    return html`<button class="icon quiet" aria-label="Step and speed…" title="Step and speed…" popovertarget="stepping" @click=${place} @keydown=${keepEscape}>
+    return html`<button class="icon quiet" aria-label="Step and speed…" title="Step and speed…" popovertarget="stepping"
+        @click=${this.placeMenu} @keydown=${this.keepEscape}>
         <svg viewBox="0 0 16 16" aria-hidden="true">${ICONS.tick}</svg>
       </button>
-      <div id="stepping" popover @keydown=${keepEscape}>${controls}</div>`;
+      <div id="stepping" popover @keydown=${this.keepEscape}>${controls}</div>`;
   }
 
   /** Auto, a few fixed speeds, and the current one with idle time played or skipped instead. A URL or a key may add a speed. */
-  #speedMenu() {
+  speedMenu() {
     const { isAutoPace, pace, skipsQuiet } = this.state.playback;
     const paces = [...new Set([...MENU_PACES, pace])].sort((a, b) => a - b);
     const fixed = paces.map((each) => ({ isAutoPace: false, pace: each, skipsQuiet }));
@@ -192,23 +195,22 @@ export class Transport extends Panel {
     </select>`;
   }
 
-  #until() {
-    const menu = () => /** @type {HTMLElement} */ (this.renderRoot.querySelector("#until"));
+  /** @param {"icon" | "text"} look */
+  runUntilButton(look) {
     const open = (/** @type {Event} */ event) => {
-      placePopover(menu(), /** @type {Element} */ (event.currentTarget), UNTIL_WIDTH);
+      this.placeMenu(event);
       this.#hasOpenedUntil = true;
       this.requestUpdate();
     };
     const toggled = (/** @type {ToggleEvent} */ { newState }) => {
       if (newState === "closed") /** @type {Partial<import("./run-until.js").RunUntil> | null} */ (this.renderRoot.querySelector("vsr-run-until"))?.cancel?.();
     };
-    // Escape closes the menu, and must not reach the page's shortcuts or an embed's host.
-    const keepEscape = (/** @type {KeyboardEvent} */ event) => event.key === "Escape" && menu().matches(":popover-open") && event.stopPropagation();
-    return html`<button class="icon quiet" aria-label="Run until…" title="Run until…" popovertarget="until" @click=${open} @keydown=${keepEscape}>
-        <svg viewBox="0 0 16 16" aria-hidden="true">${ICONS.until}</svg>
-      </button>
-      <div id="until" popover role="group" aria-label="Run until" @toggle=${toggled} @keydown=${keepEscape}>
-        ${this.#hasOpenedUntil ? runUntil(html`<vsr-run-until .app=${this.app} @reached=${() => menu().hidePopover()}></vsr-run-until>`) : nothing}
+    const content = look === "icon" ? html`<svg viewBox="0 0 16 16" aria-hidden="true">${ICONS.until}</svg>` : "Run until…";
+    const goals = html`<vsr-run-until .app=${this.app} @reached=${this.closeMenus}></vsr-run-until>`;
+    return html`<button class="${look} quiet" aria-label="Run until…" title="Run until…" popovertarget="until"
+        @click=${open} @keydown=${this.keepEscape}>${content}</button>
+      <div id="until" popover role="group" aria-label="Run until" @beforetoggle=${toggled} @keydown=${this.keepEscape}>
+        ${this.#hasOpenedUntil ? runUntil(goals) : nothing}
       </div>`;
   }
 }

@@ -19,7 +19,7 @@ import { subjectOf } from "./subject.js";
 /** @import { Drawing, Range, Target } from "../timeline/types.js" */
 /** @import { Form, Lane, Messages, Piece, Recording, Sheet, Track } from "./types.js" */
 
-/** @typedef {Pick<Sequence, "replicas" | "clients" | "own_client">} Cluster */
+/** @typedef {Pick<Sequence, "replicas" | "clients" | "own_client"> & Partial<Sequence>} Cluster */
 
 /**
  * The distance between two lanes. The least has room for a bar and one label. Below `ownClients`, clients share a
@@ -35,13 +35,20 @@ const END_MARGIN = 8;
 /** Keeps the first lane clear of a figure's Play button, if the lanes can spare the room. */
 const HEADROOM = 22;
 
+/** @param {string} node @param {Cluster} cluster */
+function hasMarks(node, { arrows = [], waits = [], decisions = [] }) {
+  const isOwn = (/** @type {{ lane: string }} */ { lane }) => lane === node;
+  return arrows.some(({ from, to }) => from === node || to === node) || waits.some(isOwn) || decisions.some(isOwn);
+}
+
 /** @param {Cluster} cluster @param {boolean} isShared whether the workload's clients share a lane */
-function rowsOf({ replicas, clients, own_client: own }, isShared) {
+function rowsOf(cluster, isShared) {
+  const { replicas, clients, own_client: own } = cluster;
   const row = (/** @type {string} */ node) => ({ name: node === `c${own}` ? "You" : nodeLabel(node), nodes: [node] });
   const others = nodeNames(clients, "c").filter((node) => node !== `c${own}`);
   return [
     ...(isShared && others.length > 1 ? [{ name: "clients", nodes: others }] : others.map(row)),
-    ...(own === null ? [] : [row(`c${own}`)]),
+    ...(own !== null && hasMarks(`c${own}`, cluster) ? [row(`c${own}`)] : []),
     ...nodeNames(replicas).map(row),
   ];
 }

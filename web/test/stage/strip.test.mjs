@@ -61,10 +61,10 @@ test("nine replicas fit a low window", () => {
   assert.ok(draw(stripOf(`replicas=9&${FAILOVER}`, 1000), 820, 145).height <= 145);
 });
 
-test("the axis is in seconds for a short run, and in minutes for a long one", () => {
+test("the axis is in seconds, however long the run", () => {
   const second = (from, to) => axisTicks(from, to, 1300)[1].text;
   const texts = [second(0, 1500), second(700, 750), second(60_000, 66_000), second(0, 720_000)];
-  assert.deepEqual(texts, ["2 s", "7.05 s", "10:05", "10 min"]);
+  assert.deepEqual(texts, ["2 s", "7.05 s", "605 s", "1000 s"]);
 });
 
 test("the key names each fault of a link or a packet, and no other", () => {
