@@ -276,9 +276,10 @@ impl RemoteClient {
         (self.settings.is_none() && !errors.is_empty()).then(|| anyhow!(errors.join("; ")))
     }
 
-    /// Sends an operator's order once. It is lost if the replica is down.
+    /// Sends an operator's order once. It is lost if the replica is down, because it may be superseded by the time of
+    /// the next connection.
     pub(crate) fn order(&self, to: ReplicaId, order: &Control) {
-        if let Some(link) = self.links.get(usize::from(to.0)) {
+        if let Some(link) = self.links.get(usize::from(to.0)).filter(|it| it.is_up()) {
             link.socket.send(&self.codec.encode_custom(order));
         }
     }

@@ -1,12 +1,14 @@
 //! Spares, changes of members and `step-down`: by hand, and in a share URL.
 
 use std::fs;
+use std::net::TcpListener;
 
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::json;
+use vsr_node::wire::{self, Control};
 
 use crate::cluster::{link, play};
-use crate::harness::{Nodes, error_of, wait_for};
+use crate::harness::{CLUSTER, Nodes, error_of, read_record, wait_for};
 
 /// Every quorum of the final members needs the added one for as long as R1 is down.
 #[test]
@@ -156,6 +158,28 @@ fn a_suspended_command_stays_superseded_after_every_machine_has_restarted() {
         assert_eq!(earlier.0.wait().unwrap().code(), Some(1));
         nodes.wait_for_text("earlier", "superseded this one");
         nodes.wait_for_configuration(member, configuration);
+    }
+}
+
+/// An order that waited for a connection could outlast a suspension, and give a restarted machine the old ticket.
+#[test]
+fn a_machine_gets_no_order_before_it_has_greeted() {
+    let mut nodes = Nodes::new("members=0").format_and_start();
+    nodes.kill(2);
+    let _command = nodes.spawn_client("members 02", "command");
+    nodes.wait_for_text("command", "R2");
+    let address = ("127.0.0.1", nodes.ports[2]);
+    let listener = wait_for("R2's port", || TcpListener::bind(address).ok());
+    let codec = wire::codec(CLUSTER);
+    let is_poll = |record: Option<Vec<u8>>| {
+        record.is_some_and(|it| matches!(codec.decode_custom(&it), Ok(Control::RequestStatus)))
+    };
+    let mut stream = wait_for("the command's connection", || {
+        let (mut stream, _) = listener.accept().unwrap();
+        is_poll(read_record(&mut stream)).then_some(stream)
+    });
+    for _ in 0..4 {
+        assert!(is_poll(read_record(&mut stream)));
     }
 }
 
