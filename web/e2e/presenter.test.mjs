@@ -84,12 +84,16 @@ test("Page Down answers a card that waits for the reader, and Page Up returns to
   const { page } = person;
   await person.open("v=1&story=survive", "?present=1");
   const answer = page.locator("vsr-card").getByRole("heading", { name: "It survived" });
-  for (let presses = 0; !(await answer.isVisible()); presses += 1) {
-    assert.ok(presses < 20, "the answer comes");
+  for (let presses = 0; (await storyState(page)).step !== "outcome"; presses += 1) {
+    assert.ok(presses < 20, "the card is answered");
     await page.keyboard.press("PageDown");
     await person.stands();
     assert.deepEqual(await overflows(page), []);
   }
+  // This press waits for the search for outcomes, which may outlast any number of further presses.
+  await page.keyboard.press("PageDown");
+  await answer.waitFor();
+  assert.deepEqual(await overflows(page), []);
   await isClean(person, "presenter mode");
   await page.keyboard.press("PageUp");
   await person.button("Crash the primary").waitFor();
