@@ -3,8 +3,14 @@
 import { downloadModule } from "../sim/download.js";
 
 export function downloadEarly() {
-  const bar = () => document.querySelector("progress");
-  const download = downloadModule(ENGINE, new URL("assets/", location.href).href, undefined, (fraction) => bar()?.setAttribute("value", String(fraction)));
+  let progress = 0;
+  const showProgress = () => document.querySelector("progress")?.setAttribute("value", String(progress));
+  // The download can end before the bar is parsed.
+  document.addEventListener("readystatechange", showProgress, { once: true });
+  const download = downloadModule(ENGINE, new URL("assets/", location.href).href, undefined, (fraction) => {
+    progress = fraction;
+    showProgress();
+  });
   // Suppress an unhandled rejection. The page reports the failure when it awaits this promise.
   download.catch(() => {});
   return download;

@@ -63,13 +63,26 @@ test("the loading screen has its title, replicas and button where the first card
   await close();
 });
 
-test("a shared run does not load behind the opening's image, and a pressed embed shows its progress", async () => {
+test("a shared run does not load behind the opening's image, and shows a download that ended before the body", async () => {
   const { page, close } = await site.open();
-  const held = [];
-  await page.route("**/sim-glue-*", (route) => held.push(route));
+  await page.route("**/sim-glue-*", () => {});
+  const parser = new Promise((resolve) => void page.route("**/block-parser.js", resolve));
+  await page.route("**/boot-*", async (route) => {
+    const boot = await (await route.fetch()).text();
+    await route.fulfill({ contentType: "text/javascript", body: `${boot};document.write('<script src="block-parser.js"></script>')` });
+  });
   await page.goto(`${site.url}#v=1&replicas=5`, { waitUntil: "commit" });
+  const blocked = await parser;
+  await page.evaluate(async () => (await window.earlyEngine).verified);
+  await blocked.fulfill({ contentType: "text/javascript", body: "" });
   await page.locator('progress[value="1"]').waitFor();
   await page.getByRole("img", { name: /cluster/ }).waitFor({ state: "hidden" });
+  await close();
+});
+
+test("a pressed embed shows its progress", async () => {
+  const { page, close } = await site.open();
+  await page.route("**/sim-glue-*", () => {});
   await page.goto(`${site.url}embed.html#v=1&replicas=5`);
   let downloads = 0;
   page.on("request", (request) => (downloads += Number(request.url().includes(".wasm"))));
