@@ -180,13 +180,14 @@ export class Logs extends Panel {
     const tabStop = this.#targetAt(this.#nearest(this.#tabStop));
     const lit = litOp(this.state);
     const cells = targets.map((target, column) => {
-      const { left, right, top, bottom, text } = target;
+      const { left, right, top, bottom, text, disc } = target;
+      const ring = disc && svg`<circle aria-hidden="true" cx=${disc.x} cy=${disc.y} r=${disc.radius} />`;
       const op = opOf(target);
       return svg`<rect role=${column === 0 ? "rowheader" : "cell"} aria-label=${text}
         aria-current=${isSelected(this.state.selection.target, target, column) || nothing}
         class=${op !== null && op === lit ? "lit" : ""} tabindex=${target === tabStop ? 0 : -1}
         data-row=${row} data-column=${column} data-op=${op ?? nothing}
-        x=${left - 1.5} y=${top - 1.5} width=${right - left + 3} height=${bottom - top + 3} rx="6"/>`;
+        x=${left - 1.5} y=${top - 1.5} width=${right - left + 3} height=${bottom - top + 3} rx="6"/>${ring}`;
     });
     return svg`<g role="row">${cells}</g>`;
   }

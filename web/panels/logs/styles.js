@@ -59,11 +59,23 @@ export const logsStyles = css`
     cursor: pointer;
     outline-offset: 0;
   }
-  .targets :is(.lit, rect:hover) {
+  .targets rect:not(:focus-visible) {
+    outline: none;
+  }
+  /* A replica is marked by the ring that follows its target. */
+  .targets circle {
+    fill: none;
+  }
+  .targets [role="rowheader"] {
+    stroke-opacity: 0;
+  }
+  .targets :is(.lit, rect:hover),
+  .targets rect:hover + circle {
     stroke: var(--ink);
     stroke-width: 1.2;
   }
-  .targets rect[aria-current="true"] {
+  .targets rect[aria-current="true"],
+  .targets rect[aria-current="true"] + circle {
     stroke: var(--ink);
     stroke-width: 3;
   }

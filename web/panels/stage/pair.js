@@ -178,7 +178,7 @@ function stateOf(run, parted) {
   if (!verdict) return nothing;
   const { state, label, detail } = verdict;
   return html`<span class="state" data-verdict=${state} title=${detail || nothing}>${verdictIcon(state)} ${label}</span>
-    ${parted === null ? nothing : html`<span class="soft small">${parted === 0 ? "logs differ" : `logs diverge at op ${parted}`}</span>`}`;
+    ${parted === null ? nothing : html`<span class="soft small">${parted === 0 ? "runs differ" : `runs differ from op ${parted}`}</span>`}`;
 }
 
 /** @param {string} text */

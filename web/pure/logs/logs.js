@@ -49,7 +49,7 @@ export function logsGrid(data, width) {
   const notes = [
     repairsText(repairs),
     ...logs.map((_, id) => truncationText(changes.truncated, id)),
-    focus.divergence ? `The two runs’ logs diverge at op ${focus.divergence}.` : "",
+    focus.divergence ? `The two runs differ from op ${focus.divergence}.` : "",
     changes.timestamps.length > 0 ? "“time” is the op’s timestamp minus the previous op’s." : "",
   ];
   return {

@@ -65,10 +65,11 @@ export function logsPicture(data, form) {
 export const wantedHeight = (data, width) => layOut(gridOf(data, width), data, { width, height: 0 }).wantedHeight;
 
 /** @param {Grid} grid @param {number} index @param {Layout} layout @returns {Target[]} */
-function rowTargets({ rows, starts }, index, { names, tilesLeft, columns, sides, boxOf }) {
+function rowTargets({ rows, starts }, index, { names, tilesLeft, columns, sides, radius, hasCaptions, boxOf }) {
   const row = rows[index];
   const replica = row.id ?? null;
-  const heading = { ...boxOf(index, { left: names.left, right: tilesLeft }), replica, text: row.text };
+  const disc = row.disc && { ...discCentre(boxOf(index, names), hasCaptions), radius };
+  const heading = { ...boxOf(index, { left: names.left, right: tilesLeft }), replica, disc, text: row.text };
   if (row.placeholder !== undefined) return [heading];
   const tiles = columns.map(({ from, through, ...column }) => {
     const target = { ...boxOf(index, column), replica, span: { from, through } };
@@ -164,13 +165,20 @@ function drawYou({ rows }, { focus: { you } }, { names, radius, gap, hasCaptions
 }
 
 /** @param {Row} row @param {Box} box @param {Layout} layout @param {Palette} colours */
-function drawDisc({ disc, id = 0 }, box, { radius, hasCaptions }, colours) {
+function drawDisc({ disc, isViewUnknown, id = 0 }, box, { radius, hasCaptions }, colours) {
   if (!disc) return "";
-  const { x, y } = centreOf(box);
-  if (hasCaptions) return at({ x: x - 4, y: y - 8 }, drawReplica({ ...disc, commit: 0 }, radius, colours, id));
+  const centre = discCentre(box, hasCaptions);
+  if (hasCaptions) return at(centre, drawReplica({ ...disc, commit: 0 }, radius, colours, id));
+  const paint = isViewUnknown ? { ...colours, views: [], ink: colours.soft } : colours;
   // A disc that is drawn small and then enlarged has no caption.
   const drawn = Math.min(radius, DETAIL.role - 0.1);
-  return at({ x, y }, drawReplica(disc, drawn, colours, id), `scale(${(radius / drawn).toFixed(2)})`);
+  return at(centre, drawReplica(disc, drawn, paint, id), `scale(${(radius / drawn).toFixed(2)})`);
+}
+
+/** @param {Box} box @param {boolean} hasCaption */
+function discCentre(box, hasCaption) {
+  const { x, y } = centreOf(box);
+  return hasCaption ? { x: x - 4, y: y - 8 } : { x, y };
 }
 
 /** @param {Grid} grid @param {Target[]} targets @param {Layout} layout @param {Palette} colours */

@@ -113,6 +113,8 @@ export type Row = {
   placeholder?: string | undefined;
   isDown?: boolean;
   isWinner?: boolean;
+  /** Its disc is grey. */
+  isViewUnknown?: boolean;
   tile(op: number): Tile;
   describe(op: number): string;
 };
@@ -161,7 +163,14 @@ export type Grid = {
 export type Form = { width: number; height: number; colours: Palette; inset?: number };
 
 /** A tile or fold has a `span`. */
-export type Target = Box & { text: string; replica: number | null; span?: Span; tile?: Tile };
+export type Target = Box & {
+  text: string;
+  replica: number | null;
+  span?: Span;
+  tile?: Tile;
+  /** Where a row's heading has its replica. */
+  disc?: { x: number; y: number; radius: number } | undefined;
+};
 
 export type Drawing = {
   markup: string;

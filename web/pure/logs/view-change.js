@@ -92,7 +92,9 @@ function senderRow({ replicas }, { rows, ops, view }, id) {
   return {
     id,
     // The view change may be long past, so the disc does not show the replica's present role.
-    disc: { ...replicas[id], role: standing === "down" ? "crashed" : "backup", view: isAbsent(sender) ? view : log_view },
+    disc: { ...replicas[id], role: standing === "down" ? "crashed" : "backup", view },
+    // A sender has entered the new view. The new primary knows nothing of the others.
+    isViewUnknown: isAbsent(sender),
     name: `R${id}`,
     text: `R${id}${compared}: ${STANDINGS[standing]}`,
     placeholder: isAbsent(sender) ? `${standing === "down" ? "down, " : ""}log not received` : undefined,

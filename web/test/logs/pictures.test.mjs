@@ -223,3 +223,10 @@ test("markup and control characters in a message stay text in an image of the lo
   const data = readLogs(sourceOf(run), frame, { mode: "logs", view: null, ops: null });
   assert.ok(drawLogs(data, DESKTOP).markup.includes(">&#60;b&#62;&#38;\ufffd</text>"));
 });
+
+test("in a view change, the senders have the new view's colour, and a silent replica has none", () => {
+  const { markup } = drawLogs(read(runAt("v=1&load=0.1&act=100.cut.0-12", 700), "view-change"), DESKTOP);
+  const colourOf = (id) => new RegExp(`<text[^>]* fill="([^"]+)"[^>]*>R${id}<`).exec(markup)?.[1];
+  const { soft, views } = DESKTOP.colours;
+  assert.deepEqual([0, 1, 2].map(colourOf), [soft, views[1], views[1]]);
+});
