@@ -515,6 +515,8 @@ export type DiagnosedFrame = {
   decisions: Array<Decision>,
   /** The client that sends only what the user types. */
   own_client: ClientId | null,
+  /** The goals of free play that the user has reached in the selected group, oldest first. */
+  goals: Array<FreePlayGoal>,
   /** By replica, what its view number stands for. */
   views: Array<ViewParts>,
   /** The same for the view of the diagnosis. */
@@ -744,6 +746,8 @@ export type ExperimentRow = {
   metric: Metric,
   /** One per variant. */
   cells: Array<ExperimentCell>,
+  /** Whether another row says much the same, so that a short table can leave it out. */
+  is_detail: boolean,
 };
 
 /** Lost ops and violations come first, and then the figures that clients feel and that differ most. */
@@ -955,6 +959,13 @@ export type FrameTables = {
   aliases: Array<[string, string]>,
 };
 
+/** A goal of free play. */
+export type FreePlayGoal = "new-primary"
+  | "two-primaries"
+  | "stall"
+  | "truncation"
+  | "state-transfer";
+
 /** A summary of one consensus group across all replicas. */
 export type GroupFrame = {
   id: GroupId,
@@ -1034,7 +1045,7 @@ export type Impact = {
   lost: string,
   /** Such as `95 reads`, or empty. */
   reads: string,
-  /** The remaining replies, such as `1 registration, 2 refusals`, or empty. */
+  /** The remaining replies, such as `1 registration, 2 expected errors`, or empty. */
   others: string,
   /** The two parts of `others`. Each may be empty. */
   registrations: string,
@@ -2192,6 +2203,10 @@ export type Report = {
 }
   | {
   "kind": "over"
+}
+  | {
+  "kind": "survived",
+  survival: Survival,
 };
 
 /** A client's sequence number for a request. It increases within a session. */
@@ -2819,6 +2834,10 @@ export type StripFault = {
   until: Tick | null,
   /** The lanes on which it is drawn. Empty for the clients' lane. */
   replicas: ReplicaSet,
+  /** Whether it affects links or a packet. */
+  is_network: boolean,
+  /** The sender's and the receiver's lane, for each directed link that it affects. */
+  links: Array<[string, string]>,
   /** Null for an action that does not last. */
   kind: string | null,
   icon: FaultIcon,
@@ -2840,7 +2859,7 @@ export type StripHeadline = {
   lost: string,
   /** Such as `95 reads`, or empty. */
   reads: string,
-  /** The remaining replies, such as `1 registration, 2 refusals`, or empty. */
+  /** The remaining replies, such as `1 registration, 2 expected errors`, or empty. */
   others: string,
   /** The two parts of `others`. Each may be empty. */
   registrations: string,
@@ -2885,6 +2904,21 @@ export type SuperblockCopyView = {
   commit_max: Op | null,
   checkpoint: Op | null,
   incarnation: Incarnation | null,
+};
+
+/** What the seeds that passed went through, in total. */
+export type Survival = {
+  crashes: number,
+  lost_packets: number,
+  disk_faults: number,
+  view_changes: number,
+  commits: number,
+  /** Actions that were impossible at their tick. */
+  skipped_actions: number,
+  /** Seeds whose faults destroyed acknowledged ops, which is no violation. */
+  seeds_with_loss: number,
+  /** Seeds that ended in an expected stall. */
+  seeds_stalled: number,
 };
 
 /** The time for which one reason suspended the check of a liveness invariant. Unstable. */

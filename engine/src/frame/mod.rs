@@ -87,6 +87,7 @@ use crate::diagnosis::{self, faults, stall};
 use crate::explain::outlook::{Outlook, Reach};
 use crate::ids::{Checksum, ClientId, REPLICAS_MAX, ReplicaId, Tick, View};
 use crate::oracle::{Check, Suspension};
+use crate::run::goals::FreePlayGoal;
 use crate::run::{MutationState, Simulation, Verdict};
 use crate::scenario::Shards;
 use crate::sim::Quiesce;
@@ -176,6 +177,8 @@ pub struct DiagnosedFrame {
     decisions: Vec<decisions::Decision>,
     /// The client that sends only what the user types.
     own_client: Option<ClientId>,
+    /// The goals of free play that the user has reached in the selected group, oldest first.
+    goals: Vec<FreePlayGoal>,
     /// By replica, what its view number stands for.
     views: Vec<ViewParts>,
     /// The same for the view of the diagnosis.
@@ -272,6 +275,7 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
     DiagnosedFrame {
         lags: lags.collect(),
         decisions: decisions::decisions(sim),
+        goals: sim.goal_log.reached_in(sim.selected_group()),
         own_client: sim.run().deployment().own_client(),
         views: Vec::from_iter(
             frame

@@ -2,6 +2,7 @@
 
 use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
 use crate::machine::codec::Command;
+use crate::run::goals::has_two_primaries;
 use crate::scenario::challenge::{Challenge, Term};
 use crate::scenario::{Baseline, ObservedCluster, ReplicaFacts};
 use crate::sim::Simulator;
@@ -44,7 +45,7 @@ impl GoalTracker {
     pub(crate) fn holds(&self, term: &Term, simulator: &Simulator) -> bool {
         match term {
             Term::Script(awaited) => awaited.holds(simulator, &self.baseline),
-            Term::TwoPrimaries => running(simulator).filter(|it| it.primary).count() >= 2,
+            Term::TwoPrimaries => has_two_primaries(simulator, GROUP_PARTITION_0),
             Term::NoCommits => !self.has_just_committed,
             Term::LostWrite => {
                 let record = simulator.world().record.borrow();

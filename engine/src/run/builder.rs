@@ -29,6 +29,7 @@ impl Simulation {
             violations_seen: 0,
             stuck_quote: String::new(),
             quorum_log: Default::default(),
+            goal_log: Default::default(),
             selected: GROUP_PARTITION_0,
         })
     }

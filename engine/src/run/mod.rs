@@ -9,6 +9,7 @@ mod time;
 mod actions;
 mod card_stops;
 mod events;
+pub(crate) mod goals;
 #[cfg(test)]
 mod golden_tests;
 mod moments;
@@ -58,6 +59,7 @@ pub struct Simulation {
     /// The diagnosis at the moment when convergence failed.
     stuck_quote: String,
     pub(crate) quorum_log: QuorumLog,
+    pub(crate) goal_log: goals::GoalLog,
     /// The consensus group that queries describe. It does not affect the run.
     selected: GroupId,
 }

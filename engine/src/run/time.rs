@@ -165,10 +165,11 @@ impl Simulation {
         }
     }
 
-    /// Keeps what only this moment shows: whether there is a quorum, and the blockers of a new liveness violation.
+    /// Keeps what only this moment shows: the quorum, the goals reached, and the blockers of a new liveness violation.
     #[inline]
     fn diagnose_tick(&mut self) {
         self.quorum_log.observe(&self.simulator);
+        self.goal_log.observe(&self.simulator);
         while self.violations_seen < self.record().oracles.violations().len() {
             self.quote_diagnosis(self.violations_seen);
             self.violations_seen += 1;

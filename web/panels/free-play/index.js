@@ -5,3 +5,4 @@ import "../story/decision.js";
 import "../timeline/groups.js";
 import "../timeline/run-bar.js";
 import "./totals.js";
+import "./try-this.js";

@@ -1,0 +1,64 @@
+/** The titles and hints of “Try this”. The engine judges the goals. */
+
+/** @import { FreePlayGoal } from "../engine-types.js" */
+/** @import { Frame } from "../types.js" */
+
+/**
+ * @typedef {object} GoalText
+ * @property {FreePlayGoal} id
+ * @property {string} title
+ * @property {(frame: Frame) => string} hint
+ * @property {string} lesson replaces the hint once the goal is reached
+ */
+
+/** @type {GoalText[]} */
+export const GOALS = [
+  {
+    id: "new-primary",
+    title: "replace the primary",
+    hint: ({ diagnosis }) => `Backups vote for a new view when the heartbeats stop. Crash R${diagnosis.primary}, and wait.`,
+    lesson: "That was a view change. The new primary built its log from the logs of a quorum.",
+  },
+  {
+    id: "two-primaries",
+    title: "have two primaries at once",
+    hint: ({ diagnosis }) => `R${diagnosis.primary} must stay up, and not hear of the next view. Partition it from the others.`,
+    lesson: "They were primaries of different views. A primary commits only with a quorum in its own view.",
+  },
+  {
+    id: "stall",
+    title: "stall it without a crash",
+    hint: () => "Keep a request waiting for 10 s with no commit, while every replica is up. What if no side has a quorum?",
+    lesson: "Running is not enough. A commit needs a client, a primary and a quorum that can work together.",
+  },
+  {
+    id: "truncation",
+    title: "get your write truncated",
+    hint: truncationHint,
+    lesson: "The new view’s log lacked that entry, so it was dropped. A client retries until it has a reply.",
+  },
+  {
+    id: "state-transfer",
+    title: "make a backup need a snapshot",
+    hint: ({ knobs }) => `A WAL keeps ${knobs.journal_slots} ops. Crash a backup, and heal once it has missed more.`,
+    lesson: "That was a state transfer. The log alone could not bring the replica up to date.",
+  },
+];
+
+/** @param {Frame} frame */
+function truncationHint({ diagnosis, data }) {
+  const pending = data.writes.filter(({ state, text }) => state === "pending" && text !== null);
+  const stranded = pending.findLast(({ entry }) => entry && diagnosis.stale_primaries.includes(entry.primary));
+  if (stranded) return `Your “${stranded.text}” is on a stale primary, which cannot commit it. What if you heal?`;
+  return `Partition R${diagnosis.primary} and your client from the rest, and send a word. Heal once there is a new primary.`;
+}
+
+/** @param {GoalText} goal @param {Frame} frame @returns {string} what pressing the goal shows */
+export function hintOf({ id, hint, lesson }, frame) {
+  if (frame.goals.includes(id)) return lesson;
+  const { members } = frame.membership;
+  if (id !== "stall" && members.length < 3) return "This cluster cannot spare a replica. Choose at least 3 in Settings.";
+  const down = members.find((member) => !frame.replicas[member].up);
+  const needsAllUp = id !== "new-primary" && id !== "state-transfer";
+  return needsAllUp && down !== undefined ? `Restart R${down} first. ${hint(frame)}` : hint(frame);
+}
