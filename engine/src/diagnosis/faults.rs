@@ -2,8 +2,9 @@
 
 use serde::Serialize;
 
-use crate::ids::{Process, TICK_MICROS, Tick};
+use crate::ids::{Process, Tick};
 use crate::process_set::{PROCESSES_MAX, ProcessSet};
+use crate::scenario::duration::duration_text;
 use crate::scenario::fault::Impact;
 use crate::scenario::{Links, Verb};
 use crate::sim::Simulator;
@@ -197,7 +198,7 @@ fn label(span: &Span, extent: Extent) -> String {
     };
     let detail = match kind.impact() {
         _ if !messages.is_empty() => format!(" {}", message_names(messages)),
-        Impact::Slows => format!(" {} ms", amount * TICK_MICROS / 1_000),
+        Impact::Slows => format!(" {}", duration_text(amount)),
         _ => String::new(),
     };
     let place = group

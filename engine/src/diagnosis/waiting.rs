@@ -377,7 +377,7 @@ impl Waiting {
         let mut this = match (outcome, outcome.awaited()) {
             (MergeOutcome::AwaitingVotes { have, need }, _) => Self::on(
                 &for_more(have, need, "log"),
-                &tally(replica, senders, "A view change", need),
+                &tally(replica, senders, "Starting the view needs logs", need),
             ),
             (MergeOutcome::Undecidable { op }, _) => {
                 let text =
@@ -419,7 +419,7 @@ impl Waiting {
                 (
                     Self {
                         needs_disk,
-                        ..Self::on(&what, &tally(replica, have, "A commit", need))
+                        ..Self::on(&what, &tally(replica, have, "A commit needs acks", need))
                     },
                     have,
                 )
@@ -427,7 +427,7 @@ impl Waiting {
             AbdicationCause::TooFewForHandover { have, need } => (
                 Self::on(
                     &for_more(have.len(), need, "response"),
-                    &tally(replica, have, "A change of members", need),
+                    &tally(replica, have, "A change of members needs responses", need),
                 ),
                 have,
             ),
@@ -529,16 +529,16 @@ fn for_more(have: u8, need: u8, noun: &str) -> String {
     )
 }
 
-/// Formats as `A commit needs 2 of 3, and it has only its own.`
-fn tally(replica: &Replica, have: ReplicaSet, purpose: &str, need: u8) -> String {
+/// Formats as `A commit needs acks from 2 of 3 replicas, and it has only its own.`
+fn tally(replica: &Replica, have: ReplicaSet, needs: &str, need: u8) -> String {
     let whose = match have.len() {
-        0 => "none".into(),
+        0 => "none of them yet".into(),
         1 if have.contains(replica.config().replica) => "only its own".into(),
         1 => format!("only {have}’s"),
         _ => format!("those of {have}"),
     };
     format!(
-        "{purpose} needs {need} of {}, and it has {whose}.",
+        "{needs} from {need} of {}, and it has {whose}.",
         count(replica.members().len().into(), "replica")
     )
 }

@@ -67,8 +67,14 @@ impl Footprint {
     }
 
     fn of_action(verb: Option<Verb>) -> Self {
+        // A packet between replicas belongs to its receiver, and any other to the clients.
+        let packet = verb.and_then(packet_of);
+        let receiver = packet.and_then(|it| it.from.replica().and(it.to.replica()));
         Self {
-            replicas: verb.and_then(Verb::victim).into_iter().collect(),
+            replicas: receiver
+                .or(verb.and_then(Verb::victim))
+                .into_iter()
+                .collect(),
             icon: match verb.map(Verb::effect) {
                 _ if matches!(verb, Some(Verb::Drop(_))) => FaultIcon::Drop,
                 _ if matches!(verb, Some(Verb::Dup(_))) => FaultIcon::Duplicate,
@@ -122,6 +128,27 @@ impl Footprint {
     pub(super) fn takes_out(&self, replica: ReplicaId) -> bool {
         self.is_total && self.replicas.contains(replica)
     }
+}
+
+fn packet_of(verb: Verb) -> Option<PacketName> {
+    match verb {
+        Verb::Drop(name) | Verb::Dup(name) | Verb::Deliver(name) | Verb::DelayPacket(name, _) => {
+            Some(name)
+        }
+        _ => None,
+    }
+}
+
+/// The directed links of a fault, or the link of the packet that an action hit.
+pub(super) fn links_of(incident: &Incident) -> Vec<(Process, Process)> {
+    if incident.fault.is_some_and(|it| it.kind.is_on_link()) {
+        return incident.targets.clone();
+    }
+    let packets = incident
+        .origins
+        .iter()
+        .filter_map(|it| packet_of(it.action.verb));
+    packets.map(|it| (it.from, it.to)).collect()
 }
 
 /// Whether a replica with this fault can persist nothing, or a link with it delivers nothing.

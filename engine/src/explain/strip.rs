@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use serde::Serialize;
 
-use super::footprint::{FaultIcon, Footprint, label};
+use super::footprint::{FaultIcon, Footprint, label, links_of};
 use super::lanes::{LaneWait, timeouts, transfer_loops};
 use super::outage::{shared_outages, tenths};
 use crate::collections::sort_by_key;
@@ -64,7 +64,7 @@ pub(super) struct Headline {
     lost: String,
     /// Such as `95 reads`, or empty.
     reads: String,
-    /// The remaining replies, such as `1 registration, 2 refusals`, or empty.
+    /// The remaining replies, such as `1 registration, 2 expected errors`, or empty.
     others: String,
     /// The two parts of `others`. Each may be empty.
     registrations: String,
@@ -117,6 +117,10 @@ pub struct StripFault {
     pub until: Option<Tick>,
     /// The lanes on which it is drawn. Empty for the clients' lane.
     pub replicas: ReplicaSet,
+    /// Whether it affects links or a packet.
+    is_network: bool,
+    /// The sender's and the receiver's lane, for each directed link that it affects.
+    links: Vec<(String, String)>,
     /// Null for an action that does not last.
     #[cfg_attr(test, ts(as = "Option<String>"))]
     kind: Option<FaultKind>,
@@ -166,7 +170,8 @@ impl Headline {
         let refusals = activity.replies - activity.writes - activity.reads - activity.registrations;
         let [registrations, refusals] = [
             (activity.registrations, "registration"),
-            (refusals, "refusal"),
+            // The workload sends some invalid requests on purpose.
+            (refusals, "expected error"),
         ]
         .map(|(number, noun)| (number > 0).then(|| count(number, noun)));
         let others = [registrations.as_deref(), refusals.as_deref()];
@@ -178,7 +183,9 @@ impl Headline {
             lost: match lost {
                 0 if is_violated => violation_harm(sim),
                 0 => "0 lost".into(),
-                _ => count(lost, "acknowledged op") + " lost",
+                // Reads and registrations are ops too.
+                _ if lost > activity.writes => count(lost, "op") + " lost (not only writes)",
+                _ => count(lost, "op") + " lost",
             },
             reads: match record.activity.reads {
                 0 => String::new(),
@@ -283,11 +290,17 @@ fn fault(incident: &Incident, replicas: u8, now: Tick) -> StripFault {
         .first()
         .map(|it| it.action.to_string())
         .unwrap_or_default();
+    let links = links_of(incident);
     StripFault {
         id: incident.id,
         from: incident.from,
         until: drawn_until(incident, now),
         replicas: footprint.replicas,
+        is_network: !links.is_empty(),
+        links: links
+            .iter()
+            .map(|(from, to)| (from.to_string(), to.to_string()))
+            .collect(),
         kind: incident.fault.map(|it| it.kind),
         icon: footprint.icon,
         word: footprint.word,
@@ -480,7 +493,7 @@ mod tests {
         assert_eq!(headline(url), "1 read; 1 write acknowledged, 0 lost");
         let wiped =
             format!("{url}_200.crash.0_200.crash.1_200.crash.2_201.wipe.0_201.wipe.1_201.wipe.2");
-        assert!(headline(&wiped).ends_with("acknowledged ops lost"));
+        assert!(headline(&wiped).ends_with("ops lost (not only writes)"));
         assert!(headline("story=a5&mutations=M03").ends_with("an invariant is violated"));
         assert!(headline("story=two-logs&act=1684.mutate.M06").ends_with("at least 1 lost"));
         assert!(!headline("plane=metadata").contains("; 0"));

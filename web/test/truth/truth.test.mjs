@@ -229,7 +229,7 @@ test("a fixed delay has a chip, and Heal removes it", async () => {
   const { chips, frame } = await look("act=100.delay.0to1.300.exact_150.crash.2", 200);
   assert.deepEqual(
     chips.map(({ label }) => label),
-    ["R0 → R1 fixed latency 3000 ms", "R2 crashed"],
+    ["R0 → R1 fixed latency 3 s", "R2 crashed"],
   );
   assert.deepEqual(frame.heal, ["heal", "restart.2"]);
 });

@@ -201,10 +201,15 @@ fn effect(kind: MessageType, responses: &[&EventKind]) -> (ArrowEffect, Option<S
         .iter()
         .find(|event| MomentKind::of(event) == Some(MomentKind::Refusal))
     {
-        Some(EventKind::Noted { note, .. }) => (
-            ArrowEffect::Refused,
-            refusal_label(note).or_else(|| Some("refused".into())),
-        ),
+        Some(EventKind::Noted { replica, note, .. }) => {
+            // The reason is in the receiver's words, and must not pass for the message's contents.
+            let quoted =
+                refusal_label(note).map(|reason| format!("R{replica} refused (“{reason}”)"));
+            (
+                ArrowEffect::Refused,
+                quoted.or_else(|| Some("refused".into())),
+            )
+        }
         _ => (ArrowEffect::Counted, None),
     }
 }

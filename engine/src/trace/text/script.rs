@@ -1,6 +1,7 @@
 //! Descriptions of script actions, triggers and expectations.
 
 use super::labels::{self, ticks};
+use crate::scenario::duration::duration_text;
 use crate::scenario::words::describe_condition;
 use crate::scenario::{Action, GroupCondition, GroupName, StoryAction, Trigger, Verb};
 use crate::vsr::message::Frame;
@@ -45,7 +46,9 @@ pub(crate) fn describe_packet_action(verb: Verb, frame: &Frame) -> Option<String
         Verb::Drop(_) => "drop",
         Verb::Dup(_) => "duplicate",
         Verb::Deliver(_) => "immediately deliver",
-        Verb::DelayPacket(_, wait) => &format!("add {} of delay to", ticks(u64::from(wait))),
+        Verb::DelayPacket(_, wait) => {
+            &format!("add {} of delay to", duration_text(u64::from(wait)))
+        }
         _ => return None,
     };
     let (from, to) = (labels::process(frame.from), labels::process(frame.to));
@@ -112,8 +115,8 @@ mod tests {
                 "mute.2-01",
                 "block messages from R2 to R0 and R1 (one-way partition)",
             ),
-            ("clog.0to2.200", "clog the link from R0 to R2 for 200 ticks"),
-            ("clog.0to2.1", "clog the link from R0 to R2 for 1 tick"),
+            ("clog.0to2.200", "clog the link from R0 to R2 for 2 s"),
+            ("clog.0to2.1", "clog the link from R0 to R2 for 10 ms"),
             (
                 "filter.0to1.Prepare-Commit",
                 "drop Prepare and Commit messages from R0 to R1",

@@ -335,7 +335,7 @@ fn describes_actions_crashes_and_client_events() {
         &expect![[r#"
             Fault | action: crash R2
             Fault (big) | story: partition R0 and R1 from R2
-            Fault | fault injection: clog the link from R0 to R2 for 200 ticks
+            Fault | fault injection: clog the link from R0 to R2 for 2 s
             Fault (big) | quiesce phase: heal the network
             Fault | action: crash R2; rejected: 2 is down already
             Fault (big) | 2 crashed with no disk writes in flight

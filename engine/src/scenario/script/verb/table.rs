@@ -13,14 +13,14 @@ use crate::deployment::Region;
 use crate::ids::{ClientId, Op, ReplicaId};
 use crate::machine::codec::quoted;
 use crate::prng::Stream;
-use crate::scenario::duration::parse_duration;
+use crate::scenario::duration::{duration_text, parse_duration};
 use crate::scenario::fault::FaultKind::*;
 use crate::scenario::mutations::parse_mutation;
 use crate::scenario::problem::{Problem, parse_u32};
 use crate::scenario::rate::{millionths_to_text, parse_rate};
 use crate::scenario::regions::parse_region;
 use crate::scenario::script::targets::*;
-use crate::scenario::script::words::{self, *};
+use crate::scenario::script::words::*;
 use crate::scenario::{Cluster, Condition, MessageText, Profile, Setting, Skew};
 use crate::vsr::ReplicaSet;
 use crate::vsr::kind::KindSet;
@@ -202,14 +202,14 @@ verbs! {
     [links, ticks] => Clog(links: Links = Links::parse(links)?, ticks: u32 = parse_ticks(ticks)?), ".{links}.{ticks}"
     => switch(ticks != 1, Clog), match ticks {
         0 => format!("clog the link from {} until healed", describe_links(links)),
-        _ => format!("clog the link from {} for {}", describe_links(links), words::ticks(ticks.into())),
+        _ => format!("clog the link from {} for {}", describe_links(links), duration_text(ticks.into())),
     },
     tool(Link, "clog.#.200", "Clog", "Queues a link’s packets for a while");
 
     /// Adds the given time to the random latency of these links. 0 removes any delay.
     "delay" ["delay.0to2.30"] "links and ticks"
     [links, ticks] => Delay(links: Links = Links::parse(links)?, ticks: u32 = parse_ticks(ticks)?), ".{links}.{ticks}"
-    => switch(ticks > 0, Delay), format!("delay the link from {} by {}", describe_links(links), words::ticks(ticks.into())),
+    => switch(ticks > 0, Delay), format!("delay the link from {} by {}", describe_links(links), duration_text(ticks.into())),
     menu(Link, "delay.#.20", "Delay a link", "Adds 200 ms of latency");
 
     /// Gives these links a fixed latency.
@@ -218,7 +218,7 @@ verbs! {
         links: Links = Links::parse(links)?,
         ticks: u32 = parse_duration(ticks, 1, ACTION_TICKS_MAX)?
     ), ".{links}.{ticks}.exact"
-    => Opens(FixedDelay), format!("fix the latency from {} at {}", describe_links(links), words::ticks(ticks.into()));
+    => Opens(FixedDelay), format!("fix the latency from {} at {}", describe_links(links), duration_text(ticks.into()));
 
     /// Sets the message types that these links drop, or `none`. With an op, adds a filter of `Prepare`, `PrepareOk`,
     /// `Reply` or `RepairPrepare` for that op only.
@@ -525,7 +525,7 @@ verbs! {
         packet: PacketName = PacketName::parse(link, number)?,
         ticks: u32 = parse_duration(ticks, 1, ACTION_TICKS_MAX)?
     ), ".{packet}.{ticks}"
-    => Packet, format!("delay {} by {}", describe_packet(packet), words::ticks(ticks.into()));
+    => Packet, format!("delay {} by {}", describe_packet(packet), duration_text(ticks.into()));
 
     /// Reads the messages that `send` wrote from one replica's executed state, at once. It bypasses the network, the
     /// log and the linearizability checker.
