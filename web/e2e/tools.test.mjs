@@ -79,6 +79,9 @@ for (const viewport of sized(SIZES.slice(-1), SIZES)) {
         await person.button("Close the side-by-side view").waitFor({ state: "detached" });
         await page.keyboard.press("Escape");
 
+        // Only a failing run has a failure probability. This one is long enough to stop its estimate.
+        await person.visit("v=1&mutations=M25&load=1&act=6000.cut.0c0-12_6800.heal&at=7000");
+        await page.keyboard.press("Escape");
         await menu("Find bugs");
         await view("Fuzz this run", "Find bugs");
         await press(person.button("Failure probability"));

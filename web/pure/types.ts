@@ -72,7 +72,7 @@ export type Packet = {
 
 /** The request that starts a worker job. The engine validates it. */
 export type Order =
-  | { kind: "sweep"; run: string; first: number; last: number; step: number; ticks: number; isAll?: boolean; isSingle: boolean }
+  | { kind: "sweep"; run: string; first: number; last: number; step: number; ticks: number; isAll?: boolean; isSingle: boolean; reportsSurvival?: boolean }
   | { kind: "shrink"; run: string; invariant?: string; isFaultsOnly?: boolean; seconds: number }
   | { kind: "search"; run: string; goal: string; tools: string; budget?: string; worker: number; workers: number; seconds: number; script?: string }
   | { kind: "compare"; run: string; vary: string; seeds: string; ticks: string; first: number; step: number }

@@ -4,20 +4,25 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { axisValues } from "../pure/analysis/axis.js";
 import { columnsOf } from "../pure/analysis/charts.js";
-import { fuzzedRun, groupFailures, sweepCommand, sweepText } from "../pure/analysis/fuzzing.js";
+import { faultPhaseTicks, fuzzedRun, groupFailures, sweepCommand, sweepText } from "../pure/analysis/fuzzing.js";
 import { answerOf } from "../pure/analysis/probability.js";
 import { squaresOf } from "../pure/bugs/field.js";
 
 const cluster = { replicas: 5, clients: 2, mutations: ["M03"] };
 
-test("fuzzing keeps the cluster and its disabled rules, and drops the user's actions", () => {
-  const link = "v=1&seed=7&replicas=5&clients=2&heartbeat=60&act=9.crash.0&at=20&hash=00";
-  assert.equal(fuzzedRun(link, cluster, "here"), "v=1&replicas=5&clients=2&heartbeat=60&mutations=M03");
-  assert.match(fuzzedRun(link, cluster, "storm"), /^v=1&replicas=5&clients=2&heartbeat=60&faults=heavy&.*&mutations=M03$/);
+test("fuzzing keeps the cluster, its disabled rules and the user's actions", () => {
+  const link = "v=1&seed=7&replicas=5&clients=2&heartbeat=60&act=9.crash.0_12.mutate.M03_15.pick.1.2&at=20&hash=00";
+  assert.equal(fuzzedRun(link, cluster, "here"), "v=1&replicas=5&clients=2&heartbeat=60&mutations=M03&act=9.crash.0");
+  assert.match(fuzzedRun(link, cluster, "storm"), /^v=1&replicas=5&clients=2&heartbeat=60&faults=heavy&.*&mutations=M03&act=9\.crash\.0$/);
   assert.equal(fuzzedRun(link, cluster, "all"), "v=1&mutations=M03");
   assert.equal(sweepCommand(["M03", "M09"], 5, 10), "workload-fuzz sweep --all --seeds 5..=14 --mutations M03-M09");
   assert.equal(fuzzedRun(link, cluster, "swarm"), "v=1&faults=swarm-4&mutations=M03");
   assert.equal(fuzzedRun("v=1&seed=211&story=a9", { ...cluster, mutations: [] }, "here"), "v=1&replicas=5&clients=2");
+});
+
+test("the fault phase outlasts the last action", () => {
+  const lengths = ["v=1", "v=1&act=9.crash.0", "v=1&act=9.crash.0_5000.heal"].map((run) => faultPhaseTicks(run, 4000));
+  assert.deepEqual(lengths, [4000, 4000, 6000]);
 });
 
 test("failures are named as failures, and later findings move no row", () => {

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use crate::fuzz::crash_points::{CaseResult, DiskOperation};
 use crate::fuzz::{Continuation, Hit};
-use crate::run::VerdictKind;
+use crate::run::{Simulation, VerdictKind};
 
 /// A message from a job to the page.
 #[derive(Debug, Serialize)]
@@ -70,6 +70,40 @@ pub enum Report {
     Refused { text: String },
     /// The job has finished.
     Over,
+    /// Precedes `Played`, for the same seeds, if the request has `reportsSurvival`.
+    Survived { survival: Survival },
+}
+
+/// What the seeds that passed went through, in total.
+#[derive(Debug, Default, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct Survival {
+    crashes: u64,
+    lost_packets: u64,
+    disk_faults: u64,
+    view_changes: u64,
+    commits: u64,
+    /// Actions that were impossible at their tick.
+    skipped_actions: u64,
+    /// Seeds whose faults destroyed acknowledged ops, which is no violation.
+    seeds_with_loss: u64,
+    /// Seeds that ended in an expected stall.
+    seeds_stalled: u64,
+}
+
+impl Survival {
+    /// Adds a finished run that passed.
+    pub fn add_run(&mut self, sim: &Simulation) {
+        let totals = sim.totals();
+        self.crashes += totals.crashes;
+        self.lost_packets += totals.lost;
+        self.disk_faults += totals.disk_faults;
+        self.view_changes += totals.view_changes;
+        self.commits += totals.commits;
+        self.skipped_actions += totals.acts_refused;
+        self.seeds_with_loss += u64::from(!sim.simulator().losses().is_empty());
+        self.seeds_stalled += u64::from(sim.verdict().kind == VerdictKind::Excused);
+    }
 }
 
 /// A seed that failed.

@@ -1,6 +1,6 @@
 //! The fuzzing job: runs a range of seeds and reports those that fail.
 
-use engine::bindings::job::{Finding, Report};
+use engine::bindings::job::{Finding, Report, Survival};
 use engine::frame::{ViolationFrame, violations};
 use engine::fuzz::rotation::SweepStrategy;
 use engine::fuzz::{FuzzOptions, FuzzRun};
@@ -28,6 +28,8 @@ pub(super) struct Sweep {
     /// Seeds finished since the last report.
     seeds: u32,
     found: Vec<Finding>,
+    /// `None` unless the request asks for it.
+    survival: Option<Survival>,
 }
 
 impl Sweep {
@@ -47,6 +49,10 @@ impl Sweep {
             running: None,
             seeds: 0,
             found: Vec::new(),
+            survival: order
+                .flag("reportsSurvival")
+                .unwrap_or(false)
+                .then(Survival::default),
         })
     }
 
@@ -77,7 +83,11 @@ impl Job for Sweep {
         let Some(finished) = self.running.take_if(|run| run.advance()) else {
             return Ok(false);
         };
-        self.found.extend(finding(self.next, finished.simulation()));
+        if let Some(failure) = finding(self.next, finished.simulation()) {
+            self.found.push(failure);
+        } else if let Some(survival) = &mut self.survival {
+            survival.add_run(finished.simulation());
+        }
         self.seeds += 1;
         let next = self.next.checked_add(self.step);
         self.next = next.unwrap_or(u32::MAX);
@@ -90,6 +100,9 @@ impl Job for Sweep {
     fn flush(&mut self, emit: &mut dyn FnMut(&Report)) {
         if self.seeds == 0 {
             return;
+        }
+        if let Some(survival) = self.survival.as_mut().map(std::mem::take) {
+            emit(&Report::Survived { survival });
         }
         emit(&Report::Played {
             seeds: std::mem::take(&mut self.seeds),

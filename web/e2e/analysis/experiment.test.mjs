@@ -132,6 +132,9 @@ test("Charts and the status line show the outage that Compare measured", async (
   const person = await Person.calm(host.site, { viewport: { width: 1440, height: 900 } });
   const { page } = person;
   await person.open("v=1&act=300.crash.0", "?vary=replicas=7&seeds=82..%3D82");
+  await figures(page).waitFor();
+  assert.ok((await figures(page).getByRole("rowheader").count()) <= 7);
+  await page.getByRole("combobox", { name: "Distribution" }).selectOption("longest_outage");
   const outage = (await figures(page).getByRole("row", { name: "Longest outage" }).getByRole("cell").innerText()).trim();
   assert.match(outage, /^1\d\.\d+ s$/);
   await person.open("v=1&seed=82&replicas=7&act=300.crash.0&at=2700");

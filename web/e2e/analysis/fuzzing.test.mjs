@@ -87,6 +87,19 @@ test("a disabled rule fails seeds, which shrink to steps in words, a URL that ve
   await friend.close();
 });
 
+test("every seed repeats the user's actions, and a pass says what was survived", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&seed=5&act=100.crash.0_200.crash.0&at=300", "?view=fuzz");
+  await person.page.getByRole("combobox", { name: "Faults" }).selectOption("here");
+  assert.equal(await person.button("Failure probability").count(), 0);
+  const panel = await fuzz(person, 3);
+  await panel.getByText(/^3 seeds survived your 2 actions, 3 crashes and .* skipped, in 3 cases\.$/).waitFor();
+  await panel.getByLabel("Your actions").selectOption("omit");
+  await fuzz(person, 3);
+  await panel.getByText(/^3 seeds had no crash, .* with 0 view changes/).waitFor();
+  await person.close();
+});
+
 test("without workers, fuzzing runs in time slices, and the run still plays", async () => {
   const person = await Person.calm(site);
   await person.page.addInitScript(() => {

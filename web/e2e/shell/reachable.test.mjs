@@ -37,8 +37,9 @@ const ABILITIES = {
     ["present, get help and choose a theme", ["Menu"], ["Present", "Help", "Dark", "Docs", "Article", "Make a story"]],
     ["share", ["Share"], ["Copy URL", "Picture", "Embed"]],
     ["plant a bug, search and compare", ["Find bugs"], ["Reply too early", "Search from here", "Crash at every step", "Compare settings"]],
-    ["fuzz, and estimate a failure probability", ["Find bugs", "Fuzz this run"], ["Fuzz$", "Seeds", "Failure probability"]],
+    ["fuzz", ["Find bugs", "Fuzz this run"], ["Fuzz$", "Seeds", "Your actions"]],
   ],
+  "v=1&mutations=M25&load=1&act=100.cut.0c0-12_900.heal&at=1000": [["estimate a failure probability", ["Find bugs", "Fuzz this run"], ["Failure probability"]]],
   [STORY]: [
     ["follow a story, and inject faults", [], ["Steps", "Back", "Play", "Crash", "More faults", "Safe, may stall"]],
     ["edit or present it", ["Menu"], ["Edit this story", "Present"]],

@@ -190,7 +190,7 @@ export class Results extends Panel {
       ${error ? html`<p role="alert">${error}</p>` : nothing}
       ${answer ? html`<p class="answer">${answer}</p>` : nothing}
       <p class="soft small">${keepUnits(scenarioText(plan))}</p>
-      ${done === 0 ? nothing : html`<div class="figures">${figures(state)}<div class="charts">${ready ? html`<p>${ready.reading}</p>` : nothing}${this.#distribution(state)}${phases(summaries)}</div></div>`}
+      ${done === 0 ? nothing : html`<div class="figures">${figures(state, this.state.jobs.forms.experiment?.distribution)}<div class="charts">${ready ? html`<p>${ready.reading}</p>` : nothing}${this.#distribution(state)}${phases(summaries)}</div></div>`}
       ${done > 0 && !hasFailover(summaries) ? html`<p class="small">There is no failover time, because no fault made a client wait for a new primary.${isEmbed ? "" : " To measure it, crash the primary in free play and compare again."}</p>` : nothing}
       ${[...plan.notes, ...summaries.flatMap(notesOf)].map((note) => html`<p class="small">${note}</p>`)}
       <p class="soft small">
@@ -259,13 +259,15 @@ function hasFailover(summaries) {
   return summaries.some(({ failover_ticks }) => failover_ticks !== null);
 }
 
-/** @param {ExperimentState} state */
-function figures({ summaries, table: { rows, lead } }) {
+/** @param {ExperimentState} state @param {string | undefined} chosen the metric whose distribution was asked for */
+function figures({ summaries, table }, chosen) {
+  const lead = table.rows[table.lead];
+  const rows = table.rows.filter((row) => !row.is_detail || row === lead || row.metric === chosen);
   return html`<div class="table" tabindex="0" role="group" aria-label="Figures"><table class="num ${[3, 4].includes(summaries.length) ? "wide" : ""}">
     <thead><tr><td></td>${summaries.map(({ label, unsafe_quorums }) => html`<th scope="col">${keepUnits(label)}${unsafe_quorums ? html` <span class="tag">unsafe</span>` : nothing}</th>`)}</tr></thead>
     <tbody>
       ${rows.map(
-        ({ label, cells }, index) => html`<tr class=${index === lead ? "lead" : ""}>
+        ({ label, cells }, index) => html`<tr class=${rows[index] === lead ? "lead" : ""}>
           <th scope="row">${label}</th>
           ${cells.map(({ text, note, is_bad }) => html`<td class=${is_bad ? "bad" : ""}>${text} <small>${note}</small></td>`)}
         </tr>`,

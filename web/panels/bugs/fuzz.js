@@ -1,12 +1,13 @@
 /** “Fuzz this run”: sweeps seeds with random faults, and lists the failures by invariant. */
 
 import { css, html, nothing } from "lit";
-import { FAULT_MODES, groupFailures, sweepCommand, sweepText } from "../../pure/analysis/fuzzing.js";
+import { FAULT_MODES, groupFailures, keptActions, survivalText, sweepCommand, sweepText } from "../../pure/analysis/fuzzing.js";
 import { counted } from "../../pure/format.js";
-import { valueIn } from "../../pure/link.js";
+import { actsOf, valueIn } from "../../pure/link.js";
 import { hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { Fuzzer } from "../../state/analysis/fuzzer.js";
-import { linkShown } from "../../state/store.js";
+import { linkOf } from "../../state/branches.js";
+import { branchOf, linkShown } from "../../state/store.js";
 import { emptyField, seedField } from "./field.js";
 import { Form, jobForm } from "./form.js";
 import "./selected-run.js";
@@ -17,7 +18,8 @@ import { Task, thisRun } from "./task.js";
 /** @import { Sweep } from "../../state/analysis/fuzzer.js" */
 /** @import { State } from "../panel.js" */
 
-const DEFAULTS = { faults: "storm", rule: "", seeds: "500", first: "1", ticks: "4000" };
+const DEFAULTS = { faults: "storm", rule: "", actions: "keep", seeds: "500", first: "1", ticks: "4000" };
+const ACTION_MODES = { keep: "Repeat them in every seed", omit: "Leave them out" };
 
 export class Fuzz extends Task {
   /** @override */
@@ -31,6 +33,9 @@ export class Fuzz extends Task {
       }
       .failures button {
         white-space: normal;
+      }
+      .survived {
+        text-align: center;
       }
       .failures b {
         color: var(--bad);
@@ -72,11 +77,20 @@ export class Fuzz extends Task {
     });
   }
 
+  get #isAnyCluster() {
+    return ["all", "swarm"].includes(this.#form.values.faults);
+  }
+
+  get #hasActions() {
+    const branch = branchOf(this.state);
+    return Boolean(branch && keptActions(linkOf(branch, null)).length > 0) && !this.#isAnyCluster;
+  }
+
   #keptText() {
-    const { faults } = this.#form.values;
-    if (faults === "all" || faults === "swarm") return "Keeps only its disabled rules. Each seed picks a cluster and its faults.";
+    if (this.#isAnyCluster) return "Keeps only its disabled rules. Each seed picks a cluster and its faults.";
     const kept = valueIn(linkShown(this.state), "story") === null ? "cluster and settings" : "cluster size";
-    return `Keeps its ${kept}, with other seeds and random faults instead of its actions.`;
+    const actions = this.#hasActions && this.#form.values.actions === "keep" ? ", and repeats your actions" : "";
+    return `Keeps its ${kept}${actions}, with other seeds and random faults.`;
   }
 
   /** @param {Frame} frame */
@@ -87,6 +101,7 @@ export class Fuzz extends Task {
     const rules = frame.mutations.map(({ id, instead }) => [id, `${id}: ${instead}`]);
     const fields = html`${thisRun(this.app, sweep)}
       ${form.menu("faults", "Faults", Object.entries(FAULT_MODES))}
+      ${this.#hasActions ? form.menu("actions", "Your actions", Object.entries(ACTION_MODES)) : nothing}
       ${form.menu("rule", "Disabled rule", [["", `As in this run: ${disabledRules(frame) || "none"}`], ...rules])}
       ${form.number("seeds", "Seeds", 1, 1_000_000)} ${form.number("first", "First seed", 0, 2 ** 31)}
       ${form.values.faults === "all" ? nothing : form.number("ticks", "Length (ticks)", 100, 100_000)}`;
@@ -95,9 +110,9 @@ export class Fuzz extends Task {
   }
 
   #start() {
-    const { faults, rule, first, seeds, ticks } = this.#form.values;
+    const { faults, rule, actions, first, seeds, ticks } = this.#form.values;
     const range = { first: Number(first), seeds: Number(seeds), ticks: Number(ticks) };
-    this.#fuzzer.fuzzShown(/** @type {FaultMode} */ (faults), range, rule);
+    this.#fuzzer.fuzzShown(/** @type {FaultMode} */ (faults), range, rule, actions === "keep");
   }
 
   /** @param {Sweep | null} sweep */
@@ -107,6 +122,7 @@ export class Fuzz extends Task {
     const command = sweep?.isAll && sweepCommand(sweep.mutations, sweep.first, sweep.seeds);
     return html`${sweep ? seedField(sweep, selected, (seed) => this.#fuzzer.choose(seed)) : emptyField(Number(DEFAULTS.seeds))}
       <div class="row failures" role="group" aria-label="Failures">${kinds.map((kind) => this.#failures(kind, selected))}</div>
+      ${sweep ? survived(sweep) : nothing}
       ${command ? html`<p class="note">On the command line: <code class="mono">${command}</code></p>` : nothing}`;
   }
 
@@ -131,6 +147,13 @@ function expectation(frame, rule) {
   }
   const disabled = rule || disabledRules(frame);
   return disabled ? `With ${disabled} disabled, some seeds may fail.` : "With all rules enabled, every seed should pass.";
+}
+
+/** @param {Sweep} sweep */
+function survived({ survival, done, found, run }) {
+  const passed = done - found.length;
+  if (!survival || passed === 0) return nothing;
+  return html`<p class="survived num">${survivalText(survival, passed, actsOf(run).length)}</p>`;
 }
 
 /** @param {Sweep} sweep */

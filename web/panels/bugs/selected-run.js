@@ -154,7 +154,7 @@ export class SelectedRun extends Panel {
     return html`<button ?hidden=${!canOpen} aria-label="Open ${name}" @click=${() => openRun(app, link)}>Open</button>
       <button ?hidden=${!invariant} aria-label=${shrinking ? nothing : `Shrink ${name}`} title="Reduce it to a few steps, a URL and a Rust test"
         @click=${this.#shrink}>${shrinking ? "Stop shrinking" : "Shrink"}</button>
-      <button ?hidden=${!link || (isResult && !run.hasFailed)} @click=${() => this.#estimate(run)}>Failure probability</button>
+      <button ?hidden=${!link || !run.hasFailed} @click=${() => this.#estimate(run)}>Failure probability</button>
       <button ?hidden=${!isResult || this.#task === "bug"} class="quiet" @click=${deselect}>Deselect</button>`;
   }
 

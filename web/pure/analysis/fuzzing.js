@@ -1,9 +1,10 @@
 /** Chooses the runs to fuzz and groups the failures found. */
 
-import { countText } from "../format.js";
-import { clusterOf, mergeLink, valueIn } from "../link.js";
+import { counted, countText, listText } from "../format.js";
+import { actsOf, clusterOf, mergeLink, tickOf, valueIn } from "../link.js";
 
 /** @typedef {import("../types.js").Finding} Finding */
+/** @typedef {import("../engine-types.js").Survival} Survival */
 /** @typedef {"all" | "here" | "storm" | "swarm"} FaultMode the faults to inject. `all` is `workload-fuzz sweep --all` */
 
 /** @type {Record<FaultMode, string>} */
@@ -16,6 +17,20 @@ export const FAULT_MODES = {
 
 /** The heavy fault profile, plus what it lacks: crashes and client load. */
 const HEAVY_FAULTS = { faults: "heavy", ordered: null, "cluster-crash": "0.005", "cluster-restart": "0.02", "crash-primary": "yes", load: "0.1" };
+
+/** These steer one seed's schedule or a story's script. A sweep disables its rules from the start instead of `mutate`. */
+const UNKEPT_VERBS = ["luck", "pick", "omit", "end-story", "mutate"];
+/** The fault phase goes on for at least this long after the last action, which is time for a failover. */
+const AFTERMATH_TICKS = 1000;
+
+/** @param {string} link @returns {string[]} the user's actions that every seed repeats */
+export const keptActions = (link) => actsOf(link).filter((act) => !UNKEPT_VERBS.includes(act.split(".")[1]));
+
+/** @param {string} run @param {number} ticks as chosen @returns {number} a length that includes every action */
+export function faultPhaseTicks(run, ticks) {
+  const last = actsOf(run).at(-1);
+  return last ? Math.max(ticks, tickOf(last) + AFTERMATH_TICKS) : ticks;
+}
 
 /**
  * @param {string} link the link of the shown run
@@ -31,7 +46,8 @@ export function fuzzedRun(link, { replicas, clients, mutations }, faultMode) {
   // A story's link implies its settings through the story id, so start from the defaults instead.
   const isStory = valueIn(link, "story") !== null;
   const run = isStory ? mergeLink("v=1", { replicas, clients }) : mergeLink(clusterOf(link), { seed: null });
-  return mergeLink(run, { ...(faultMode === "storm" ? HEAVY_FAULTS : {}), ...rules });
+  const act = keptActions(link).join("_") || null;
+  return mergeLink(run, { ...(faultMode === "storm" ? HEAVY_FAULTS : {}), ...rules, act });
 }
 
 /**
@@ -85,4 +101,37 @@ function failureName({ property, verdict }) {
 export function sweepText(failed, total) {
   const seeds = `${countText(total)} ${total === 1 ? "seed" : "seeds"}`;
   return failed === 0 ? `${seeds} passed` : `${countText(failed)} of ${seeds} failed`;
+}
+
+/** @param {Survival} batch @param {Survival} [earlier] @returns {Survival} their sum */
+export function addSurvival(batch, earlier) {
+  const sum = { ...batch };
+  for (const key of /** @type {(keyof Survival)[]} */ (Object.keys(sum))) sum[key] += earlier?.[key] ?? 0;
+  return sum;
+}
+
+/**
+ * @param {Survival} survival of the seeds that passed
+ * @param {number} passed their number
+ * @param {number} actions of the user, in each seed
+ * @returns {string} what they survived, and what they did not
+ */
+export function survivalText(survival, passed, actions) {
+  const { crashes, lost_packets, disk_faults, skipped_actions, seeds_with_loss, seeds_stalled } = survival;
+  const faults = [
+    actions > 0 ? `your ${counted(actions, "action")}` : "",
+    crashes > 0 ? counted(crashes, "crash", "crashes") : "",
+    disk_faults > 0 ? counted(disk_faults, "disk fault") : "",
+    lost_packets > 0 ? counted(lost_packets, "lost packet") : "",
+  ].filter(Boolean);
+  const ordeal = faults.length > 0 ? `survived ${listText(faults)}` : "had no crash, disk fault or lost packet";
+  const work = `${counted(survival.view_changes, "view change")} and ${counted(survival.commits, "commit")}`;
+  const hasSkipped = actions > 0 && skipped_actions > 0;
+  const sentences = [
+    `${counted(passed, "seed")} ${ordeal}, with ${work} in total.`,
+    hasSkipped && `An action was impossible at its time, and skipped, in ${counted(skipped_actions, "case")}.`,
+    seeds_with_loss > 0 && `In ${counted(seeds_with_loss, "seed")}, faults destroyed every copy of an acknowledged op.`,
+    seeds_stalled > 0 && `${counted(seeds_stalled, "seed")} ended in an expected stall.`,
+  ];
+  return sentences.filter(Boolean).join(" ");
 }

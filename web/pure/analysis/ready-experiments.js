@@ -111,7 +111,7 @@ export const READY_EXPERIMENTS = [
       "Replacing one member of three pauses clients for up to 0.8 s in these runs, which is too short to count as an outage. Replacing two at once typically takes 0.8 s, and all three 1.2 s. " +
       "No acknowledged op is lost.",
     reading:
-      "Each variant starts with other members, and changes to R0, R1 and R2. The Failover rows time the pause, from the handover to the next reply. " +
+      "Each variant starts with other members, and changes to R0, R1 and R2. The Failover row times the pause, from the handover to the next reply. " +
       "If two members stay, they are a quorum, and go on after one view change. " +
       "Otherwise the quorum needs a new member, so clients also wait for its state transfer. " +
       "Chunks of 16 bytes stand in for a large state here. With the default of 256 bytes, no variant has an outage.",

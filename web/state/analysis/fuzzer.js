@@ -1,11 +1,12 @@
 /** Sweeps a range of seeds in workers, for “Fuzz this run” and for a planted bug. The shown run does not change. */
 
-import { fuzzedRun, sweepCommand } from "../../pure/analysis/fuzzing.js";
+import { addSurvival, faultPhaseTicks, fuzzedRun, sweepCommand } from "../../pure/analysis/fuzzing.js";
 import { poolSize, WorkerPool } from "../../sim/jobs.js";
+import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 import { Examiner } from "./examiner.js";
 
-/** @import { FaultMode } from "../../pure/analysis/fuzzing.js" */
+/** @import { FaultMode, Survival } from "../../pure/analysis/fuzzing.js" */
 /** @import { Finding } from "../../pure/types.js" */
 /** @import { Store } from "../store.js" */
 /** @import { Result } from "./examiner.js" */
@@ -29,6 +30,7 @@ import { Examiner } from "./examiner.js";
  * @property {number[]} next for each worker, the next seed that it will run. They take turns
  * @property {number} elapsed seconds
  * @property {Finding[]} found
+ * @property {Survival} [survival] of the seeds that passed
  * @property {boolean} isRunning
  * @property {boolean} [isChoosing] a planted bug's failure is being examined for a replay
  * @property {string} error why it ended early
@@ -69,15 +71,18 @@ export class Fuzzer {
    * @param {FaultMode} faultMode
    * @param {Pick<SweepPlan, "first" | "seeds" | "ticks">} range
    * @param {string} rule a rule to disable instead of the run's own, or empty
+   * @param {boolean} keepsActions
    */
-  fuzzShown(faultMode, range, rule) {
+  fuzzShown(faultMode, range, rule, keepsActions) {
     const { frame } = this.#store.state.run;
     const branch = branchOf(this.#store.state);
     if (!frame || !branch) return;
     const mutations = rule ? [rule] : frame.mutations.filter(({ on }) => on).map(({ id }) => id);
-    const run = fuzzedRun(branch.cluster, { replicas: frame.replica_count, clients: frame.client_count, mutations }, faultMode);
+    const link = keepsActions ? linkOf(branch, null) : branch.cluster;
+    const run = fuzzedRun(link, { replicas: frame.replica_count, clients: frame.client_count, mutations }, faultMode);
+    const ticks = faultPhaseTicks(run, range.ticks);
     void this.#examiner.select("fuzz", null);
-    this.start("sweep", { ...range, run, mutations, isAll: faultMode === "all", branch: branch.id }, (seed) => {
+    this.start("sweep", { ...range, ticks, run, mutations, isAll: faultMode === "all", branch: branch.id }, (seed) => {
       if (!this.#store.state.jobs.selected.fuzz) this.choose(seed);
     });
   }
@@ -99,6 +104,7 @@ export class Fuzzer {
     this.#key = key;
     const { jobs, notices } = this.#store;
     const { run, first, seeds, ticks, isAll } = plan;
+    const reportsSurvival = key === "sweep";
     const began = performance.now();
     const [step, last] = [poolSize(seeds), first + seeds - 1];
     const next = Array.from({ length: step }, (_, worker) => first + worker);
@@ -113,11 +119,13 @@ export class Fuzzer {
     };
     /** If the engine crashes, the worker retries one seed at a time, reports the culprit and continues after it. */
     const runSeeds = (/** @type {number} */ worker, isSingle = false) => {
-      this.#pool.start({ kind: "sweep", run, first: next[worker], last, step, ticks, isAll, isSingle }, (report) => {
+      this.#pool.start({ kind: "sweep", run, first: next[worker], last, step, ticks, isAll, isSingle, reportsSurvival }, (report) => {
         const seed = next[worker];
         if (report.kind === "played") {
           next[worker] = report.next;
           add(report.seeds, report.found);
+        } else if (report.kind === "survived") {
+          jobs.update(key, { survival: addSurvival(report.survival, jobs.value[key]?.survival) });
         } else if (report.kind === "trapped" && seed <= last) {
           if (isSingle) {
             next[worker] += step;

@@ -32,6 +32,8 @@ pub struct Row {
     pub metric: Metric,
     /// One per variant.
     pub cells: Vec<Cell>,
+    /// Whether another row says much the same, so that a short table can leave it out.
+    is_detail: bool,
 }
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -161,6 +163,17 @@ impl Figure {
         }
     }
 
+    fn is_detail(self) -> bool {
+        use Metric::{LatencyP99, LongestOutage, NewView, NormalLatencyP99, OutagePerFault};
+        matches!(
+            self,
+            Self::FailoverP99
+                | Self::Of(
+                    OutagePerFault | LongestOutage | NewView | NormalLatencyP99 | LatencyP99
+                )
+        )
+    }
+
     fn value(self, it: &VariantSummary) -> Option<u32> {
         match self {
             Self::Of(metric) => metric.figure(it),
@@ -206,6 +219,7 @@ impl Figure {
                 label,
                 metric,
                 cells,
+                is_detail: self.is_detail(),
             },
         ))
     }
