@@ -93,10 +93,10 @@ test("every seed repeats the user's actions, and a pass says what was survived",
   await person.page.getByRole("combobox", { name: "Faults" }).selectOption("here");
   assert.equal(await person.button("Failure probability").count(), 0);
   const panel = await fuzz(person, 3);
-  await panel.getByText(/^3 seeds survived your 2 actions, 3 crashes and .* skipped, in 3 cases\.$/).waitFor();
+  await panel.getByText(/ 3 seeds survived your 2 actions, 3 crashes and .* skipped, in 3 cases\./).waitFor();
   await panel.getByLabel("Your actions").selectOption("omit");
   await fuzz(person, 3);
-  await panel.getByText(/^3 seeds had no crash, .* with 0 view changes/).waitFor();
+  await panel.getByText(/ 3 seeds had no crash, .* with 0 view changes/).waitFor();
   await person.close();
 });
 

@@ -34,9 +34,6 @@ export class Fuzz extends Task {
       .failures button {
         white-space: normal;
       }
-      .survived {
-        text-align: center;
-      }
       .failures b {
         color: var(--bad);
       }
@@ -122,7 +119,6 @@ export class Fuzz extends Task {
     const command = sweep?.isAll && sweepCommand(sweep.mutations, sweep.first, sweep.seeds);
     return html`${sweep ? seedField(sweep, selected, (seed) => this.#fuzzer.choose(seed)) : emptyField(Number(DEFAULTS.seeds))}
       <div class="row failures" role="group" aria-label="Failures">${kinds.map((kind) => this.#failures(kind, selected))}</div>
-      ${sweep ? survived(sweep) : nothing}
       ${command ? html`<p class="note">On the command line: <code class="mono">${command}</code></p>` : nothing}`;
   }
 
@@ -150,20 +146,13 @@ function expectation(frame, rule) {
 }
 
 /** @param {Sweep} sweep */
-function survived({ survival, done, found, run }) {
-  const passed = done - found.length;
-  if (!survival || passed === 0) return nothing;
-  return html`<p class="survived num">${survivalText(survival, passed, actsOf(run).length)}</p>`;
-}
-
-/** @param {Sweep} sweep */
 function headline({ found, done, isRunning }) {
   if (done === 0) return isRunning ? "Starting…" : "No seed was run.";
   return `${sweepText(found.length, done)}.`;
 }
 
 /** @param {Sweep} sweep */
-function explanation({ seeds, done, elapsed, found, mutations, isAll, isRunning }) {
+function explanation({ seeds, done, elapsed, found, mutations, isAll, isRunning, survival, run }) {
   const rules = mutations.length === 0 ? "All rules enabled." : `${mutations.join(", ")} disabled.`;
   if (isRunning) {
     const perSecond = done / elapsed;
@@ -172,7 +161,8 @@ function explanation({ seeds, done, elapsed, found, mutations, isAll, isRunning 
   }
   const isMissed = found.length === 0 && mutations.length > 0;
   const advice = `Some bugs need a rare schedule: try more seeds${isAll ? "" : ", or every strategy"}.`;
-  return `${rules} ${done < seeds ? "Stopped." : "Finished."} ${isMissed ? advice : "Press a square to see its run."}`;
+  const survived = survival && found.length === 0 ? survivalText(survival, done, actsOf(run).length) : "";
+  return `${rules} ${done < seeds ? "Stopped." : "Finished."} ${survived} ${isMissed ? advice : "Press a square to see its run."}`;
 }
 
 customElements.define("vsr-fuzz", Fuzz);

@@ -72,7 +72,8 @@ export class FreePlay extends Screen {
 
   #tryThis() {
     const isCompact = this.size !== "wide";
-    return html`<div class="goals"><vsr-try-this ?compact=${isCompact} .app=${this.app}></vsr-try-this></div>`;
+    const goals = () => html`<vsr-try-this ?compact=${isCompact} .app=${this.app}></vsr-try-this>`;
+    return html`<div class="goals">${freePlay(goals)}</div>`;
   }
 
   #card() {

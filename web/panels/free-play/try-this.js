@@ -92,6 +92,11 @@ const styles = css`
   }
 `;
 
+/** The page's shortcut would cancel the key that closes a popover. @param {KeyboardEvent} event */
+function keepEscape(event) {
+  if (event.key === "Escape") event.stopPropagation();
+}
+
 export class TryThis extends Panel {
   /** @override */
   static styles = [shared, styles];
@@ -128,12 +133,12 @@ export class TryThis extends Panel {
     return html`<button class="quiet line" popovertarget="goals" @click=${() => this.#show(next)}>
         Try this${progress}${next ? `: ${next.title}` : ""} <span aria-hidden="true">›</span>
       </button>
-      <div id="goals" popover>${this.#list(frame)}</div>`;
+      <div id="goals" popover @keydown=${keepEscape}>${this.#list(frame)}</div>`;
   }
 
   /** @param {Frame} frame */
   #list(frame) {
-    const close = html`<button popovertarget="goals" popovertargetaction="hide">Close</button>`;
+    const close = html`<button popovertarget="goals" popovertargetaction="hide" autofocus>Close</button>`;
     const cards = html`<p class="cards soft">Press a replica, a link or a message, and its card opens here.</p>`;
     return html`<section aria-label="Try this">
       <header>
