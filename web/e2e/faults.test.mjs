@@ -109,7 +109,7 @@ test("behind a clog packets wait, with their count on the link, and then come al
   await person.link(0, 1, ": R0 to R1 clogged").waitFor();
   await person.seconds(1);
   const name = (await person.link(0, 1).getAttribute("aria-label")) ?? "";
-  const waiting = Number(/R0 to R1 clogged, (\d+) queued, until tick 405/.exec(name)?.[1]);
+  const waiting = Number(/R0 to R1 clogged, (\d+) queued, until 4\.05 s/.exec(name)?.[1]);
   assert.ok(waiting >= 3, name);
   const drawn = person.page.locator("vsr-stage").getByText(`${waiting} queued · 1.0 s`, { exact: true });
   assert.equal(await drawn.count(), 1, "the count is on the link");
@@ -159,7 +159,7 @@ test("each act has its button, and its button its act", async () => {
 
   await page.locator("body").press("Escape");
   await person.button(/^Client 0,/).click();
-  assert.match(await person.acts(person.button("Write from C0")), /\.write\.c0(\.queued)?$/);
+  assert.match(await person.acts(person.card.getByRole("button", { name: "Send" })), /\.send\.c0\.hello$/);
   await person.close();
 });
 

@@ -70,10 +70,10 @@ test("what is done to a log is done to that of the shown group", async () => {
   const person = await Person.shared(site);
   const { page } = person;
   await person.open(`v=1&seed=7&partitions=2&${QUICK.replace("load=0.2", "load=0")}&at=204`);
-  assert.equal(await person.write(), "205.write.c0");
+  assert.equal(await person.write(), "205.send.c0.hello");
   await person.view("Logs");
   await groupTab(person, "partition 1").click();
-  assert.equal(await person.write(), "205.write.c0.queued.g1");
+  assert.equal(await person.write(), "205.send.c0.hello.g1");
   await person.seconds(1);
   await page.getByRole("row", { name: /^R0,/ }).getByRole("cell", { name: /^op 1 of view 0/ }).waitFor();
   await page.getByRole("rowheader", { name: /^R1, backup/ }).click();

@@ -380,7 +380,7 @@ export class Person {
 
   /** Has client C0 write. @returns {Promise<string>} the act, with its tick */
   async write() {
-    const write = this.button("Write from C0");
+    const write = this.page.locator("vsr-client-card").getByRole("button", { name: "Send" });
     if (!(await write.isVisible())) await this.button(/^Client 0, /).press("Enter");
     return this.acts(write);
   }

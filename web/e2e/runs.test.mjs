@@ -137,7 +137,7 @@ test("acting in the past forks, and both branches open after another run", async
   await person.panel("Runs and branches");
   assert.deepEqual(await change(() => person.button(/^crash R0 at/).click()), fork);
   await person.panel("Runs and branches");
-  assert.deepEqual(await change(() => person.button(/^seed 7, as opened/).click()), original);
+  assert.deepEqual(await change(() => person.button(/^seed 7, no actions/).click()), original);
 });
 
 test("Back and Forward add no branches", async () => {
@@ -146,7 +146,7 @@ test("Back and Forward add no branches", async () => {
   await change(() => person.page.goBack());
   await change(() => person.page.goForward());
   await person.panel("Runs and branches");
-  assert.equal(await person.button(/^seed \d, as opened/).count(), 2);
+  assert.equal(await person.button(/^seed \d, no actions/).count(), 2);
 });
 
 test("bad input and dragged text keep the run", async () => {

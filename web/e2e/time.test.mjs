@@ -55,7 +55,7 @@ async function scrub(person, part) {
 test("one request, step by step: Request, Prepare, PrepareOk, Reply", async () => {
   const person = await Person.shared(site);
   await person.open("v=1&seed=7&load=0&act=1.warm.1&at=102");
-  assert.match(await person.write(), /\.write\.c0(\.queued)?$/);
+  assert.match(await person.write(), /\.send\.c0\.hello$/);
   await person.listEvents("replication", "packets");
   /** @type {string[]} */
   const seen = [];
@@ -310,7 +310,7 @@ sweep("from every checkpoint, going on and acting gives what a fresh replay give
     await person.seconds(1);
     await isAsReplayed(person);
     await person.panel("Runs and branches");
-    await person.button(/^seed 11, as opened/).click();
+    await person.button(/^seed 11, no actions/).click();
     await person.at(end.tick);
     assert.equal((await isAsReplayed(person)).hash, end.hash);
   }
@@ -357,7 +357,7 @@ test("a way that would take hours can be ended, and the tick reached is kept", a
   const { tick } = await isAsReplayed(person);
   assert.ok(tick > 0 && tick < 1_000_000_000, `stands at tick ${tick}`);
   assert.equal(await stop.count(), 0);
-  assert.match(await person.write(), new RegExp(`^${tick + 1}\\.write`));
+  assert.match(await person.write(), new RegExp(`^${tick + 1}\\.send`));
 
   await person.page.evaluate((hash) => {
     location.hash = hash;

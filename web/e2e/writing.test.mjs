@@ -23,7 +23,7 @@ test("in the opening every press writes, and what waits is shown until a client 
   /** @type {string[]} */
   const written = [];
   for (let press = 0; press < 14; press += 1) written.push(await person.write());
-  assert.ok(written.every((act) => /^\d+\.write\.c0(\.queued)?$/.test(act)), written.join());
+  assert.ok(written.every((act) => /^\d+\.send\.c0\.hello$/.test(act)), written.join());
   assert.equal(await person.page.getByText(/^Action rejected/).count(), 0);
   await person.page.locator("vsr-stage").getByText(/^\+1?\d$/).waitFor();
   await person.page.getByRole("button", { name: /^Client 0, .*, 1?\d queued$/ }).waitFor();

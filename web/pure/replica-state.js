@@ -1,5 +1,7 @@
 /** Derives a replica's role, next timeout, and disk and clock faults from its frame. */
 
+import { secondsText } from "./format.js";
+
 /**
  * @param {import("./types.js").LogEntry} entry
  * @returns {boolean} whether the entry is unreadable on disk
@@ -28,7 +30,7 @@ export function diskFaults({ disk, log }) {
 /** @param {import("./types.js").Replica} replica @returns {string} the state of its disk, in a few words */
 export function diskText(replica) {
   const { starts_again: startsAgain } = replica.disk;
-  return [...diskFaults(replica), ...(startsAgain === null ? [] : [`restarts at tick ${startsAgain}`])].join(", ") || "healthy";
+  return [...diskFaults(replica), ...(startsAgain === null ? [] : [`restarts at ${secondsText(startsAgain)}`])].join(", ") || "healthy";
 }
 
 /** @param {import("./types.js").Replica} replica @returns {string} its clock's offset and drift */

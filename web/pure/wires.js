@@ -3,6 +3,7 @@
  * address of a run. Pure: must never know the DOM.
  */
 
+import { durationText, secondsText } from "./format.js";
 import { nodeLabel } from "./stage/sides.js";
 
 /** @typedef {import("./types.js").Frame} Frame */
@@ -58,11 +59,11 @@ export function wireWords(wire) {
   const words = [];
   if (wire.cut) words.push("cut");
   if (wire.partitioned) words.push("partitioned by the fault profile");
-  const until = wire.clogged_until === null ? "until healed" : `until tick ${wire.clogged_until}`;
+  const until = wire.clogged_until === null ? "until healed" : `until ${secondsText(wire.clogged_until)}`;
   if (wire.clogged) words.push(`clogged, ${wire.waiting} queued, ${until}`);
   if (wire.filtered.length > 0) words.push(`filters ${wire.filtered.join(", ")}`);
   if (wire.held_kinds.length > 0) words.push(`holds ${wire.held_kinds.join(", ")}`);
-  if (wire.extra_delay_ticks > 0) words.push(`delayed by ${wire.extra_delay_ticks * 10} ms`);
+  if (wire.extra_delay_ticks > 0) words.push(`delayed by ${durationText(wire.extra_delay_ticks)}`);
   return words.length === 0 ? "" : `${nodeLabel(wire.from)} to ${nodeLabel(wire.to)} ${words.join(", ")}`;
 }
 

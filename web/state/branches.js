@@ -3,7 +3,8 @@
  * keeps the old future. Pure transitions: must never know the store or the simulator.
  */
 
-import { actsUpTo, comparePositions, mergeLink, positionText } from "../pure/link.js";
+import { counted, secondsText } from "../pure/format.js";
+import { actsUpTo, comparePositions, mergeLink, positionText, tickOf } from "../pure/link.js";
 
 /**
  * @typedef {import("../pure/link.js").Position} Position
@@ -55,6 +56,23 @@ export function forkBranch(parent, id, at, name) {
     live: at,
     marks: [],
   };
+}
+
+/**
+ * Names a branch after its actions. The latest comes first, because branches share their earlier ones.
+ * @param {string[]} acts at least one, with their ticks
+ * @param {(action: string) => string} describe
+ * @param {{ words: string, count: number }} [latest] if the last `count` actions were one step, with a name of its own
+ * @returns {string} `restart R0 at 3.00 s, after crash R0`
+ */
+export function nameAfterActions(acts, describe, latest) {
+  const wordsOf = (/** @type {string} */ act) => describe(act.slice(act.indexOf(".") + 1));
+  const last = acts[acts.length - 1];
+  const { words, count } = latest ?? { words: wordsOf(last), count: 1 };
+  const name = `${words} at ${secondsText(tickOf(last))}`;
+  const earlier = acts.slice(0, -count);
+  if (earlier.length === 0) return name;
+  return `${name}, after ${earlier.length === 1 ? wordsOf(earlier[0]) : counted(earlier.length, "action")}`;
 }
 
 /**

@@ -3,10 +3,11 @@
  * old future stays. Must never judge whether an act is possible; the engine does.
  */
 
-import { actsAfter, actsUpTo, comparePositions, positionText, tickOf } from "../pure/link.js";
+import { secondsText } from "../pure/format.js";
+import { actsAfter, actsUpTo, comparePositions, tickOf } from "../pure/link.js";
 import { isWalkthrough, questionAt } from "../pure/story/outcomes.js";
 import { EngineTrap } from "../sim/engine.js";
-import { branchWith, changeBranch, forkBranch } from "./branches.js";
+import { branchWith, changeBranch, forkBranch, nameAfterActions } from "./branches.js";
 import { guarded, messageOf } from "./errors.js";
 import { History } from "./history.js";
 import { branchOf } from "./store.js";
@@ -96,11 +97,13 @@ export class Hand {
       }
       this.#store.notices.dismissWarnings();
       const words = name ?? done.slice(-acts.length).map((each) => each.words).join(", ");
-      const on = isPast ? this.#fork(branch, shown, `${words} at tick ${positionText(shown)}`) : branch;
+      const on = isPast ? this.#fork(branch, shown, words) : branch;
       this.#travel.continueAs(on.id);
       // A URL may have brought actions that are still to come.
       const merged = [...on.acts, ...done.map(({ act }) => act)].sort((a, b) => tickOf(a) - tickOf(b));
-      const branches = changeBranch(this.#store.state.run.branches, on.id, { acts: merged });
+      const applied = actsUpTo(merged, tickOf(done[0].act));
+      const title = nameAfterActions(applied, (action) => sim.describeAction(action), { words, count: done.length });
+      const branches = changeBranch(this.#store.state.run.branches, on.id, { acts: merged, name: title });
       this.#history.add({ branch: on.id, at: shown, from: branch.id, words, acts: actsUpTo(on.acts, shown.tick), result: merged });
       this.#store.run.set({ branches });
       // The act is done in the next tick; going there at once is the answer to the click.
@@ -127,7 +130,7 @@ export class Hand {
     if (!parent || this.#store.state.run.trap) return false;
     const tick = tickOf(act);
     const acts = [...parent.acts.filter((other) => !isOutdated(other)), act].sort((a, b) => tickOf(a) - tickOf(b));
-    const fork = { ...forkBranch(parent, this.#store.run.nextBranch(), { tick: tick - 1, step: 0 }, `${words} in tick ${tick}`), acts };
+    const fork = { ...forkBranch(parent, this.#store.run.nextBranch(), { tick: tick - 1, step: 0 }, `${words} at ${secondsText(tick)}`), acts };
     this.#history.add({ branch: fork.id, at: this.#store.state.run.shown, from: parent.id, words, result: acts });
     this.#store.run.set({ branches: [...this.#store.state.run.branches, fork] });
     return this.#travel.go(fork.id, { tick, step: 0 });

@@ -10,7 +10,7 @@ import { builtInStory, prefetchStory, StoryLoadError, storyIndex } from "../sim/
 import { isAboutExecutor, isOfStory, isWithoutRules, narrationFor } from "../pure/story/playback.js";
 import { withSource } from "../pure/story/url.js";
 import { branchOf, challengeOf } from "./store.js";
-import { findBranch, rootBranch } from "./branches.js";
+import { findBranch, nameAfterActions, rootBranch } from "./branches.js";
 import { findBuild, siteAbove } from "./builds.js";
 import { messageOf, tellTrap } from "./errors.js";
 import { findRun, fitStory, loadAnswers } from "./find-run.js";
@@ -20,6 +20,15 @@ import { findRun, fitStory, loadAnswers } from "./find-run.js";
 
 /** Earlier builds refuse a link that has the `text` key. */
 const FIRST_EPOCH_WITH_TEXT = 3;
+
+/** @param {Sim} sim @param {string} link @param {Telling | null} telling */
+function nameOfOpened(sim, link, telling) {
+  const run = sim.link();
+  if (telling) return isWithoutRules(telling, run) ? `without ${valueIn(run, "mutations")}` : telling.title;
+  const acts = actsOf(link);
+  if (acts.length === 0) return `seed ${valueIn(run, "seed")}, no actions`;
+  return nameAfterActions(acts, (action) => sim.describeAction(action));
+}
 
 /** One for the page. */
 export class Opener {
@@ -76,7 +85,7 @@ export class Opener {
         let telling = story?.challenge ? story : candidate && isOfStory(candidate, run) ? narrationFor(candidate, run) : null;
         if (telling?.alternatives) telling = await (await loadAnswers()).findAnswer(telling, run);
         if (!isLast()) return;
-        const name = telling === null ? `seed ${valueIn(run, "seed")}, as opened` : isWithoutRules(telling, run) ? `without ${valueIn(run, "mutations")}` : telling.title;
+        const name = nameOfOpened(sim, link, telling);
         // A story goes on by itself, once its first card was read.
         const isStill = isCalm && (telling === null || this.#store.state.preferences.isCalm);
         await this.#begin(sim, link, { isCalm: isStill, name, isForeign: epoch !== null, telling, reusesBranch });
@@ -130,7 +139,7 @@ export class Opener {
         const sim = engine.start(link);
         hasBegun = true;
         this.#store.run.set({ given: { link: withSource(link, telling) } });
-        await this.#begin(sim, link, { isCalm: isPaused, name: name.join(", ") || "restarted", telling });
+        await this.#begin(sim, link, { isCalm: isPaused, name: name.join(", ") || "reset", telling });
       } catch (error) {
         if (error instanceof EngineTrap) throw error;
         const refusal = link && !hasBegun ? engine.linkRefusal(link) : null;

@@ -52,6 +52,17 @@ test("letters are those typed, and go by their place in another script", () => {
   assert.equal(pressed("י", "KeyH"), "h", "Hebrew");
 });
 
+test("signs go by their place where another script has letters there", () => {
+  const places = ["Comma", "Period", "BracketLeft", "BracketRight"];
+  for (const letters of ["бюхъ", "وزجد"]) {
+    assert.equal(places.map((code, index) => pressed(letters[index], code)).join(""), ",.[]", letters);
+  }
+  assert.equal(pressed("?", "Digit7", "Shift"), "?", "Russian");
+  assert.equal(pressed("؟", "Slash", "Shift"), "?", "Arabic");
+  assert.equal(pressed("،", "KeyK", "Shift"), ",", "the Arabic comma kills no replica");
+  assert.equal(pressed("w", "Comma"), "w", "Dvorak");
+});
+
 test("what the system or the browser means is left to them", () => {
   assert.equal(pressed("c", "KeyC", "Control"), null);
   assert.equal(pressed("c", "KeyC", "Meta"), null);

@@ -84,7 +84,7 @@ test("a replica whose sync failed says why it stops, and is back by itself", asy
   // It stays down for one simulated second, which playback could miss.
   await page.locator("body").press("ArrowRight");
   await person.replica(1, "exited").waitFor();
-  await page.getByText(/restarts at tick \d+/).first().waitFor();
+  await page.getByText(/restarts at [\d.]+ s/).first().waitFor();
   await person.playUntil(person.replica(1, "backup"));
   await person.close();
 });
@@ -171,12 +171,11 @@ test("swarm draws everything and prints every value", async () => {
   await person.close();
 });
 
-test("swarm chosen in a running run is an act", async () => {
+test("a URL can switch a running run to swarm", async () => {
   const person = await Person.shared(site);
-  await person.open(QUIET);
-  await person.panel("Faults");
-  assert.equal(await person.acts(person.button("Switch to swarm")), "205.profile.swarm");
-  await person.page.getByText("picks only the network").waitFor();
+  await person.open("v=1&seed=7&act=205.profile.swarm&at=210");
+  assert.deepEqual((await person.place()).acts, ["205.profile.swarm"]);
+  assert.notEqual(await person.page.getByRole("combobox", { name: "Random faults" }).inputValue(), "none");
   await person.close();
 });
 

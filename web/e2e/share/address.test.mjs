@@ -60,7 +60,7 @@ test("the address carries a run once something was done in it, and steps back le
   await goTo(person, links[1] ?? "");
   assert.equal(await fragment(person), links[1]);
   await person.write();
-  await person.page.waitForFunction(() => /\.write\.c0&at=61\.1&epoch=\d+&hash=/.test(location.hash));
+  await person.page.waitForFunction(() => /\.send\.c0\.hello&at=61\.1&epoch=\d+&hash=/.test(location.hash));
   const acted = await fragment(person);
   await person.page.goBack();
   await person.card.waitFor({ state: "detached" });

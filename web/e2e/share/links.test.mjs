@@ -96,7 +96,7 @@ sweep("each broken link has its own message, beside a default cluster that works
     await person.replica(0, "primary, view 0").waitFor();
     await person.replica(2, "backup, view 0").waitFor();
     const act = await person.write();
-    assert.match(act, /\.write\.c0(\.queued)?$/, what);
+    assert.match(act, /\.send\.c0\.hello$/, what);
     await banner.getByRole("button", { name: "Close" }).click();
     await banner.waitFor({ state: "detached" });
   }
@@ -172,7 +172,7 @@ test("what is edited for another run starts nothing before Start, and then one r
   await person.at(0);
   assert.match((await person.place()).link, /^v=1&seed=77&replicas=5&clients=3&.*shell=1/);
   await person.panel("Runs and branches");
-  const branches = person.page.getByRole("button", { name: /^seed 5, as opened|^replicas 5, clients 3, seed 77/ });
+  const branches = person.page.getByRole("button", { name: /^seed 5, no actions|^replicas 5, clients 3, seed 77/ });
   assert.equal(await branches.count(), 2, "the run before, and this one");
   await person.button("Close the panel").click();
   await person.page.goBack();

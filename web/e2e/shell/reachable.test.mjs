@@ -33,7 +33,7 @@ const ABILITIES = {
     ["filter events", ["Timeline options", "As a list", "All events", "Filter"], ["Search events", "packets"]],
     ["see messages and charts", ["Timeline options", "Charts", "Messages"], ["Heartbeats"]],
     ["step by polls", ["Tasks"], ["Next poll", "Step one tick"]],
-    ["open a URL and switch branches", ["Menu", "Runs and branches"], ["URL or command line", "seed 4"]],
+    ["open a URL and switch branches", ["Menu", "Runs and branches"], ["URL or command line", "crash R2 at 1.00 s"]],
     ["present, get help and choose a theme", ["Menu"], ["Present", "Help", "Dark", "Docs", "Article", "Make a story"]],
     ["share", ["Share"], ["Copy URL", "Picture", "Embed"]],
     ["plant a bug, search and compare", ["Find bugs"], ["Reply too early", "Search from here", "Crash at every step", "Compare settings"]],

@@ -1,7 +1,6 @@
 /** A client's card: the request that it is waiting on, and its links. */
 
 import { html, nothing } from "lit";
-import { writeAct } from "../../pure/acts.js";
 import { nodeNames } from "../../pure/stage/sides.js";
 import { hasCut } from "../../pure/wires.js";
 import "../data/requests.js";
@@ -19,12 +18,10 @@ export class ClientCard extends SubjectCard {
     const { id } = target;
     const details = this.details("client", String(id));
     if (!details) return this.card({ title: `C${id}` });
-    const { hand, store } = this.app;
+    const { store } = this.app;
     const replicas = nodeNames(frame.replica_count);
     const isCut = replicas.some((replica) => hasCut(frame, `c${id}`, replica));
     const [label, verb] = isCut ? ["Rejoin", "join"] : ["Isolate", "cut"];
-    // The client may have become busy since this was rendered.
-    const write = () => hand.act(writeAct(this.state.run.frame ?? frame, id));
     const links = replicas.map((replica) => ({
       label: `Link to R${replica}`,
       isRare: true,
@@ -39,7 +36,6 @@ export class ClientCard extends SubjectCard {
         <vsr-requests .app=${this.app} .client=${id}></vsr-requests>`,
       sections: [this.eventsSection(details), this.fieldsSection(details)],
       ...actionContent(this, [
-        { control: "more", label: "Write", name: `Write from C${id}`, run: write },
         { control: "partition", label, name: `${label} C${id}`, acts: [`${verb}.c${id}-${replicas.join("")}`] },
         ...links,
       ]),

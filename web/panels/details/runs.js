@@ -119,7 +119,8 @@ export class Runs extends Panel {
   }
 
   /** @param {Branch} branch */
-  #branch({ id, name, fork, live }) {
+  #branch({ id, name, fork, live, telling, cluster }) {
+    const origin = telling?.title ?? `seed ${valueIn(cluster, "seed")}`;
     const { time, beside } = this.app;
     const isShown = id === this.state.run.branch;
     const compare = html`<button class="small" aria-label="Side by side with ${name}"
@@ -127,7 +128,7 @@ export class Runs extends Panel {
     return html`<li>
       <button class="quiet branch" aria-current=${isShown} @click=${() => time.switchBranch(id)}>
         <span>${name}</span>
-        <span class="soft small num">${secondsText(fork.tick)} to ${secondsText(live.tick)}</span>
+        <span class="soft small num">${origin} · ${secondsText(fork.tick)} to ${secondsText(live.tick)}</span>
       </button>
       ${isShown ? nothing : compare}
     </li>`;

@@ -1,9 +1,7 @@
 /** The rows of More…: the engine's tools, and the faults that have no single target. */
 
-import { PROFILES } from "../../pure/new-run.js";
 import { regionActions } from "../../pure/stage/regions.js";
 import { controlName } from "../../pure/stage/tools.js";
-import { continueWithProfile } from "../../state/settings/changes.js";
 
 /** @import { Frame, ToolText } from "../../pure/types.js" */
 /** @import { App } from "../panel.js" */
@@ -87,9 +85,6 @@ export function faultsOf(app, frame) {
     ...row("Cluster", "fail-region", label, hint, () => hand.act(act)),
     key: `region ${region.name}`,
   }));
-  const profiles = Object.entries({ ...PROFILES, swarm: "During a run, the seed picks only the network’s faults" }).map(([name, hint]) =>
-    row("Random faults", "profile", name === "none" ? "Stop random faults" : `Switch to ${name}`, hint, () => continueWithProfile(app, name)),
-  );
   const faults = [
     row("Network", "partition", "Partition the network", "Splits the nodes into sides", () => tools.toggle("partition")),
     ...targetedFaults(frame),
@@ -97,7 +92,6 @@ export function faultsOf(app, frame) {
     ...regions,
     row("Cluster", "settle", "Quiesce", "Stops fault injection and heals at least a quorum, which must then converge", () => hand.act("settle")),
     row("Random faults", "set", "Packet loss and other rates…", "Opens Settings", () => store.route.showPanel("settings")),
-    ...profiles,
   ];
   const rank = (/** @type {Fault} */ { control }) => COMMON.indexOf(control);
   return faults.sort((a, b) => TOPICS.indexOf(a.topic) - TOPICS.indexOf(b.topic) || rank(a) - rank(b));

@@ -203,6 +203,16 @@ export const decisionStyles = css`
     padding-top: calc(1.5 * var(--gap));
     border-top: 1px solid var(--rule);
   }
+  /* Answers that stuck to the bottom of so low a panel would cover the facts that decide between them. */
+  @media (height < 380px) {
+    :host {
+      --gap: 2px;
+      font-size: 13px;
+    }
+    .buttons {
+      position: static;
+    }
+  }
   :host(:not([size="wide"])) {
     h3 {
       font-size: 1.1em;

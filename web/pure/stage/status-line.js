@@ -1,5 +1,6 @@
 /** Chooses what the line under the cluster says: a violation, a step, a milestone or the diagnosis, and less while a story card speaks. */
 
+import { secondsText } from "../format.js";
 import { lossText, verdictOf } from "../verdict.js";
 import { violatedProperties } from "../violations.js";
 import { narrate } from "./narration.js";
@@ -9,7 +10,7 @@ import { diagnosisMentions, milestoneMentions, violationMentions } from "./statu
  * @typedef {import("../types.js").Frame} Frame
  * @typedef {object} StatusLine
  * @property {import("./narration.js").Narration["tone"] | "violated"} tone
- * @property {string} label the name of a milestone, or the tick of a violation
+ * @property {string} label the name of a milestone, or the time of a violation
  * @property {string} loss the acknowledged ops that were lost
  * @property {string} text
  * @property {import("./mentions.js").Mentions} mentions what it is about
@@ -60,7 +61,7 @@ export function statusLine(frame, { forecast, milestone, caption, lastStep } = {
     const { tick, words } = violated[0].first;
     const text = step === "broke" ? "show its history." : words;
     const mentions = violationMentions(violated[0].first);
-    return { tone: "violated", label: `Violated at tick ${tick}`, loss: "", text, mentions };
+    return { tone: "violated", label: `Violated at ${secondsText(tick)}`, loss: "", text, mentions };
   }
   const loss = lossText(frame);
   if (milestone && !isCardSpeaking) {

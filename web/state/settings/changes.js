@@ -20,7 +20,7 @@ export function settingsVersion(state) {
 }
 
 /** Continues the run with only this profile's random faults, as one undo step. @param {App} app @param {string} profile */
-export async function continueWithProfile({ store, now, hand }, profile) {
+async function continueWithProfile({ store, now, hand }, profile) {
   const { frame } = store.state.run;
   const settings = now.catalog()?.settings;
   if (!frame || !settings) return;
