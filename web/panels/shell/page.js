@@ -1,6 +1,7 @@
 /** The page: the header, and under it the component of the route's screen. */
 
 import { css, html, nothing } from "lit";
+import "../../browser/printing.js";
 import { short, upright, wide } from "../controls/sizes.js";
 import "../guided/guided.js";
 import { lazy } from "../lazy.js";

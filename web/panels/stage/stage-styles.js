@@ -113,6 +113,11 @@ export const stageStyles = css`
   .own-client > button.quiet:hover {
     border-color: var(--edge);
   }
+  @media print {
+    .own-client {
+      display: none;
+    }
+  }
   .own-client[inert] {
     opacity: 0.4;
   }

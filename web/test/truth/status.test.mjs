@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
+import { headlineOf, repeatsHeadline } from "../../pure/headline.js";
 import { slideOf } from "../../pure/share/slide.js";
 import { stillOf } from "../../pure/share/still.js";
 import { codeOf, readStill } from "../../pure/share/still-code.js";
@@ -119,4 +120,19 @@ test("a poster tells an abdicated primary from a primary, and a halted replica f
   assert.deepEqual(await rolesAt(TWO_DOWN, 200), ["primary", "crashed", "crashed"]);
   assert.deepEqual(await rolesAt(TWO_DOWN, 1400), ["abdicated", "crashed", "crashed"]);
   assert.deepEqual(await rolesAt(HALTED, 600), ["halted", "primary", "backup"]);
+});
+
+test("the headline gives the situation, and the status line is left out only where it adds nothing", async () => {
+  for (const [link, tick, headline, isRepeated] of /** @type {const} */ ([
+    ["load=1", 100, "R0 is the primary, and has a quorum.", true],
+    ["load=1&act=50.crash.2", 400, "R0 is the primary, and has a quorum.", false],
+    ["load=1&act=50.crash.0", 200, "The backups have stopped hearing from R0.", false],
+    ["load=1&act=50.cut.0-12", 800, "Two primaries, but only R1 has a quorum.", false],
+    [TWO_DOWN, 1000, "There is no quorum, so new writes must wait.", false],
+    ["story=unheard&mutations=M71", 700, "The cluster has broken an invariant.", false],
+  ])) {
+    const [frame] = await framesAt(link, tick);
+    const line = statusLine(frame);
+    assert.deepEqual([headlineOf(frame), line && repeatsHeadline(frame, line)], [headline, isRepeated], link);
+  }
 });
