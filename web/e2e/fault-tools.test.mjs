@@ -80,11 +80,15 @@ for (const hasTouch of [false, true]) {
     const y = ((await centreOf(person.replica(1))).y + 2 * (await centreOf(person.replica(2))).y) / 3;
     await drag(person, hasTouch, { x: 20, y }, { x: 370, y });
     assert.equal(await person.lastAct(""), "301.cut.23-014");
-    await person.button("Partition").click();
-    for (const node of [person.replica(4), person.button(/^Client 0,/)]) await drag(person, hasTouch, await centreOf(node), { x: 60, y });
-    assert.equal(await person.acts(person.button("Apply partition")), "301.cut.234c0-01");
+    for (const node of [person.replica(4), person.button(/^Client 0,/)]) {
+      const { acts } = await person.place();
+      await person.button("Partition").click();
+      await drag(person, hasTouch, await centreOf(node), { x: 60, y });
+      await person.lastAct(acts.join("_"));
+    }
+    assert.equal((await person.place()).acts.at(-1), "301.cut.234c0-01");
     await person.replica(4, ".*side 1").waitFor();
-    await person.acts(person.button("Rejoin: R0 R1 | R2 R3 R4 C0"));
+    await person.acts(person.button("Rejoin: R2 R3 R4 C0 | R0 R1"));
     await person.page.getByText("No active faults.").waitFor();
     await person.close();
   });

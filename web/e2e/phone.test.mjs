@@ -26,14 +26,16 @@ after(async () => {
 
 /** Holds still before lifting, because a tap that follows a fling would only stop the scrolling. */
 async function swipe(x, y, dx, dy) {
+  // Fixed times, so that a slow machine does not turn the swipe into a long press.
+  const start = Date.now() / 1000;
   for (const part of [0, 0.3, 0.6, 1]) {
     await finger.send("Input.dispatchTouchEvent", {
       type: part === 0 ? "touchStart" : "touchMove",
       touchPoints: [{ x: x + dx * part, y: y + dy * part }],
-      timestamp: Date.now() / 1000,
+      timestamp: start + part / 10,
     });
   }
-  await finger.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [], timestamp: Date.now() / 1000 + 0.2 });
+  await finger.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [], timestamp: Date.now() / 1000 + 0.3 });
 }
 
 /** Swipes up and down, a little askew as fingers do, from a point given as a share of the target's width. */

@@ -75,8 +75,8 @@ test("an entry in the drawing lights its op and opens its history, and Logs repl
   await person.open(SLOW);
   const log = person.logOf(0, "op 3 of view 0, C0 #2, on disk$");
   const position = { x: ((await log.boundingBox())?.width ?? 0) - 20, y: 20 };
-  const entries = page.locator("vsr-stage .drawing").getByText("C0 #2", { exact: true });
-  assert.deepEqual([await entries.count(), await person.logs.count()], [1, 0]);
+  const entries = page.locator("vsr-stage .drawing").getByText("3", { exact: true });
+  assert.deepEqual([await entries.count(), await person.logs.count()], [3, 0]);
   const before = await inkOn(page);
   await log.hover({ position });
   await page.locator("vsr-stage .lit").nth(2).waitFor();
@@ -85,7 +85,7 @@ test("an entry in the drawing lights its op and opens its history, and Logs repl
   await page.getByRole("region", { name: "History of op 3" }).waitFor();
   await person.view("Logs");
   await person.logsDrawing.getByText("C0 #2", { exact: true }).waitFor();
-  await entries.waitFor({ state: "detached" });
+  await entries.first().waitFor({ state: "detached" });
   await person.close();
 });
 
@@ -143,15 +143,16 @@ test("on a phone, fault chips that do not fit can be scrolled to", async () => {
   await person.close();
 });
 
-test("the legend opens on request, from the stage and from Help", async () => {
+test("the stage's legend has only the marks on screen, and Help's has all", async () => {
   const person = await Person.shared(site);
-  await person.open(`v=1&seed=7&${QUICK}&at=204`);
+  await person.open(`v=1&seed=7&${QUICK}&act=200.crash.2&at=204`);
   const legend = person.page.getByRole("list", { name: "Legend" });
   for (const button of ["Legend", "Help"]) {
     await legend.waitFor({ state: "hidden" });
     await (button === "Help" ? person.menu(button) : person.button(button).click());
-    for (const label of ["Network partition", "Clog", "Crashed: a power cut", "Damaged ops", "Link cut both ways", "Paused", "Filter, hold or delay"]) {
-      await legend.getByText(label, { exact: true }).waitFor();
+    await legend.getByText("Crashed: a power cut").waitFor();
+    for (const label of ["Network partition", "Clog", "Damaged ops", "Link cut both ways", "Paused", "Filter, hold or delay"]) {
+      assert.equal(await legend.getByText(label, { exact: true }).count(), Number(button === "Help"), label);
     }
     await person.page.keyboard.press("Escape");
   }

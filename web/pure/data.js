@@ -70,6 +70,16 @@ export function sendAction(client, text) {
 /** @param {Write} write @returns {RequestState | "queued"} */
 export const writeState = ({ state, stage }) => (stage === "queued" ? stage : state);
 
+/** A shorter wait for a reply is ordinary latency. */
+export const LONG_WAIT_TICKS = 20;
+
+/** What a client can know of its write: not whether a replica has stored, truncated or lost it. @param {Write} write */
+export function clientStatus(write) {
+  const state = writeState(write);
+  if (state === "pending") return "waiting";
+  return state === "lost" ? "acknowledged" : state;
+}
+
 /**
  * @param {import("./types.js").Frame} frame
  * @returns {Write | undefined} the word that the visitor's own client is sending, or else its last one

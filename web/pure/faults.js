@@ -1,7 +1,8 @@
 /** Turns the engine's active faults into labelled undo buttons, and network partitions into script actions. */
 
+import { arrangeLike } from "./partition/order.js";
 import { nodesIn, regionOf } from "./stage/regions.js";
-import { isClient, isWalled, nodeLabel, nodeNames, splitOf, splitText } from "./stage/sides.js";
+import { isClient, isWalled, nodeLabel, nodeNames, splitOf, splitText, walledSplitOf } from "./stage/sides.js";
 import { clusterOf } from "./share/still.js";
 import { wireEnds } from "./wires.js";
 
@@ -57,17 +58,29 @@ export function isValidSplit({ sides }) {
 /**
  * @param {Frame} frame
  * @param {Split} split one-way only if it has two sides
+ * @param {string} [moved] a node whose other cuts end too
  * @returns {string[]} actions that replace the current partition with this one; cuts elsewhere stay
  */
-export function partitionActs(frame, split) {
-  const current = splitOf(clusterOf(frame));
-  const cuts = frame.links.filter(({ cut, from, to }) => cut && (isWalled(current, from, to) || isWalled(split, from, to) || isWalled(split, to, from)));
+export function partitionActs(frame, split, moved) {
+  const current = walledSplitOf(clusterOf(frame)) ?? splitOf(clusterOf(frame));
+  const isReplaced = (/** @type {Link} */ { from, to }) =>
+    isWalled(current, from, to) || isWalled(split, from, to) || isWalled(split, to, from) || from === moved || to === moved;
+  const cuts = frame.links.filter((link) => link.cut && isReplaced(link));
   const sides = split.sides.filter((side) => side.length > 0);
   const walls = sides.slice(0, -1).map((left, index) => {
     const right = sides.slice(index + 1).flat();
     return split.flow === "right" ? between("mute", right, left) : between(split.flow === "both" ? "cut" : "mute", left, right);
   });
   return [...joinActs(cuts), ...walls];
+}
+
+/** @param {Frame} frame @param {import("./partition/drag.js").Drop} drop @returns {string[]} */
+export function dropActs(frame, { kind, node, split }) {
+  if (kind === "move") return partitionActs(frame, split, isClient(node) ? node : undefined);
+  const replicas = nodeNames(frame.replica_count).filter((other) => other !== node);
+  // Clients that are on no side still reach an isolated replica.
+  const clients = isClient(node) ? [] : split.sides.flat().filter(isClient);
+  return [between("cut", [node], [...replicas, ...clients])];
 }
 
 /** @param {Frame} frame @returns {{ label: string, hint: string, split: Split }[]} */
@@ -107,9 +120,13 @@ export function partitionPresets(frame) {
   return presets.filter(({ split }) => isValidSplit(split));
 }
 
-/** @param {Frame} frame @returns {Fault[]} the active faults, with all cuts of the displayed network partition merged into one entry */
-export function activeFaults(frame) {
-  const split = splitOf(clusterOf(frame));
+/**
+ * @param {Frame} frame
+ * @param {Split | null} [drawn] gives the order of the sides
+ * @returns {Fault[]} the active faults, with all cuts of the displayed network partition merged into one entry
+ */
+export function activeFaults(frame, drawn) {
+  const split = arrangeLike(splitOf(clusterOf(frame)), drawn);
   const linksOf = (/** @type {FaultSpan} */ { links }) => links.map((link) => link.split("to")).map(([from = "", to = ""]) => ({ from, to }));
   const crosses = (/** @type {Link} */ { from, to }) => isWalled(split, from, to);
   const cuts = frame.active_faults.filter(({ kind }) => kind === "cut" || kind === "random-partition");

@@ -1,9 +1,9 @@
 /** The selected ("armed") fault tool, and what clicking a replica, client or link does with it. */
 
 import { SCREENS } from "../pure/routes.js";
-import { activeFaults, isValidSplit, partitionActs } from "../pure/faults.js";
-import { arrangeLike } from "../pure/stage/partition-draft.js";
-import { isClient, nodeNames, sideOf, splitOf } from "../pure/stage/sides.js";
+import { activeFaults, dropActs, isValidSplit, partitionActs } from "../pure/faults.js";
+import { SideOrder } from "../pure/partition/order.js";
+import { isClient, nodeNames, sideOf, walledSplitOf } from "../pure/stage/sides.js";
 import { useOn } from "../pure/stage/tools.js";
 import { clusterOf } from "../pure/share/still.js";
 import { clogTicksFor } from "../pure/speed.js";
@@ -26,8 +26,9 @@ export class Tools {
   #hand;
   /** The run in which the tool was armed. @type {number | undefined} */
   #run;
-  /** The draft that was applied last, and its run. @type {{ draft: Split, run: number | undefined } | null} */
-  #applied = null;
+  #order = new SideOrder();
+  /** @type {{ frame?: unknown, run?: number | undefined, split: Split | null }} */
+  #drawn = { split: null };
 
   /**
    * @param {import("./store.js").Store} store
@@ -74,14 +75,14 @@ export class Tools {
       };
     if (fault) return { kind: "replica", name, fault };
     const { target: selection } = this.#store.state.selection;
-    const current = this.arrange(splitOf(clusterOf(frame)));
+    const current = this.split;
     const selected = selection.kind === "replicas" ? selection.ids.map(String) : [];
     const others = current?.sides.slice(0, -1) ?? [selected];
     // The reader then has to pick only the first side of the partition that a story asks for.
     const askedClients = this.#asked(/cut\.[c\d]+-([c\d]+)/)?.match(/c\d/g) ?? [];
     const clients = new Set([...(current?.sides.flat().filter(isClient) ?? []), ...askedClients]);
     const last = [...nodeNames(frame.replica_count), ...clients].filter((node) => !others.flat().includes(node));
-    return { kind: "partition", name: "partition", draft: { sides: [...others, last], flow: current?.flow ?? "both", isDraft: true } };
+    return { kind: "partition", name: "partition", draft: { sides: [...others, last], flow: current?.flow ?? "both" } };
   }
 
   /** @returns {string | undefined} the tool to press next: the one that a card asks for, or Heal outside a story */
@@ -107,9 +108,16 @@ export class Tools {
     return askedAction(branchOf(state)?.telling, state.story.caption?.told)?.match(pattern)?.[1];
   }
 
-  /** @param {Split | null} split @returns {Split | null} the partition, with its sides in the order that the user chose */
-  arrange(split) {
-    return arrangeLike(split, this.#applied?.run === branchOf(this.#store.state)?.run ? (this.#applied?.draft ?? null) : null);
+  /** @returns {Split | null} the partition that has a wall, with its sides from left to right */
+  get split() {
+    const { state } = this.#store;
+    const { frame } = state.run;
+    if (frame !== this.#drawn.frame) {
+      const run = branchOf(state)?.run;
+      if (run !== this.#drawn.run) this.#order = new SideOrder();
+      this.#drawn = { frame, run, split: this.#order.arrange(frame && walledSplitOf(clusterOf(frame))) };
+    }
+    return this.#drawn.split;
   }
 
   cancel() {
@@ -158,7 +166,7 @@ export class Tools {
       if (this.accepts(node)) void this.inject(tool.fault, Number(node));
     } else if (tool.kind === "partition") {
       const next = sideOf(tool.draft, node) + 1;
-      this.moveTo(node, next < tool.draft.sides.length ? next : isClient(node) ? -1 : 0);
+      this.#moveTo(node, next < tool.draft.sides.length ? next : isClient(node) ? -1 : 0);
     } else if (tool.from === null || tool.from === node) this.configure({ from: tool.from === null ? node : null });
     else if (this.accepts(node)) this.pickLink(tool.from, node);
   }
@@ -180,7 +188,7 @@ export class Tools {
   }
 
   /** @param {string} node @param {number} side an index into the draft's sides; -1 lets a client reach every side */
-  moveTo(node, side) {
+  #moveTo(node, side) {
     this.#editDraft(({ sides }) => ({
       sides: sides.map((nodes, index) => [...nodes.filter((other) => other !== node), ...(index === side ? [node] : [])].sort()),
     }));
@@ -206,14 +214,24 @@ export class Tools {
   partition(split) {
     const { frame } = this.#store.state.run;
     if (!frame || !isValidSplit(split)) return;
-    if (split.isDraft) this.#applied = { draft: split, run: branchOf(this.#store.state)?.run };
+    this.#order.prefer(split);
     this.#finish(partitionActs(frame, split));
+  }
+
+  /** Isolates or moves a node that was dragged, as one undo step. @param {import("../pure/partition/drag.js").Drop} drop */
+  async drop(drop) {
+    const { frame } = this.#store.state.run;
+    if (!frame) return;
+    this.#order.prefer(drop.split);
+    this.cancel();
+    const refusal = await this.#hand.actAs(drop.label, ...dropActs(frame, drop));
+    if (refusal) this.#store.notices.notify(refusal, "warn");
   }
 
   /** @returns {import("../pure/faults.js").Fault[]} */
   get faults() {
     const { state } = this.#store;
-    return state.run.frame ? activeFaults(state.run.frame) : [];
+    return state.run.frame ? activeFaults(state.run.frame, this.split) : [];
   }
 
   /** Undoes every active fault: heals the network, and restarts or resumes replicas. */

@@ -48,11 +48,6 @@ test("a client's link never runs behind another replica", () => {
   }
 });
 
-test("moving one replica in the partition builder moves no other", () => {
-  const [before, after] = [0, 1].map((left) => layoutOf(PHONE, 5, 1, { ...splitAt(5, left), isDraft: true }).nodes);
-  assert.deepEqual({ ...before, 0: null }, { ...after, 0: null });
-});
-
 test("the two directions of a link have separate lanes", () => {
   const layout = layoutOf(DESKTOP, 3, 1, null);
   assert.ok(distance(packetPoint(layout, "0", "1", 0.5), packetPoint(layout, "1", "0", 0.5)) > 7);

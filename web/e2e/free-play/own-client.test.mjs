@@ -19,7 +19,7 @@ for (const [way, options, use] of [
   ["touch", { viewport: { width: 390, height: 844 }, hasTouch: true }, (control) => control.tap()],
   ["keyboard", {}, (control) => control.press("Enter")],
 ]) {
-  test(`by ${way}, a word on the minority's side is stored, truncated, retried and acknowledged`, async () => {
+  test(`by ${way}, a word on the minority's side waits, is truncated and is acknowledged`, async () => {
     const person = await Person.clocked(site, options);
     const { page } = person;
     let presses = 0;
@@ -49,13 +49,13 @@ for (const [way, options, use] of [
     await (way === "keyboard" ? field(person).focus() : press(field(person)));
     await page.keyboard.type("hi");
     await press(way === "keyboard" ? field(person) : person.button("Send"));
-    await watchFor(drawn("“hi” stored"));
+    await watchFor(drawn(/^“hi” waiting/));
     await watchFor(person.replica(1, "primary, view 1"));
     await person.logOf(0, "“hi”, on disk").waitFor();
     assert.equal(await drawn("no “hi”").count(), 2);
     await press(person.button("Heal"));
     // The retry can reach the new primary before the old one truncates.
-    await watchFor(drawn(/^(“hi” )?truncated/), drawn("“hi” retried"), drawn("“hi” acknowledged"));
+    await watchFor(drawn(/^truncated/), drawn("“hi” acknowledged"));
     assert.equal(presses, way === "keyboard" ? 6 : 7);
     await person.close();
   });

@@ -1,8 +1,8 @@
 /** The controls that lie over the own client's box in the drawing: its field, and a button on its word. */
 
 import { html, nothing } from "lit";
-import { ownWrite } from "../../pure/data.js";
-import { OWN_NODE } from "../../pure/stage/areas.js";
+import { clientStatus, ownWrite } from "../../pure/data.js";
+import { OWN_NODE, PHONE_WIDTH } from "../../pure/stage/areas.js";
 import { ownBoxParts } from "../../pure/stage/draw-clients.js";
 import { placeOf } from "../../pure/stage/geometry.js";
 import { lazy } from "../lazy.js";
@@ -26,11 +26,11 @@ export function ownClientControls(app, layout) {
   const over = ({ x, y, width, height }) => `left:${centre.x + x - width / 2}px;top:${centre.y + y - height / 2}px;width:${width}px;height:${height}px`;
   const word =
     write &&
-    html`<button class="quiet" .style=${over(status)} aria-label="“${write.text}” ${write.stage}"
+    html`<button class="quiet" .style=${over(status)} aria-label="“${write.text}” ${clientStatus(write)}"
       title="Show what happened to this write" @click=${() => app.store.selection.selectWrite(write.id)}></button>`;
-  // With a tool armed, the whole box is its target.
+  // With a tool armed, and on a phone, the whole box is one target.
   return html`<div class="own-client" ?inert=${selection.tool !== null}>
     ${field ? html`<div .style=${over(field)}>${send(html`<vsr-send .app=${app}></vsr-send>`)}</div>` : nothing}
-    ${status.height >= TARGET_MIN ? word : nothing}
+    ${status.height >= TARGET_MIN && layout.width > PHONE_WIDTH ? word : nothing}
   </div>`;
 }

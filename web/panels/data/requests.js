@@ -1,8 +1,9 @@
 /** The writes and the last read that actions gave to clients: the latest under the drawing, and all in a client's card. */
 
 import { css, html, nothing } from "lit";
-import { ownWrite, writeState } from "../../pure/data.js";
+import { clientStatus, ownWrite, writeState } from "../../pure/data.js";
 import { secondsText } from "../../pure/format.js";
+import "../controls/strip.js";
 import { Panel, shared } from "../panel.js";
 
 /** @import { Read, Write } from "../../pure/data.js" */
@@ -119,6 +120,21 @@ export class LatestRequests extends Panel {
         max-height: 56px;
         overflow: hidden;
       }
+      /* As high as the fault chips beside it, so that it does not move the drawing. */
+      vsr-strip > div {
+        display: flex;
+        flex: none;
+        gap: 14px;
+        align-items: center;
+        height: 24px;
+        white-space: nowrap;
+      }
+      vsr-strip strong {
+        display: inline-block;
+        margin: 0;
+        padding-block: 0;
+        font-size: 15px;
+      }
     `,
   ];
 
@@ -141,18 +157,24 @@ export class LatestRequests extends Panel {
     if (!frame) return nothing;
     const { read } = frame.data;
     const writes = this.hasWrites ? frame.data.writes.filter(({ by, text }) => by === "person" || text !== null) : [];
-    const drawn = this.hasCluster ? ownWrite(frame) : undefined;
+    const own = ownWrite(frame);
+    // The client cannot know that its write is lost, so its box does not say so.
+    const drawn = this.hasCluster && own?.state !== "lost" ? own : undefined;
     const notable = [writes.at(-1), writes.findLast(({ state }) => state === "lost")];
     const shown = writes.filter((write) => notable.includes(write) && write !== drawn).reverse();
     const rows = shown.map((write) => writeRow(this.app, write, frame.client_count > 1));
-    // Pausing to look at a drawn write must not add a line, which would move the drawing.
     const isUnmoved = drawn?.stage === "sent" || [read, ...shown].some((request) => request?.state === "pending");
     const needsPlay = this.hasWrites && isUnmoved && !this.state.playback.isPlaying;
+    const parts = [
+      read && readLine(read),
+      rows.length > 0 && html`<ul aria-label="Latest writes">${rows}</ul>`,
+      needsPlay && html`<p class="soft">Paused: press Play.</p>`,
+    ].filter(Boolean);
+    // A long read scrolls, which the keyboard must be able to do too.
+    const line = html`<vsr-strip><div tabindex=${read ? 0 : nothing}>${parts}</div></vsr-strip>`;
     return html`<div role="status">
-      ${read ? readLine(read) : nothing}
-      ${rows.length > 0 ? html`<ul aria-label="Latest writes">${rows}</ul>` : nothing}
-      ${drawn && this.hasWrites ? html`<span class="unseen">Your write “${drawn.text}”: ${drawn.stage}</span>` : nothing}
-      ${needsPlay ? html`<p class="soft">Paused. Press Play to continue.</p>` : nothing}
+      ${this.hasWrites && parts.length > 0 ? line : parts}
+      ${drawn && this.hasWrites ? html`<span class="unseen">Your write “${drawn.text}”: ${clientStatus(drawn)}</span>` : nothing}
     </div>`;
   }
 }

@@ -124,6 +124,11 @@ export class Embed extends Panel {
         <footer><span class="credit" lang=${lang} dir=${dir}>${options.get("caption")}</span><vsr-leave .app=${app} .views=${controller.views}></vsr-leave></footer>`;
     }
     const hasNarration = (isFree || (state.story.caption?.step === "broke" && !state.run.beside)) && hasCluster;
+    const chips = faults.length > 0 ? html`<vsr-active-faults .app=${app} .controls=${faults}></vsr-active-faults>` : nothing;
+    const requests = html`<vsr-latest-requests .app=${app} .hasWrites=${hasSend} .hasCluster=${hasCluster}></vsr-latest-requests>`;
+    const hasRequests = hasSend || state.story.caption !== null;
+    // A row of their own would move the cluster at the first write.
+    const sharesRow = hasSend && faults.length > 0 && !state.story.caption;
     const parts = {
       sheet: this.#details(controls),
       tools: html`${faults.length > 0 ? html`<vsr-fault-tools .app=${app} .controls=${faults}></vsr-fault-tools>` : nothing}
@@ -131,13 +136,10 @@ export class Embed extends Panel {
       picture: html`<main class="views ${panes.length > 1 || state.run.beside ? "crowded" : ""}" ?hidden=${panes.length === 0}>${panes.map((view) => view.render(app, inPicture, controller.views.includes("logs")))}${panes.length > 0 ? inset : nothing}</main>`,
       table: html`<div class="rows" ?hidden=${views.every(({ height }) => height)}>${views.map((view) => (view.height ? nothing : view.render(app, faults)))}${panes.length === 0 ? inset : nothing}</div>`,
       reaction: html`<div class="reaction" ?hidden=${state.story.caption?.step === "end"}>
-        ${faults.length > 0 ? html`<vsr-active-faults .app=${app} .controls=${faults}></vsr-active-faults>` : nothing}
+        ${sharesRow ? html`<div class="chips">${chips}${requests}</div>` : chips}
         ${hasNarration ? html`<vsr-narration .app=${app}></vsr-narration>` : nothing}
       </div>`,
-      writes:
-        hasSend || state.story.caption
-          ? html`<vsr-latest-requests .app=${app} .hasWrites=${hasSend} .hasCluster=${hasCluster}></vsr-latest-requests>`
-          : nothing,
+      writes: hasRequests && !sharesRow ? requests : nothing,
       steps: html`<vsr-transport .app=${app}></vsr-transport>
         ${controller.views.includes("clients") ? html`<span class="credit"></span>` : scrubber(app)}
         ${controls.includes("reset") ? html`<button @click=${() => controller.enqueue({ type: "reset" })}>Reset</button>` : nothing}

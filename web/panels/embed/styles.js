@@ -44,8 +44,13 @@ export const embedStyles = css`
     background: var(--stage);
     padding: 0 10px;
   }
+  .chips {
+    --requests-inset: 0;
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) fit-content(62%);
+  }
   @media (max-height: 360px) {
-    .reaction {
+    .reaction :is(vsr-active-faults, vsr-narration) {
       display: none;
     }
   }

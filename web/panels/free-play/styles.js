@@ -226,13 +226,6 @@ export const freePlayStyles = css`
     .goals {
       margin-inline: var(--inset);
     }
-    .status {
-      flex-direction: column;
-      align-items: stretch;
-    }
-    vsr-active-faults {
-      flex: none;
-    }
     vsr-undo {
       font-size: 14px;
     }
@@ -241,6 +234,9 @@ export const freePlayStyles = css`
     }
   }
   @media ${upright} {
+    vsr-latest-requests {
+      max-width: 62%;
+    }
     :host {
       scroll-padding-bottom: 52px;
     }
@@ -370,8 +366,13 @@ export const freePlayStyles = css`
       margin: 4px 10px 0;
     }
     .status {
+      flex-direction: column;
+      align-items: stretch;
       overflow: auto;
       contain: size;
+    }
+    vsr-active-faults {
+      flex: none;
     }
     vsr-tool-prompt {
       grid-area: 2 / -2;

@@ -84,8 +84,8 @@ export class ActiveFaults extends FaultPanel {
   /** @override */
   render() {
     const { faults } = this.app.tools;
-    // On a touch screen, dragging scrolls instead of partitioning.
-    const canDrag = this.state.selection.table === null && !matchMedia("(pointer: coarse)").matches;
+    const canDrag = this.state.selection.table === null;
+    const hint = matchMedia("(pointer: coarse)").matches ? " Hold and drag a replica to isolate it." : " Drag a replica away to isolate it.";
     const canPartition = canDrag && this.allows("partition") && (this.state.run.frame?.replica_count ?? 0) > 1;
     const hasDamage = this.state.run.frame?.replicas.some(({ log }) => log.some(isDamaged));
     // Random loss has no chip, so “no active faults” would be false.
@@ -94,7 +94,7 @@ export class ActiveFaults extends FaultPanel {
     return html`<div role="group" aria-label="Active faults" tabindex="-1">
       ${
         faults.length === 0
-          ? html`<p class="soft" ?hidden=${!isEmbed && isStoryOnly(this.state)}>${hasDamage ? "A disk has damaged data." : network}${canPartition ? " Drag across the cluster to partition it." : ""}</p>`
+          ? html`<p class="soft" ?hidden=${!isEmbed && isStoryOnly(this.state)}>${hasDamage ? "A disk has damaged data." : network}${canPartition ? hint : ""}</p>`
           : html`<vsr-strip>${repeat(
               faults,
               ({ split, label }) => (split ? "partition" : label),

@@ -53,7 +53,7 @@ export class PacketPainter {
   #ratio = 1;
   #colours = PALETTES.light;
   #font = "";
-  /** @type {{ packet: LivePacket, sprite: Sprite }[]} */
+  /** @type {import("../../pure/stage/draw-packets.js").Placed<LivePacket>[]} */
   #placed = [];
   /** Where each lost packet was last seen. @type {WeakMap<Burst, Point>} */
   #spots = new WeakMap();
@@ -86,6 +86,11 @@ export class PacketPainter {
     this.#ratio = ratio;
     this.#painted = null;
     wake();
+  }
+
+  /** The packets that were last painted. */
+  get shown() {
+    return this.#placed.map(({ packet }) => packet);
   }
 
   /** @param {Point} point @param {number} reach from a mark's centre @returns {Packet | null} */

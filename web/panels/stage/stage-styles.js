@@ -12,6 +12,7 @@ export const stageStyles = css`
     direction: ltr;
     user-select: none;
     -webkit-user-select: none;
+    -webkit-touch-callout: none;
     -webkit-tap-highlight-color: transparent;
   }
   svg,
@@ -50,8 +51,14 @@ export const stageStyles = css`
     stroke-width: 4;
   }
   .partition-tool .node {
-    cursor: grab;
     stroke-width: 2.5;
+  }
+  /* The tags of the sides lie over the targets' rings. */
+  canvas + .drawing:has(~ .partition-tool) {
+    z-index: 1;
+  }
+  .dragging {
+    cursor: grabbing;
   }
   @media (hover: hover) {
     .targets :is(.node, .decision):hover,
@@ -132,6 +139,10 @@ export const stageStyles = css`
     padding: 0 8px;
     background: var(--stage);
     font-size: 13px;
+  }
+  button.legend.tall {
+    min-height: 44px;
+    background: none;
   }
   button.legend.left {
     right: auto;

@@ -7,9 +7,10 @@ import { html, nothing, svg } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { onFrame, wake } from "../../browser/animation.js";
 import { followedOp } from "../../pure/analysis/history.js";
-import { ownWrite } from "../../pure/data.js";
-import { primaryOf } from "../../pure/faults.js";
-import { isFree, takenBoxes } from "../../pure/stage/geometry.js";
+import { isValidSplit, primaryOf } from "../../pure/faults.js";
+import { isFree } from "../../pure/draw/place.js";
+import { PHONE_WIDTH } from "../../pure/stage/areas.js";
+import { takenBoxes } from "../../pure/stage/geometry.js";
 import { isShown } from "../../pure/groups.js";
 import { hasHadSpares, hasMinorityQuorum, hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { drawRegionBoxes, drawRegionLetters, frameLayout } from "../../pure/stage/regions.js";
@@ -20,10 +21,10 @@ import { PALETTES } from "../../pure/stage/palette.js";
 import { layersOf } from "../../pure/stage/layers.js";
 import { isBusy } from "../../pure/stage/logs.js";
 import { outlooksOf } from "../../pure/stage/forecast.js";
-import { splitOf, splitText } from "../../pure/stage/sides.js";
-import { blend, entryAt } from "../../pure/stage/stage-motion.js";
-import { clusterOf } from "../../pure/share/still.js";
-import { isStoryOnly, tableChoice } from "../../state/store.js";
+import { splitText } from "../../pure/stage/sides.js";
+import { blend, entryAt, TOUCH_SIZE, withNodeAt } from "../../pure/stage/stage-motion.js";
+import { drawDrag, lanesWith } from "../../pure/partition/draw.js";
+import { isStoryOnly } from "../../state/store.js";
 import { ownClientControls } from "../data/own-client.js";
 import { shared } from "../panel.js";
 import { controlStyles, FaultPanel, placePopover, popoverStyles } from "./controls.js";
@@ -35,6 +36,7 @@ import { stageStyles } from "./stage-styles.js";
 import { decisionTarget, linkTargets, logTargets, nodeTargets } from "./targets.js";
 
 /** @typedef {import("../../pure/stage/layout.js").Layout} Layout */
+/** @typedef {import("../../pure/share/still.js").Still} Still */
 
 const quorums = lazy("the quorums", () => import("./quorums.js"));
 const legend = lazy("the legend", () => import("./legend.js"));
@@ -43,8 +45,6 @@ const legend = lazy("the legend", () => import("./legend.js"));
 let focusedDrawing;
 
 const TRANSITION_MS = 380;
-/** When idle time is skipped, and from this many ticks a second, random partitions come and go too fast to move replicas for each. */
-const FAST_PACE = 20;
 /** From this pace on, a busy cluster's logs change too fast to read, and only its packets are painted in every frame. */
 const BLUR = { pace: 50, redrawMs: 100 };
 const LEGEND_WIDTH = 480;
@@ -78,8 +78,6 @@ export class Stage extends FaultPanel {
   #stopPainting = () => {};
   /** @type {import("../../pure/stage/palette.js").Look} */
   #look = "light";
-  /** The partition draft as it was when the tool was armed. @type {Layout["split"]} */
-  #firstDraft = null;
   /** @type {string | undefined} */
   #toolName;
   /** The button that armed the tool by keyboard, and gets the focus back. @type {HTMLElement | null} */
@@ -148,6 +146,11 @@ export class Stage extends FaultPanel {
     return this.#drawn && this.layout && entryAt(this.#drawn.still, this.layout, point);
   }
 
+  /** Where the nodes are once nothing moves and none is dragged. */
+  get restingLayout() {
+    return this.#transition?.to;
+  }
+
   /** Presenter mode scales the stage with a transform. */
   get magnification() {
     return this.getBoundingClientRect().width / this.offsetWidth || 1;
@@ -182,31 +185,21 @@ export class Stage extends FaultPanel {
   /** @override */
   willUpdate() {
     const { frame } = this.state.run;
-    const { tool } = this.state.selection;
-    const { isPlaying, pace, isAutoPace, skipsQuiet } = this.state.playback;
     const cue = this.#cue;
     if (cue) void this.#loadFocused(cue.card);
     const awaitsDrawing = this.#isLoading && !this.layout;
     this.ariaBusy = awaitsDrawing ? "true" : null;
     if (!frame || this.#size.width === 0 || awaitsDrawing) return;
     const slots = cue && focusedDrawing?.slotsOf(cue.story);
-    const isFlickering = isPlaying && (isAutoPace || skipsQuiet || pace >= FAST_PACE);
-    const cluster = clusterOf(frame);
-    const lanes = isFlickering ? cluster.lanes.filter(({ block }) => block === "cut") : cluster.lanes;
     const { dragged } = this.#gestures;
-    const draft = tool?.kind === "partition" ? tool.draft : null;
-    this.#firstDraft = draft && (this.#firstDraft ?? draft);
-    // Arming Partition moves nothing: the sides open with the first node that is picked.
-    const isBegun = draft && (dragged || draft !== this.#firstDraft);
-    const split = isBegun ? draft : this.app.tools.arrange(splitOf({ ...cluster, lanes }));
-    // The same log is never shown twice. A table without a mode shows the logs, except during a view change.
-    const hasStrips = this.hasTable && (tableChoice(this.state).mode ?? "logs") === "logs";
+    const { split } = this.app.tools;
+    // The same log is never shown twice.
+    const hasStrips = this.hasTable;
     // A change of members can bring the note on quorums, and must not move the cluster.
     const hasNote = hasMinorityQuorum(frame) || hasHadSpares(frame);
-    const hasTiles = this.#isGuided || (!this.state.playback.figure && ownWrite(frame) !== undefined);
     const canSend = !this.isHalf && this.allows("send");
-    const size = { ...this.#size, height: this.#size.height - (hasNote ? UNSAFE_HEIGHT : 0), hasStrips, isGuided: hasTiles, canSend };
-    const key = JSON.stringify([size, frame.replica_count, frame.client_count, frame.own_client, frame.regions, split, slots]);
+    const size = { ...this.#size, height: this.#size.height - (hasNote ? UNSAFE_HEIGHT : 0), hasStrips, isGuided: this.#isGuided, canSend };
+    const key = JSON.stringify([size, frame.replica_count, frame.client_count, frame.own_client, frame.regions, split, slots, dragged?.node]);
     const now = performance.now();
     if (key !== this.#transition?.key) {
       const to = (focusedDrawing?.focusedLayout ?? frameLayout)(size, frame, split, slots);
@@ -217,20 +210,40 @@ export class Stage extends FaultPanel {
     // The screen hides its own field while the drawing has one.
     this.toggleAttribute("has-field", to.own?.field !== undefined);
     const layout = blend(from, to, (now - start) / TRANSITION_MS);
-    this.layout = dragged ? { ...layout, nodes: { ...layout.nodes, ...dragged }, target: to } : layout;
+    this.layout = dragged ? withNodeAt(layout, dragged.node, dragged.point) : layout;
+  }
+
+  /**
+   * Adds the verdict on each side, and the cuts that the visitor is about to make.
+   * @param {Still} still
+   * @param {import("../../pure/types.js").Frame} frame
+   * @returns {Still}
+   */
+  #withSides(still, frame) {
+    const { forecast } = this.state.run;
+    const { tool } = this.state.selection;
+    const drop = this.#gestures.dragged?.drop;
+    if (tool?.kind === "partition" && isValidSplit(tool.draft) && !drop) {
+      // The forecast is for the draft, so the sides of the present partition go without a verdict.
+      const draft = { split: tool.draft, outlooks: forecast.sides?.outlooks ?? [] };
+      return { ...still, draft, lanes: lanesWith(still, tool.draft), outlooks: [], isPredicting: true };
+    }
+    const lanes = drop ? lanesWith(still, drop.split) : still.lanes;
+    const isPredicting = this.state.playback.figure !== null && !forecast.sides;
+    return { ...still, lanes, outlooks: outlooksOf(frame, forecast), isPredicting };
   }
 
   /** @override */
   render() {
     const { app, layout } = this;
-    const { frame, forecast } = this.state.run;
+    const { frame } = this.state.run;
     const { tool, lit } = this.state.selection;
-    const { down, move, up, cancel, leave, click, key, stroke } = this.#gestures;
+    const { down, move, up, cancel, leave, click, key, stroke, dragged, holdPage } = this.#gestures;
     const split = layout?.split;
     const focused = this.#cue && focusedDrawing;
-    const cluster = frame && { ...shownStill(this.state, frame, this.#isGuided, focused), outlooks: outlooksOf(frame, forecast, split?.isDraft), isPredicting: this.state.playback.figure !== null && !forecast.sides };
+    const cluster = frame && this.#withSides(shownStill(this.state, frame, this.#isGuided, focused), frame);
     const isReady = frame && cluster && layout;
-    if (isReady) cluster.decision = shownDecision(this.state, frame, cluster, this.#pacer);
+    if (isReady && !dragged) cluster.decision = shownDecision(this.state, frame, cluster, this.#pacer);
     const colours = PALETTES[currentLook()];
     const layers = isReady ? (focused?.focusedLayers ?? layersOf)(cluster, layout, colours, this.#layers.begin(layout, currentLook(), focused && cluster.ops.length)) : null;
     this.#drawn = isReady && layers ? { still: cluster, taken: layers.taken } : null;
@@ -238,17 +251,19 @@ export class Stage extends FaultPanel {
     return html`
       ${drawing(isReady && layers ? [drawRegionBoxes(frame, layout, colours), ...layers.under] : [])}
       <canvas aria-hidden="true"></canvas>
-      ${drawing(isReady && layers ? [...layers.over, drawRegionLetters(frame, layout, colours)] : [])}
+      ${drawing(isReady && layers ? [...layers.over, drawRegionLetters(frame, layout, colours), dragged ? drawDrag(dragged, layout, colours) : ""] : [])}
       ${layout ? ownClientControls(app, layout) : nothing}
       <svg
-        class="targets ${tool ? `armed ${tool.kind}-tool` : ""}"
+        class="targets ${tool ? `armed ${tool.kind}-tool` : ""} ${dragged ? "dragging" : ""}"
         role="group"
-        aria-label="Cluster diagram${split && !split.isDraft ? `, partitioned: ${splitText(split)}` : ""}"
+        aria-label="Cluster diagram${cluster?.groupName ? `, ${cluster.groupName}` : ""}${split ? `, partitioned: ${splitText(split)}` : ""}"
         @pointerdown=${down}
         @pointermove=${move}
         @pointerup=${up}
         @pointercancel=${cancel}
         @pointerleave=${leave}
+        @touchmove=${holdPage}
+        @contextmenu=${holdPage}
         @click=${click}
         @keydown=${key}
       >
@@ -276,11 +291,16 @@ export class Stage extends FaultPanel {
     </div>`;
   }
 
+  #legendScene() {
+    if (!this.#drawn || !this.layout) return null;
+    return { still: this.#drawn.still, layout: this.layout, packets: this.#painter?.shown ?? [] };
+  }
+
   #legend() {
     const isOpen = this.renderRoot.querySelector("#legend:popover-open") !== null;
     return html`<div @keydown=${this.keepEscape}>
       <button class="quiet legend ${legendCorner(this.#transition?.to)}" popovertarget="legend" @click=${() => placePopover(this.#part("#legend"), this.#part(".legend"), LEGEND_WIDTH)}>Legend</button>
-      <div id="legend" popover tabindex="0" @toggle=${() => this.requestUpdate()}>${isOpen ? legend(html`<vsr-legend></vsr-legend>`) : nothing}</div>
+      <div id="legend" popover tabindex="0" @toggle=${() => this.requestUpdate()}>${isOpen ? legend(html`<vsr-legend .scene=${this.#legendScene()}></vsr-legend>`) : nothing}</div>
     </div>`;
   }
 
@@ -348,10 +368,12 @@ function legendCorner(layout) {
   const taken = takenBoxes(layout);
   const isEmpty = (/** @type {string} */ corner) => {
     const left = corner.includes("left") ? 0 : layout.width - LEGEND_BUTTON.x;
-    const top = corner.includes("bottom") ? layout.height - LEGEND_BUTTON.y : 0;
-    return isFree(layout, taken, { left, top, right: left + LEGEND_BUTTON.x, bottom: top + LEGEND_BUTTON.y });
+    const height = corner.includes("tall") ? TOUCH_SIZE + 1 : LEGEND_BUTTON.y;
+    const top = corner.includes("bottom") ? layout.height - height : 0;
+    return isFree(layout, taken, { left, top, right: left + LEGEND_BUTTON.x, bottom: top + height });
   };
-  return ["", "left", "bottom left", "bottom"].find(isEmpty) ?? "no-room";
+  const forFinger = layout.width <= PHONE_WIDTH ? ["tall", "tall left"] : [];
+  return [...forFinger, "", "left", "bottom left", "bottom"].find(isEmpty) ?? "no-room";
 }
 
 function currentLook() {

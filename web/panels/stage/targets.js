@@ -4,12 +4,13 @@ import { nothing, svg } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { repeat } from "lit/directives/repeat.js";
 import { entryName } from "../../pure/data.js";
-import { clientSize } from "../../pure/stage/areas.js";
+import { taggedSides } from "../../pure/partition/draw.js";
 import { columnsOf, trayOf } from "../../pure/stage/draw-log.js";
 import { visibleLinks } from "../../pure/stage/draw-network.js";
 import { curveOf, curvePath, placeOf, pointOn, round } from "../../pure/stage/geometry.js";
 import { regionOf } from "../../pure/stage/regions.js";
 import { isClient, nodeLabel, nodeNames, quorumsBySide, sideOf } from "../../pure/stage/sides.js";
+import { TOUCH_SIZE, targetSize } from "../../pure/stage/stage-motion.js";
 import { clusterOf } from "../../pure/share/still.js";
 import { markedViolations } from "../../pure/violations.js";
 import { wireOf, wireWords } from "../../pure/wires.js";
@@ -24,13 +25,13 @@ import { viewText } from "../../pure/views.js";
 /** @param {App} app @param {Frame} frame @param {import("../../pure/share/still.js").Still} cluster @param {Layout} layout */
 export function nodeTargets({ store, tools }, frame, cluster, layout) {
   const { tool, target: selection } = store.state.selection;
-  const { split } = layout;
-  const quorums = split ? quorumsBySide(cluster, split) : [];
+  const tagged = taggedSides(cluster);
+  const split = tagged?.split ?? layout.split;
+  const quorums = tagged?.verdicts ?? (split ? quorumsBySide(cluster, split) : []);
   const selected = tool?.kind === "link" ? [tool.from] : [...selectedNodes(selection), ...polledNodes(store.state)];
   return [...nodeNames(frame.replica_count), ...nodeNames(frame.client_count, "c")].map((node) => {
     const { x, y } = placeOf(layout, node);
-    const client = clientSize(layout, node);
-    const half = isClient(node) ? { x: client.x + 4, y: client.y + 4 } : { x: layout.radius + 3, y: layout.radius + 3 };
+    const half = targetSize(layout, node);
     const side = sideOf(split, node);
     const region = regionOf(frame, node);
     const where = (region ? `, region ${region.name}` : "") + (side < 0 ? "" : `, side ${side + 1} (${quorums[side]?.title})`);
@@ -100,6 +101,8 @@ export function linkTargets({ store }, frame, layout) {
 
 /** @param {Frame} frame @param {Layout} layout @param {import("../../state/slices/selection.js").Selection} selection */
 function linkButtons(frame, layout, selection) {
+  // An upright phone has room for a finger on each link of up to five replicas.
+  const isRoomy = layout.height > 0.9 * layout.width && frame.replica_count <= 5;
   return repeat(
     visibleLinks(clusterOf(frame), layout),
     ({ a, b }) => `${a}-${b}`,
@@ -109,7 +112,7 @@ function linkButtons(frame, layout, selection) {
       const faults = [wireWords(wireOf(frame, a, b)), wireWords(wireOf(frame, b, a))].filter(Boolean).join("; ");
       return svg`<g class="link" role="button" tabindex="0" data-link="${a}-${b}" aria-label="Link ${nodeLabel(a)}–${nodeLabel(b)}${faults && `: ${faults}`}"
           aria-pressed=${selection.kind === "wire" && selection.a === a && selection.b === b}>
-        <path d=${curvePath(curve)}/><circle cx=${round(middle.x)} cy=${round(middle.y)} r="12"/>
+        <path d=${curvePath(curve)}/><circle cx=${round(middle.x)} cy=${round(middle.y)} r=${isRoomy ? TOUCH_SIZE / 2 : 12} />
       </g>`;
     },
   );

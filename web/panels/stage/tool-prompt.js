@@ -15,8 +15,8 @@ import { controlStyles, icon } from "./controls.js";
 const CLOG_TICKS = [200, 1000, 3000];
 const FLOWS = /** @type {const} */ ([
   ["both", "Both ways", "Block both ways"],
-  ["left", "→", "One-way: block left to right"],
-  ["right", "←", "One-way: block right to left"],
+  ["left", "1→2", "One-way: block side 1 to side 2"],
+  ["right", "2→1", "One-way: block side 2 to side 1"],
 ]);
 
 export class ToolPrompt extends Panel {
@@ -176,7 +176,7 @@ export class ToolPrompt extends Panel {
     // Recomputed on click, because the primary may have changed since the render.
     const presets = () => (this.state.run.frame ? partitionPresets(this.state.run.frame) : []);
     return html`<div class="bar" role="group" aria-label="Partition builder">
-      <p class="hint">Pick replicas or clients to move, or drag across them</p>
+      <p class="hint">Pick replicas or clients to change their side, then Apply</p>
       <vsr-strip role="group" aria-label="Presets">
         <span class="soft">Presets</span>
         ${presets().map(({ label, hint, split }, index) => html`<button title=${hint} @click=${() => tools.partition(presets()[index]?.split ?? split)}>${label}</button>`)}

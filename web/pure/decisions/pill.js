@@ -2,7 +2,8 @@
 
 import { clamp } from "../stage/areas.js";
 import { linkBoxes } from "../stage/draw-network.js";
-import { arcPath, boxAround, isFree, placeOf, round } from "../stage/geometry.js";
+import { bestSpot, isFree } from "../draw/place.js";
+import { arcPath, placeOf, round } from "../stage/geometry.js";
 import { hueIndex } from "../stage/palette.js";
 import { at, BOLD, fitted, line, tag, textWidth } from "../draw/svg.js";
 
@@ -26,7 +27,7 @@ const GAPS = [8, 14, 22, 32, 44, 58, 76, 100, 130, 170, 220];
 /** In radians, from the upper right outwards. */
 const ANGLES = /* @__PURE__ */ Array.from({ length: 32 }, (_, index) => ((-1) ** index * Math.ceil(index / 2) - 4) * (Math.PI / 16));
 /** What each flaw of a place is worth, in pixels of distance. */
-const COSTS = { onLink: 40, nearOther: 50, beyondWall: 120, smallerShape: 18, thirdLine: 80 };
+const COSTS = { onLink: 40, onBusyLink: 160, nearOther: 50, beyondWall: 120, smallerShape: 18, thirdLine: 80 };
 
 /** @param {Pick<Pill, "kind" | "tally">} pill @returns {number} how many icons precede its label */
 function iconCount({ kind, tally }) {
@@ -73,29 +74,32 @@ export function placePill(pill, still, layout, taken) {
   const centre = placeOf(layout, `${pill.replica}`);
   const others = Object.values(layout.nodes).filter((node) => node !== centre);
   const links = linkBoxes(still, layout);
-  let best;
-  let least = Number.POSITIVE_INFINITY;
-  for (const [rank, shape] of shapesOf(pill, layout).entries()) {
+  // A focused card draws its own arrows, which are taken. Elsewhere, a message can be anywhere on a link.
+  const onLink = still.focus ? COSTS.onLink : COSTS.onBusyLink;
+  /** @param {Box} box @param {Point} spot */
+  const penaltyOf = (box, { x }) =>
+    onLink * Number(!isFree(layout, links, box)) +
+    COSTS.nearOther * Number(others.some((other) => gapBetween(box, other) < gapBetween(box, centre))) +
+    COSTS.beyondWall * Number(layout.walls.some((wall) => (wall - x) * (wall - centre.x) < 0));
+  const best = bestSpot(layout, taken, spotsOf(shapesOf(pill, layout), centre, layout), penaltyOf);
+  return best && { ...best.shape, x: best.x, y: best.y };
+}
+
+/** @param {Shape[]} shapes @param {Point} centre of the replica @param {Layout} layout */
+function* spotsOf(shapes, centre, layout) {
+  for (const [rank, shape] of shapes.entries()) {
     const half = { x: shape.width / 2 + 2, y: shape.height / 2 + 2 };
     for (const gap of GAPS) {
-      const base = gap + rank * COSTS.smallerShape + COSTS.thirdLine * Number(shape.lines.length > 2);
+      const cost = gap + rank * COSTS.smallerShape + COSTS.thirdLine * Number(shape.lines.length > 2);
+      /** @type {(unit: number, extent: number) => number} */
+      const along = (unit, extent) => unit * (layout.radius + gap) + clamp(1.5 * unit, -1, 1) * extent;
       for (const angle of ANGLES) {
-        if (base >= least) break;
-        const along = (/** @type {number} */ unit, /** @type {number} */ extent) => unit * (layout.radius + gap) + clamp(1.5 * unit, -1, 1) * extent;
         const x = clamp(centre.x + along(Math.cos(angle), half.x), half.x, layout.width - half.x);
         const y = clamp(centre.y + along(Math.sin(angle), half.y), half.y, layout.height - half.y);
-        const box = boxAround({ x, y }, shape.width + 2, shape.height + 2);
-        if (!isFree(layout, taken, box)) continue;
-        const cost =
-          base +
-          COSTS.onLink * Number(!isFree(layout, links, box)) +
-          COSTS.nearOther * Number(others.some((other) => gapBetween(box, other) < gapBetween(box, centre))) +
-          COSTS.beyondWall * Number(layout.walls.some((wall) => (wall - x) * (wall - centre.x) < 0));
-        if (cost < least) [best, least] = [{ ...shape, x, y }, cost];
+        yield { x, y, width: shape.width + 2, height: shape.height + 2, cost, shape };
       }
     }
   }
-  return best;
 }
 
 /**

@@ -1,9 +1,10 @@
 /** Builds SVG markup as text. Only `fitted` escapes its text: pass the other functions only numbers and fixed words. */
 
-import { round } from "../stage/geometry.js";
-
 /** @typedef {Record<string, string | number | false>} Attributes */
-/** @typedef {import("../stage/geometry.js").Point} Point */
+/** @typedef {import("./place.js").Point} Point */
+
+/** A tenth of a pixel is enough for SVG. @param {number} value */
+export const round = (value) => Math.round(value * 10) / 10;
 
 export const BOLD = { "font-weight": 600 };
 
@@ -31,8 +32,8 @@ export const line = (d, stroke, width, more) =>
 /** An outline that keeps text legible over lines. @param {string} stroke @param {number} [width] */
 export const halo = (stroke, width = 4) => ({ stroke, "stroke-width": width, "stroke-linejoin": "round", "paint-order": "stroke" });
 
-/** An estimate, since no font is available to measure. @param {string} content @param {number} size */
-export const pillWidth = (content, size) => (content.length * 0.28 + content.replace(/[ .·filrt-]/g, "").length * 0.29 + 1.1) * size;
+/** @param {string} content @param {number} size */
+export const pillWidth = (content, size) => textWidth(content, size) + 1.1 * size;
 
 /**
  * A rounded label centred on (0, y). The text is fitted, because posters use whatever font the reader has.
@@ -53,7 +54,7 @@ export function pill(y, content, size, fill, ink) {
 /** XML can represent neither most control characters nor lone surrogates. @param {string} content */
 export const escaped = (content) => content.replace(/[\p{Cc}\p{Cs}\ufffe\uffff]/gu, "\ufffd").replace(/[&<>]/g, (letter) => `&#${letter.charCodeAt(0)};`);
 
-/** An estimate for any text, a little on the wide side. @param {string} content @param {number} size */
+/** An estimate, since no font is available to measure. It is a little on the wide side. @param {string} content @param {number} size */
 export function textWidth(content, size) {
   let width = 0;
   for (const letter of content) width += " .,·’fijlrt-".includes(letter) ? 0.31 : "mwMW@%…".includes(letter) ? 0.85 : letter > "\u2e7f" ? 1.15 : 0.55;

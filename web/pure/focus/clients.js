@@ -1,10 +1,9 @@
 /** What a client has seen: the fate of its writes, how long it has waited, and what its read returned. */
 
+import { LONG_WAIT_TICKS } from "../data.js";
+
 /** @import { Frame, ReadFrame, WriteFrame } from "../types.js" */
 /** @import { Report } from "./types.js" */
-
-/** A shorter wait is ordinary latency. */
-const LONG_WAIT_TICKS = 20;
 
 /** @param {WriteFrame} write */
 function nameOf({ text, op }) {

@@ -1,7 +1,8 @@
 /** Places and draws what a focused drawing adds: the reader's badge, struck-out entries and named messages. */
 
 import { clamp } from "../stage/areas.js";
-import { boxAround, isFree, OBSTACLE, packetPoint, placeOf, round } from "../stage/geometry.js";
+import { bestSpot, boxAround, isFree, spotsAround } from "../draw/place.js";
+import { OBSTACLE, packetPoint, placeOf, round } from "../stage/geometry.js";
 import { FAULT } from "../stage/palette.js";
 import { packetPath } from "../stage/shapes.js";
 import { at, BOLD, fitted, halo, line, pill, pillWidth, tag, textWidth } from "../draw/svg.js";
@@ -16,7 +17,6 @@ import { drawStruck, struckColour } from "./draw-boxes.js";
 /** @typedef {{ layout: Layout, colours: Palette, taken: Box[], links: Box[] }} Canvas each note adds to `taken` */
 /** @typedef {Size & { markup: string }} Note centred on the origin */
 
-const GAPS = [3, 9, 16, 25, 36, 50, 70, 95];
 /** The first direction to try, in sixteenths of a turn, clockwise from the right. */
 const TOWARDS = { right: 0, below: 4, left: 8 };
 /** What each flaw of a place is worth, in pixels of distance. */
@@ -35,28 +35,18 @@ const fontSize = ({ radius }) => clamp(radius * 0.38, 12.5, 17);
  * @returns {string} the note at the nearest place that covers nothing; empty if there is none
  */
 function placeNear(forms, anchor, towards, { layout, taken, links }) {
-  let best;
-  let least = Number.POSITIVE_INFINITY;
-  for (const [rank, { width, height, markup }] of forms.entries()) {
-    for (const gap of GAPS) {
-      const base = gap + rank * COSTS.laterForm;
-      for (let turn = 0; turn < 16 && base < least; turn += 1) {
-        const angle = ((towards + (-1) ** turn * Math.ceil(turn / 2)) * Math.PI) / 8;
-        const dx = clamp(1.3 * Math.cos(angle), -1, 1) * ((anchor.width + width) / 2 + gap);
-        const dy = clamp(1.3 * Math.sin(angle), -1, 1) * ((anchor.height + height) / 2 + gap);
-        const spot = { x: clamp(anchor.x + dx, width / 2 + 1, layout.width - width / 2 - 1), y: anchor.y + dy };
-        const box = boxAround(spot, width, height);
-        if (!isFree(layout, taken, box) || layout.walls.some((wall) => box.left < wall && wall < box.right)) continue;
-        const isBeyondWall = layout.walls.some((wall) => (wall - spot.x) * (wall - anchor.x) < 0);
-        const isOnLink = !isFree(layout, links, box);
-        const cost = base + COSTS.onLink * Number(isOnLink) + COSTS.beyondWall * Number(isBeyondWall);
-        if (cost < least) [best, least] = [{ spot, box, markup }, cost];
-      }
-    }
-  }
+  const spots = forms.flatMap((form, rank) => {
+    const around = spotsAround(layout, anchor, { ...form, cost: rank * COSTS.laterForm }, towards);
+    return Array.from(around, (spot) => Object.assign(spot, { markup: form.markup }));
+  });
+  const best = bestSpot(layout, taken, spots, (box, { x }) => {
+    if (layout.walls.some((wall) => box.left < wall && wall < box.right)) return Number.POSITIVE_INFINITY;
+    const isBeyondWall = layout.walls.some((wall) => (wall - x) * (wall - anchor.x) < 0);
+    return COSTS.onLink * Number(!isFree(layout, links, box)) + COSTS.beyondWall * Number(isBeyondWall);
+  });
   if (!best) return "";
   taken.push(best.box);
-  return at(best.spot, best.markup);
+  return at(best, best.markup);
 }
 
 /** @param {number} id of a replica @param {Canvas} canvas */

@@ -1,5 +1,6 @@
 /** Lays out a cluster with room for a row of equal tiles at each replica, and for three lines in each client's box. */
 
+import { replicasIn } from "../partition/order.js";
 import { captionHeight, clamp, emptyLayout } from "../stage/areas.js";
 import { logOffset, packetSizeFor, placeRing, placeSides } from "../stage/layout.js";
 import { frameLayout } from "../stage/regions.js";
@@ -42,8 +43,7 @@ let last = { key: "", layout: undefined };
  * @returns {Layout} that of `frameLayout` if there are no slots, or if they do not fit
  */
 export function focusedLayout(size, frame, split, slots) {
-  // A partition that is being edited has a place for every replica on each side, and needs the room for targets.
-  const isPlain = split?.isDraft || frame.regions.length > 0 || frame.own_client !== null;
+  const isPlain = frame.regions.length > 0 || frame.own_client !== null;
   if (!slots || isPlain) return frameLayout(size, frame, split);
   const key = JSON.stringify([size.width, size.height, frame.replica_count, frame.client_count, split, slots]);
   if (key !== last.key) last = { key, layout: search(size, frame, split, slots) };
@@ -73,8 +73,9 @@ function search({ width, height }, { replica_count: replicaCount, client_count: 
   const inFlight = (/** @type {LogSize} */ { cell }) => ({ width: cell.width * 0.7, height: cell.height * 0.7 });
   const searched = sizes.map((log) => ({ ...log, tile: inFlight(log) }));
   // A side without a client gives up the room for one.
-  if (split && !split.sides[0].some(isClient)) layout.sideBase = slots - 1;
-  if (split) placeSides(layout, area, replicas, clients, split, searched);
+  const smallest = split?.sides.toSorted((a, b) => replicasIn(a).length - replicasIn(b).length)[0];
+  if (smallest && !smallest.some(isClient)) layout.sideBase = slots - 1;
+  if (split) placeSides(layout, area, clients, split, searched);
   else placeRing(layout, area, replicas, clients, searched);
   const hasRoomForClients = layout.regions.every((region) => region.width > 2 * layout.client.x - 8);
   return layout.log && hasRoomForClients ? { ...layout, log: { ...layout.log, tile: layout.log.cell } } : undefined;

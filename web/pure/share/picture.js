@@ -12,7 +12,7 @@ import { mentionsOf } from "../stage/mentions.js";
 import { freeStill } from "../stage/own-write.js";
 import { PALETTES } from "../stage/palette.js";
 import { drawRegionBoxes, drawRegionLetters } from "../stage/regions.js";
-import { splitOf, splitText } from "../stage/sides.js";
+import { splitOf, splitText, walledSplitOf } from "../stage/sides.js";
 import { tag } from "../draw/svg.js";
 import { NO_MARKS } from "../story/marks.js";
 import { shortViewText } from "../views.js";
@@ -35,7 +35,7 @@ export function pictureOf(still, form) {
     { ...form, hasStrips, hasOwnClient, isGuided: still.subject !== undefined },
     still.replicas.length,
     still.clients.length,
-    splitOf(still),
+    walledSplitOf(still),
   );
   const { under, over } = posterLayersOf(still, layout, colours);
   return documentOf(layout, colours, under.join("") + drawMarks(still.packets, layout, colours) + over.join(""));
@@ -63,7 +63,7 @@ export function captionedStill(frame, packets, now, context) {
  */
 export function detailedPictureOf(frame, still, form) {
   const colours = PALETTES[form.look];
-  const layout = focusedLayout({ ...form, isGuided: still.subject !== undefined }, frame, splitOf(still), still.focus?.slots);
+  const layout = focusedLayout({ ...form, isGuided: still.subject !== undefined }, frame, walledSplitOf(still), still.focus?.slots);
   const { under, over, taken } = focusedLayers(still, layout, colours);
   const packets = placePackets(still.packets, layout, taken, still);
   const isWorthNaming = (/** @type {number} */ kind) => classOf(kind) !== "heartbeat" || still.mentions?.kinds.includes(kind);

@@ -101,8 +101,12 @@ function write(still) {
     }
   }
   for (const { state, request, target, queued, own } of clients) {
-    if (own) bits.put(OWN_CLIENT, 2);
-    for (const text of own ?? []) bits.string([...text].slice(0, MESSAGE_MAX).join(""));
+    if (own) {
+      const [word, status] = own;
+      bits.put(OWN_CLIENT, 2);
+      bits.string([...word].slice(0, MESSAGE_MAX).join(""));
+      bits.string(status);
+    }
     bits.put(CLIENT_STATES.indexOf(state), 2);
     bits.put(target, 4);
     bits.number(request);

@@ -1,6 +1,7 @@
 /** A drawable snapshot of the cluster: replicas, logs, clients, link faults and packets in flight. */
 
-import { ownWrite, writeState } from "../data.js";
+import { clientStatus, LONG_WAIT_TICKS, ownWrite, writeState } from "../data.js";
+import { secondsText } from "../format.js";
 import { isShown } from "../groups.js";
 import { outlooksOf } from "../stage/forecast.js";
 import { carriedCells, CELLS, isBusy, logsOf } from "../stage/logs.js";
@@ -57,10 +58,16 @@ import { withoutMembers } from "../views.js";
  */
 
 /**
- * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, decision?: Pill | undefined, hiddenDecisions?: Pill["kind"][], isPredicting?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined, subject?: import("../stage/subject.js").Subject, focus?: import("../focus/types.js").Focus }} Still
+ * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, decision?: Pill | undefined, hiddenDecisions?: Pill["kind"][], isPredicting?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined, subject?: import("../stage/subject.js").Subject, focus?: import("../focus/types.js").Focus, groupName?: string, draft?: Draft }} Still
  *   a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes; ops: those in the
  *   logs, none in older codes; kept: the ops to show first; idleClogs: the ends of randomly clogged links that hold nothing;
  *   mentions: what the sentence names; subject: what a guided frame is about; focus: what a card's `Subject:` adds
+ */
+
+/**
+ * @typedef {object} Draft a network partition that the visitor has picked but not applied
+ * @property {import("../stage/sides.js").Split} split
+ * @property {import("../types.js").Outlook[]} outlooks by replica, if it were applied
  */
 
 const LOCAL_READ_TICKS = 20;
@@ -86,6 +93,7 @@ export function stillOf(frame, packets, now, forecast = {}, mentions = undefined
     ops,
     kept,
     mentions,
+    ...groupName(frame),
     replicas: frame.replicas.map((replica) => {
       const role = roleInTruth(replica, frame);
       const timer = replica.up && !replica.paused && !isSpareRole(role) ? displayedTimer(replica) : null;
@@ -160,7 +168,15 @@ function writeNote({ data: { writes } }, client, isIdle) {
 /** @param {import("../types.js").Frame} frame @returns {[string, string]} the own client's word and its stage, or empty strings */
 function ownStatus(frame) {
   const write = ownWrite(frame);
-  return [write?.text ?? "", write?.stage ?? ""];
+  if (!write) return ["", ""];
+  const [status, waited] = [clientStatus(write), frame.tick - write.tick];
+  return [write.text ?? "", status === "waiting" && waited >= LONG_WAIT_TICKS ? `waiting ${secondsText(waited)}` : status];
+}
+
+/** A single topic partition goes without saying. @param {import("../types.js").Frame} frame */
+function groupName({ group, groups }) {
+  if (groups.filter(({ name }) => name !== "meta").length < 2) return {};
+  return { groupName: group === "meta" ? "metadata group" : `topic partition ${Number(group.slice(1))}` };
 }
 
 /**

@@ -10,6 +10,8 @@ import { isClient, sideOf } from "./sides.js";
 
 /** The visitor's own client, in a run that has one. */
 export const OWN_NODE = "c0";
+/** The greatest width of a drawing on an upright phone. */
+export const PHONE_WIDTH = 480;
 
 /** @param {Layout} layout @param {string} name of a client @returns {{ x: number, y: number }} half the size of its box */
 export const clientSize = ({ own, client }, name) => (name === OWN_NODE && own) || client;
@@ -24,7 +26,7 @@ function ownBox({ width, height, canSend }, sides) {
   if (canSend && width >= 320 * Math.max(2, sides) && height >= 190) {
     return sides > 0 ? { x: 140, y: 24, field: { x: 68, y: 0, width: 132, height: 32 } } : { x: 112, y: 40, field: { x: 0, y: 17, width: 204, height: 30 } };
   }
-  return { x: width > 480 ? 66 : 46, y: height >= (sides > 0 ? 320 : 230) ? 24 : 16 };
+  return { x: width > PHONE_WIDTH ? 66 : 54, y: height >= (sides > 0 ? 320 : 230) ? 24 : 16 };
 }
 
 /** The minimum radius at which a replica shows its role and its view. */
@@ -68,15 +70,14 @@ export function emptyLayout(size, replicaCount, clientCount, split) {
  * Places the sides, their walls, the clients and a bridge.
  * @param {Layout} layout
  * @param {Rect} area
- * @param {string[]} replicas
  * @param {string[]} clients
  * @param {import("./sides.js").Split} split
  * @returns {{ boxes: (Rect & { names: string[] })[], gap: number, unit: number }} boxes: the room for each side's replicas; gap: between two
  *   sides; unit: the width that a replica adds to its side
  */
-export function divide(layout, area, replicas, clients, split) {
+export function divide(layout, area, clients, split) {
   const { client, own, nodes, regions, walls, scale, sideBase = 3 } = layout;
-  const { sides, bridge, isDraft } = split;
+  const { sides, bridge } = split;
   const step = { x: 2 * client.x + 16 * scale, y: 2 * client.y + 10 * scale };
   /** Centres clients in rows, and returns the height used. @param {string[]} names @param {number} middle @param {number} y @param {number} width @returns {number} */
   const placeClients = (names, middle, y, width) => {
@@ -94,8 +95,7 @@ export function divide(layout, area, replicas, clients, split) {
     });
     return Math.ceil(names.length / perRow) * step.y;
   };
-  // While a partition is being edited, every replica has a slot on both sides, so that moving one does not shift the others.
-  const slots = sides.map((side) => (isDraft ? replicas : side.filter((node) => !isClient(node))));
+  const slots = sides.map((side) => side.filter((node) => !isClient(node)));
   const gap = bridge ? 90 * scale : Math.min(48 * scale, area.width / (4 * sides.length));
   const unit = (area.width - gap * (sides.length - 1)) / slots.reduce((sum, { length }) => sum + length + sideBase, 0);
   // The other sides give up what the own client's side lacks for its box.
@@ -107,7 +107,7 @@ export function divide(layout, area, replicas, clients, split) {
   const shared = clients.filter((name) => sideOf(split, name) < 0);
   const isOnWall = shared.length === 1 && !layout.isFocused && clientSize(layout, shared[0]) === client;
   const band = placeClients(shared, area.x + (isOnWall ? widths[0] + gap / 2 : area.width / 2), area.y, area.width);
-  const y = area.y + (isOnWall ? client.y * (layout.footer > 30 ? 1.6 : 0.5) : band);
+  const y = area.y + (isOnWall ? client.y * (layout.footer > 30 ? 1.6 : 0.5) + (own ? 4 : 0) : band);
   const pad = clamp(area.height / 22 - 4, 2, 16);
   let { x } = area;
   const boxes = slots.map((names, index) => {

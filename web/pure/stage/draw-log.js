@@ -58,12 +58,14 @@ export function columnsOf({ ops, kept, replicas, subject }, log) {
   const indexes = [...(replicas[0]?.cells.keys() ?? [])];
   const newestFirst = indexes.slice(0, indexes.findLastIndex(isUsed) + 1).reverse();
   const keptIndexes = kept.map((op) => ops.indexOf(op)).filter((index) => index >= 0);
+  const hasWord = (/** @type {number} */ index) => replicas.some(({ cells }) => cells[index]?.request?.text);
+  const tileOp = subject?.op ?? kept[0] ?? ops[indexes.findLastIndex(hasWord)];
   const chosen = [];
   let room = log.width - log.gap;
   for (const index of new Set([...keptIndexes.slice(0, 1), ...newestFirst.slice(0, 1), ...keptIndexes, ...newestFirst])) {
     const op = ops[index] ?? 0;
-    const isMessage = replicas.some(({ cells }) => cells[index]?.request?.text);
-    const size = (op === subject?.op && log.tile) || entrySize(log, op, kept.includes(op), isMessage);
+    const isMessage = hasWord(index);
+    const size = (op === tileOp && log.tile) || entrySize(log, op, kept.includes(op) || (isMessage && !subject), isMessage);
     room -= size.width + log.gap;
     if (room < 0) break;
     chosen.push({ index, op, ...size });
@@ -108,7 +110,7 @@ export function drawLog({ replicas, mentions }, id, columns, log, colours) {
   const isBlank = columns.every(({ index, op }) => op > (lag?.head ?? op) && isEmpty(cells[index]) && !mentions?.ops.includes(op));
   if (lag && isBlank && log.height >= ONE_LINE) {
     const label = lag.head > 0 ? `ends at op ${lag.head}` : "empty log";
-    return drawTray(tray, colours) + fitted(0, label, Math.min(14, log.height - 3), tray.width - 6, colours.ink);
+    return drawTray({ ...tray, height: Math.min(log.height, 26) }, colours) + fitted(0, label, Math.min(14, log.height - 3), tray.width - 6, colours.ink);
   }
   const views = new Set(columns.flatMap(({ index }) => replicas.flatMap((replica) => replica.cells[index].view ?? [])));
   const entries = columns.map((column, place) => {
@@ -122,7 +124,7 @@ export function drawLog({ replicas, mentions }, id, columns, log, colours) {
     const divider = skips ? line(`M${-(width + log.gap) / 2} ${-log.height / 2}v${log.height}`, colours.ink, 1.2, { "stroke-dasharray": "1 3" }) : "";
     return at({ x, y: 0 }, divider + drawEntry(cell, column, colours, notes));
   });
-  return drawTray(tray, colours) + entries.join("");
+  return (log.tile ? "" : drawTray(tray, colours)) + entries.join("");
 }
 
 /**
@@ -238,7 +240,7 @@ function tileLines({ word, status }, { width, height }, face, isCommitted) {
 function oneLine({ request, state }, { width, height }, face, op) {
   const hasMessage = request?.text && state !== "header" && width > `${op}`.length * 6 + MESSAGE_WIDTH;
   const label = [op || "", hasMessage ? request.text : ""].filter(Boolean).join(" ");
-  return label && fitted(0, label, Math.min(12, height - 3.5), width - 4, face, BOLD);
+  return label && fitted(0, label, Math.min(height > 24 ? 14 : 12, height - 3.5), width - 4, face, BOLD);
 }
 
 /** @param {Cell} cell @param {{ width: number, height: number }} size @param {string} face @param {Palette} colours @param {Parameters<typeof drawEntry>[3]} notes */

@@ -2,7 +2,8 @@
 
 import { clientSize } from "./areas.js";
 import { isDownRole, isSpareRole } from "../replica-state.js";
-import { boxAround, curveOf, curvePath, isFree, OBSTACLE, placeOf, pointOn, round, takenBoxes } from "./geometry.js";
+import { bestSpot, boxAround } from "../draw/place.js";
+import { curveOf, curvePath, OBSTACLE, placeOf, pointOn, round, takenBoxes } from "./geometry.js";
 import { FAULT } from "./palette.js";
 import { crossPath } from "./shapes.js";
 import { cutsOf, isClient, isWalled, nodeLabel, nodeNames, quorumsBySide } from "./sides.js";
@@ -15,16 +16,12 @@ import { at, line, pill, pillWidth, tag, text } from "../draw/svg.js";
 
 /** With more faulty links than this, their labels would hide the cluster. */
 const LABELS_MAX = 4;
+/** With more cut links than this, their crosses are smaller. */
+const CUTS_MAX = 8;
 /** How many points stand for a link when a label is placed. */
 const LANE_STOPS = 12;
 /** How many kinds of message the label of a filter names. It counts the rest. */
 const KIND_NAMES_MAX = 2;
-
-/** The hint on each empty side of a partition that is being edited. A poster never needs it. @param {Layout} layout @param {Palette} colours */
-export function drawEmptySides({ split, regions }, { soft }) {
-  const hint = text(-9, "Tap or drag", 14, soft) + text(9, "replicas here", 14, soft);
-  return regions.map(({ x, y, width, height }, index) => (split?.sides[index]?.length === 0 ? at({ x: x + width / 2, y: y + height / 2 }, hint) : "")).join("");
-}
 
 /** @param {Still} still @param {Layout} layout @param {Palette} colours */
 export function drawRegions(still, { split, regions, scale, footer }, { quorum, ink, soft, edge, on }) {
@@ -43,7 +40,7 @@ export function drawRegions(still, { split, regions, scale, footer }, { quorum, 
       "stroke-width": 1.5,
       "stroke-dasharray": !hasQuorum && "6 5",
     });
-    if (split.sides[index]?.length === 0 || title === "") return box;
+    if (title === "") return box;
     const label = pill(0, title, Math.min(Math.max(12, 12.5 * scale), width / 6.6), hasQuorum ? quorum : ink, on);
     return (
       box +
@@ -66,7 +63,7 @@ export function drawWalls({ split, regions: [region], walls, scale, radius }) {
   if (!split || !region) return "";
   const height = wallHeight(split, region, radius);
   const piece = drawWall(height, scale, split.flow);
-  const wall = tag("g", { opacity: split.isDraft ? 0.5 : 1 }, piece + (split.bridge ? at({ x: 0, y: region.height - height }, piece) : ""));
+  const wall = piece + (split.bridge ? at({ x: 0, y: region.height - height }, piece) : "");
   return walls.map((x) => at({ x, y: region.y }, wall)).join("");
 }
 
@@ -160,14 +157,16 @@ export function linkBoxes(still, layout) {
 export function drawLinks(still, layout, { edge, ink }) {
   const links = visibleLinks(still, layout);
   const isBusy = links.filter(({ faults }) => !isCutBothWays(faults) && faults.some((lane) => laneText(lane, 0))).length > LABELS_MAX;
-  const scale = round(layout.scale * (isBusy ? 0.7 : 1));
+  const hasManyCuts = links.filter(({ faults }) => isCutBothWays(faults)).length > CUTS_MAX;
+  const scale = round(layout.scale * (isBusy || hasManyCuts ? 0.7 : 1));
   const size = Math.max(10, 11.5 * scale);
   let [open, dead, marks, labels] = ["", "", "", ""];
   const taken = takenBoxes(layout);
   /** Puts a label at the first of these spots that is free, if any. @type {(label: string, size: number, spots: Point[], isInverted?: boolean) => boolean} */
   const addLabel = (label, size, spots, isInverted) => {
     const [width, height] = [pillWidth(label, size), size * 1.44];
-    const spot = spots.find((each) => isFree(layout, taken, boxAround(each, width, height)));
+    const sized = spots.map((centre) => ({ ...centre, width, height }));
+    const spot = bestSpot(layout, taken, sized);
     if (!spot) return false;
     taken.push(boxAround(spot, width + 2, height + 2));
     labels += at(spot, isInverted ? pill(0, label, size, FAULT.ink, FAULT.fill) : pill(0, label, size, FAULT.fill, FAULT.ink));

@@ -5,7 +5,8 @@
 
 import { classOf, isAnswer, packetText } from "../message-kinds.js";
 import { drawEntry, entrySize } from "./draw-log.js";
-import { boxAround, curveOf, hasPacketNames, isFree, OBSTACLE, packetPoint, packetSize, placeName } from "./geometry.js";
+import { boxAround, isFree } from "../draw/place.js";
+import { curveOf, hasPacketNames, OBSTACLE, packetPoint, packetSize, placeName } from "./geometry.js";
 import { packetPath } from "./shapes.js";
 import { shownPacket, tileWord } from "./subject.js";
 import { at, escaped, halo, tag, text, textWidth } from "../draw/svg.js";
@@ -53,7 +54,9 @@ export function placePackets(packets, layout, taken, still) {
       return figure && point && { ...figure, ...point, opacity: packet.isFaint ? FAINT.entry : 1 };
     };
     const isTried = log && cell && entries.length < ENTRIES_MAX && attempts-- > 0;
-    const sprite = isTried && (place(log.packet) ?? place(log.packet.smaller));
+    // Generated load travels as the same small number that the logs show.
+    const isQuiet = isTried && !isKept(cell) && (!still.subject || still.subject.own);
+    const sprite = isTried && (isQuiet ? place({ ...log, tile: undefined }) : (place(log.packet) ?? place(log.packet.smaller)));
     if (sprite) {
       const arrow = ahead(mark, sprite);
       taken.push(boxAround(sprite, sprite.width + 3, sprite.height + 3), boxAround(arrow, arrow.width, arrow.height));
@@ -101,7 +104,7 @@ function findRoom({ from, to, part, isStopped }, { width, height }, layout, take
 function entryFigure(cell, log, isKept) {
   const size = log.tile ?? entrySize(log, cell.op, isKept, Boolean(cell.request?.text));
   const notes = { op: cell.op, tile: log.tile && { word: tileWord(cell, cell.op), status: "" } };
-  const hasLabel = log.tile || (size.height > 12 && (cell.op > 0 || size.height > 24 || isKept));
+  const hasLabel = log.tile || (size.height > 12 && (cell.op > 0 || isKept));
   return hasLabel ? { key: JSON.stringify([cell, size, notes]), ...size, draw: (colours) => drawEntry(cell, size, colours, notes) } : undefined;
 }
 
@@ -136,6 +139,8 @@ export function placeNames(placed, layout, taken, { isAlwaysNamed = () => false,
   const rank = (/** @type {(typeof placed)[number]} */ { packet, arrow }) => Number(sideOf(packet) === undefined) + Number(!arrow) * 2;
   /** @type {{ packet: P, sprite: Sprite, side: number }[]} */
   const names = [];
+  const arrowheads = placed.filter(({ arrow }) => !arrow);
+  taken.push(...arrowheads.map(({ sprite }) => boxAround(sprite, sprite.width, sprite.height)));
   for (const { packet, sprite, arrow } of [...placed].sort((a, b) => rank(a) - rank(b))) {
     const { kind, message } = packet;
     const namesAll = isRoomy && classOf(kind) !== "heartbeat" && !packet.isStopped && names.length < NAMES_MAX;

@@ -1,7 +1,8 @@
 /** Draws each quorum as a translucent band around its members, so that their overlap can be seen. */
 
 import { linkBoxes } from "./draw-network.js";
-import { between, boxAround, isFree, placeOf, round } from "./geometry.js";
+import { bestSpot, boxAround } from "../draw/place.js";
+import { between, placeOf, round } from "./geometry.js";
 import { at, BOLD, fitted, halo, tag, textWidth } from "../draw/svg.js";
 
 /** @typedef {import("./geometry.js").Point} Point */
@@ -31,7 +32,8 @@ export function drawQuorums(still, layout, colours, taken) {
     bands += tag("path", { d: bandPath(points, others, reach, layout.radius), fill: colour, "fill-opacity": 0.15 });
     // The tally says the same, with its count.
     if (quorum.awaits && quorum.awaits === still.decision?.kind) continue;
-    const place = (/** @type {Box[]} */ avoided) => placeLabel(quorum.labels, labelRays(points, layout), reach, layout, avoided);
+    const rays = labelRays(points, layout);
+    const place = (/** @type {Box[]} */ avoided) => bestSpot(layout, avoided, labelSpots(quorum.labels, rays, reach, layout));
     const rivals = quorums.flatMap((other) => (other === quorum ? [] : bandBoxes(other.members, layout)));
     // If it can, a label stays off the other band, and off the links, where packets travel.
     const label = place([...taken, ...lanes, ...rivals]) ?? place([...taken, ...rivals]) ?? place(taken);
@@ -83,9 +85,8 @@ function labelRays(points, layout) {
  * @param {ReturnType<typeof labelRays>} rays
  * @param {number} reach of the band
  * @param {Layout} layout
- * @param {Box[]} avoided
  */
-function placeLabel(texts, rays, reach, layout, avoided) {
+function* labelSpots(texts, rays, reach, layout) {
   const size = Math.max(12, Math.min(19, layout.radius * 0.42));
   for (const text of texts) {
     const [width, height] = [Math.min(textWidth(text, size), 16 * size), size * 1.25];
@@ -94,10 +95,8 @@ function placeLabel(texts, rays, reach, layout, avoided) {
       for (const { from, angle } of rays) {
         const [cos, sin] = [Math.cos(angle), Math.sin(angle)];
         const out = distance + (Math.abs(cos) * width + Math.abs(sin) * height) / 2;
-        const spot = { x: from.x + cos * out, y: from.y + sin * out };
-        if (isFree(layout, avoided, boxAround(spot, width, height))) return { ...spot, text, size, width, height };
+        yield { x: from.x + cos * out, y: from.y + sin * out, text, size, width, height };
       }
     }
   }
-  return undefined;
 }

@@ -33,10 +33,8 @@ export const lastingFaults = ({ active_faults: faults }) =>
 /**
  * @param {Frame} frame
  * @param {Forecast} forecast
- * @param {boolean} [isDraft] whether the partition is only a preview, which the engine's diagnosis does not cover
  * @returns {Outlook[]} by replica, or none
  */
-export function outlooksOf({ outlooks, diagnosis }, { sides }, isDraft = false) {
-  if (isDraft) return sides?.outlooks ?? [];
+export function outlooksOf({ outlooks, diagnosis }, { sides }) {
   return diagnosis.phase === "no-quorum" || !sides?.outlooks.length ? outlooks : sides.outlooks;
 }

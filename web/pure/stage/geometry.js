@@ -1,7 +1,11 @@
 /** Geometry within a layout: link curves, packet positions, timer arcs and label placement. */
 
+import { bestSpot, boxAround } from "../draw/place.js";
+import { round } from "../draw/svg.js";
 import { captionHeight, captionWidth, clientSize, OWN_NODE } from "./areas.js";
 import { isClient, isWalled, sideOf } from "./sides.js";
+
+export { round };
 
 /**
  * @typedef {{ x: number, y: number }} Point
@@ -107,7 +111,7 @@ export function packetPoint(layout, from, to, part) {
   const { split, walls } = layout;
   const curve = curveOf(layout, from, to);
   const { a, b, length } = curve;
-  if (!split?.isDraft && isWalled(split, from, to)) {
+  if (isWalled(split, from, to)) {
     const wall = walls[sideOf(split, from) - Number(b.x < a.x)] ?? b.x;
     return between(a, b, Math.max(0, Math.min(1, ((wall - a.x) / (b.x - a.x || 1)) * Math.min(1, part / OBSTACLE))));
   }
@@ -176,21 +180,10 @@ export function leftOf({ nodes }, a, b) {
   return Object.entries(nodes).flatMap(([name, { x, y }]) => (!isClient(name) && (b.x - a.x) * (y - a.y) < (b.y - a.y) * (x - a.x) ? [name] : []));
 }
 
-/**
- * @param {number} value
- * @returns {number} a tenth of a pixel is enough for SVG
- */
-export function round(value) {
-  return Math.round(value * 10) / 10;
-}
-
 /** Room that a name keeps from what it must not cover. */
 const CLEAR = 3;
 
-/** @typedef {{ left: number, top: number, right: number, bottom: number }} Box */
-
-/** @param {Point} centre @param {number} width @param {number} height @returns {Box} */
-export const boxAround = ({ x, y }, width, height) => ({ left: x - width / 2, top: y - height / 2, right: x + width / 2, bottom: y + height / 2 });
+/** @typedef {import("../draw/place.js").Box} Box */
 
 /** @param {Layout} layout @returns {Box[]} */
 function logBoxes(layout) {
@@ -216,20 +209,6 @@ export function takenBoxes(layout) {
   return [...boxes, ...logBoxes(layout), ...footers];
 }
 
-/** @param {Layout} layout @param {Box[]} taken @param {Box} box @returns {boolean} whether the box is inside the drawing and covers nothing */
-export function isFree({ width, height }, taken, box) {
-  return box.left >= 0 && box.top >= 0 && box.right <= width && box.bottom <= height && !taken.some((other) => overlap(box, other));
-}
-
-/**
- * @param {Box} a
- * @param {Box} b
- * @returns {boolean}
- */
-function overlap(a, b) {
-  return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
-}
-
 /**
  * Finds a name its place beside a mark: on the side where it was, if that is still free, else on another one.
  * @param {Layout} layout
@@ -237,20 +216,11 @@ function overlap(a, b) {
  * @param {Point & { reach: number, rise?: number }} mark reach: from its middle to where a name may begin; rise: the same upwards and downwards
  * @param {{ width: number, height: number }} size of the name
  * @param {number} [before] the side where it was
- * @returns {{ box: Box, side: number } | null} nothing where it would cover something
+ * @returns {{ box: Box, side: number } | undefined} nothing where it would cover something
  */
 export function placeName(layout, taken, { x, y, reach, rise = reach }, { width, height }, before = 0) {
-  const corners = [
-    [x + reach, y - height / 2],
-    [x - reach - width, y - height / 2],
-    [x - width / 2, y - rise - height],
-    [x - width / 2, y + rise],
-  ];
-  const order = [before, ...corners.keys()];
-  for (const side of order) {
-    const [left = 0, top = 0] = corners[side] ?? [];
-    const box = { left, top, right: left + width, bottom: top + height };
-    if (isFree(layout, taken, box)) return { box, side };
-  }
-  return null;
+  const [dx, dy] = [reach + width / 2, rise + height / 2];
+  const centres = [[x + dx, y], [x - dx, y], [x, y - dy], [x, y + dy]];
+  const spots = centres.map(([x, y], side) => ({ x, y, width, height, side, cost: Number(side !== before) }));
+  return bestSpot(layout, taken, spots);
 }

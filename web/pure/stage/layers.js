@@ -1,17 +1,19 @@
 /** The cluster drawing without its packets, in layers that the live view can cache. */
 
 import { drawPill, placePill } from "../decisions/pill.js";
+import { drawSideTags, taggedSides } from "../partition/draw.js";
 import { opsText } from "../table/choice.js";
 import { columnsOf, drawLog, drawStanding, drawTiles, trayOf } from "./draw-log.js";
-import { drawEmptySides, drawIdleClogs, drawLinks, drawRegions, drawWalls } from "./draw-network.js";
+import { drawIdleClogs, drawLinks, drawRegions, drawWalls } from "./draw-network.js";
 import { drawClient, drawOwnClient } from "./draw-clients.js";
 import { drawReplica, drawTimer, drawWarnings } from "./draw-nodes.js";
 import { drawSprites, placeLabel } from "./draw-packets.js";
 import { drawQuorums } from "./draw-quorums.js";
-import { boxAround, logPlace, placeOf } from "./geometry.js";
+import { bestSpot, boxAround } from "../draw/place.js";
+import { logPlace, placeOf } from "./geometry.js";
 import { DIMMED } from "./palette.js";
 import { isClient } from "./sides.js";
-import { at, tag } from "../draw/svg.js";
+import { at, BOLD, fitted, halo, tag, textWidth } from "../draw/svg.js";
 
 /** @import { Memo } from "../memo.js" */
 /** @import { Still } from "../share/still.js" */
@@ -32,7 +34,6 @@ import { at, tag } from "../draw/svg.js";
  * @property {(id: number) => string} [log] draws a replica's entries, in place of the usual ones
  * @property {(id: number) => string} [client] likewise
  * @property {string} [clogs]
- * @property {string} [hints] on the empty sides of a partition
  * @property {string} [stem] from the decision to its replica
  * @property {ShownDecision | null} [decision]
  * @typedef {(scene: Scene & { taken: Box[], lines: string }) => Notes} Annotate adds what it covers to `taken`
@@ -73,7 +74,7 @@ export function stack({ still, layout, colours, memo }, annotate) {
   const drawEntries = (/** @type {number} */ id, /** @type {import("./layout.js").LogSize} */ size) =>
     subject ? drawTiles(still, subject, id, columns, colours) : drawLog(still, id, columns, size, colours);
   const under = [
-    drawRegions(still, layout, colours) + (notes.hints ?? ""),
+    drawRegions(still, layout, colours),
     quorums.bands,
     notes.clogs ?? "",
     links.lines,
@@ -107,10 +108,15 @@ export function stack({ still, layout, colours, memo }, annotate) {
   return { under, over, taken, decision: notes.decision ?? null };
 }
 
-/** What a poster's code does not hold: the decision, truncations, notes on membership and idle clogs. @type {Annotate} */
-export function fullNotes({ still, layout, colours, memo, taken, lines }) {
+/** What a poster's code does not hold: the decision, truncations, notes on membership, sides and the group, and idle clogs. @type {Annotate} */
+export function fullNotes(scene) {
+  const { still, layout, colours, memo, taken, lines } = scene;
   const { replicas } = still;
   const { log } = layout;
+  const group = still.groupName ? drawGroupName(still.groupName, scene, taken) : "";
+  const sides = taggedSides(still);
+  const tags = memo(sides && [sides, lines, taken], () => sides && drawSideTags(sides, scene, taken));
+  taken.push(...(tags?.boxes ?? []));
   const pill = pillOf(still);
   const place = memo(pill ? [pill.replica, pill.label, lines, taken] : null, () => pill && placePill(pill, still, layout, taken));
   const decision = pill && place ? { ...pill, box: boxAround(place, place.width, place.height) } : null;
@@ -128,8 +134,21 @@ export function fullNotes({ still, layout, colours, memo, taken, lines }) {
   });
   const standings = replicas.map(({ standing }, id) => (log && standing ? drawStanding(standing, layout, log, `${id}`, colours) : ""));
   const clogs = drawIdleClogs(still.idleClogs?.filter((ends) => !ends.some(isClient)) ?? [], layout);
-  const hints = drawEmptySides(layout, colours);
-  return { over: standings.join("") + body + drawSprites(truncations, colours), clogs, hints, stem, decision };
+  const over = [...standings, group, tags?.markup, body, drawSprites(truncations, colours)].join("");
+  return { over, clogs, stem, decision };
+}
+
+/** Names the group that is shown, in a corner if one is free. @param {string} name @param {Scene} scene @param {Box[]} taken */
+function drawGroupName(name, { layout, colours }, taken) {
+  const size = { width: textWidth(name, 12.5), height: 18 };
+  const xs = [0, 1].map((part) => size.width / 2 + 4 + part * (layout.width - size.width - 8));
+  const ys = [0, 1, 0.9, 0.8, 0.7, 0.6, 0.5, 0.4, 0.3, 0.2].map((part) => 10 + part * (layout.height - 20));
+  const spots = ys.flatMap((y) => xs.map((x) => ({ x, y, ...size })));
+  const legendButton = boxAround({ x: layout.width, y: 0 }, 132, 90);
+  const spot = bestSpot(layout, [...taken, legendButton], spots);
+  if (!spot) return "";
+  taken.push(spot.box);
+  return at(spot, fitted(0, name, 12.5, 0.95 * size.width, colours.ink, { ...BOLD, ...halo(colours.stage) }));
 }
 
 /** A truncation keeps its words when its pill gives way to a plain label. @param {import("../share/still.js").Still} still */

@@ -1,7 +1,7 @@
 /** Positions replicas, their logs and clients in the cluster drawing: in one ring, or in one box per side of a network partition. */
 
-import { captionHeight, captionWidth, clamp, clientSize, DETAIL, divide, emptyLayout } from "./areas.js";
-import { nodeNames, sideOf } from "./sides.js";
+import { captionHeight, captionWidth, clamp, clientSize, DETAIL, divide, emptyLayout, PHONE_WIDTH } from "./areas.js";
+import { nodeNames } from "./sides.js";
 
 /**
  * @typedef {import("./geometry.js").Point} Point
@@ -22,6 +22,7 @@ import { nodeNames, sideOf } from "./sides.js";
  * @property {number} footer height of a region's quorum label
  * @property {Map<string, number>} bends cache of how far each link curves
  * @property {boolean} [isFocused] whether it has room for the tiles and clients of `pure/focus/`
+ * @property {boolean} [keepsShape] whether a change of height only scales it, as long as its replicas stay legible
  * @property {number} [sideBase] the width of an empty side, in replicas
  * @property {Layout} [target] during a transition, the final layout, for which links are routed
  */
@@ -31,7 +32,7 @@ import { nodeNames, sideOf } from "./sides.js";
  * @property {number} width
  * @property {number} height
  * @property {{ width: number, height: number }} cell
- * @property {{ width: number, height: number }} [tile] the followed write, in a guided frame
+ * @property {{ width: number, height: number } | undefined} [tile] the op that the picture is about
  * @property {number} gap between cells, and around them
  * @property {number} radius the smallest replica that it may stand beside
  * @property {LogSize} [smaller] for an entry in flight that finds no room
@@ -39,33 +40,16 @@ import { nodeNames, sideOf } from "./sides.js";
 
 /** @typedef {{ points: Point[], logs: Point[] }} Arrangement */
 
-const RADIUS = { min: 7, max: 50 };
+const RADIUS = { min: 7, legible: 10, max: 50 };
 /** The space between a replica and its log. */
 const LOG_GAP = 5;
+/** The width of a side from which two replicas stand next to each other. */
+const PAIR_WIDTH = 290;
 
-/** @param {number} width @param {number} height @param {number} count @param {number} radius @returns {LogSize} */
-function logSize(width, height, count, radius) {
-  const gap = height > 24 ? 4 : 2;
-  // A strip has room for the label of an op that the reader is told about.
-  return { width: count * (width + gap) + gap, height: Math.max(14, height) + 2 * gap, cell: { width, height }, gap, radius };
-}
+/** A strip has room for the label of an op that the reader is told about. @type {(width: number, radius: number) => LogSize} */
+const stripSize = (width, radius) => ({ width: 8 * (width + 2) + 2, height: 18, cell: { width, height: 10 }, gap: 2, radius });
 
-const STRIPS = [logSize(7, 10, 8, 15), logSize(5, 10, 8, 11)];
-const NUMBERED = logSize(20, 19, 5, 17);
-const MEDIUM = { ...logSize(48, 32, 4, 27), smaller: NUMBERED };
-const LARGE = { ...logSize(62, 42, 4, 36), smaller: MEDIUM };
-/** From the most readable to the smallest. The first that fits is used. */
-const LOG_SIZES = [
-  logSize(78, 52, 5, 46),
-  logSize(78, 52, 4, 42),
-  LARGE,
-  logSize(62, 42, 3, 32),
-  MEDIUM,
-  logSize(48, 32, 3, 21),
-  NUMBERED,
-  logSize(20, 19, 4, 15),
-  ...STRIPS,
-];
+const STRIPS = [stripSize(7, 15), stripSize(5, 11)];
 
 /** @param {number} width @param {number} height of the tile @param {number} cell @param {number} count of other ops @param {number} radius @returns {LogSize} */
 function tileSize(width, height, cell, count, radius) {
@@ -73,6 +57,16 @@ function tileSize(width, height, cell, count, radius) {
   return { width: width + count * (cell + gap) + 2 * gap, height: height + gap, cell: { width: cell, height: cell }, tile: { width, height }, gap, radius };
 }
 
+/** Without a story. The first that fits is used. Each has room for one tile, so sending a word moves nobody. */
+const LOG_SIZES = [
+  tileSize(72, 44, 26, 4, 40),
+  tileSize(64, 38, 24, 4, 32),
+  tileSize(60, 32, 22, 3, 27),
+  tileSize(50, 30, 20, 2, 20),
+  tileSize(44, 19, 19, 2, 15),
+  tileSize(44, 19, 19, 1, 15),
+  ...STRIPS,
+];
 const TILE_SIZES = [
   tileSize(88, 54, 24, 4, 46),
   tileSize(80, 50, 22, 3, 38),
@@ -108,11 +102,13 @@ export function layoutOf({ width, height, hasStrips = false, isGuided = false, h
 
 /** @type {typeof layoutOf} */
 function search(size, replicaCount, clientCount, split) {
-  const { hasStrips, isGuided } = size;
+  const { hasStrips, isGuided, hasOwnClient } = size;
   const { layout, area } = emptyLayout(size, replicaCount, clientCount, split);
   const [replicas, clients] = [nodeNames(replicaCount), nodeNames(clientCount, "c")];
-  const sizes = isGuided ? TILE_SIZES : hasStrips ? STRIPS : LOG_SIZES;
-  if (split) placeSides(layout, area, replicas, clients, split, sizes);
+  const plain = hasStrips && !hasOwnClient ? STRIPS : LOG_SIZES;
+  const sizes = isGuided && !hasOwnClient ? TILE_SIZES : plain;
+  layout.keepsShape = sizes === LOG_SIZES;
+  if (split) placeSides(layout, area, clients, split, sizes);
   else placeRing(layout, area, replicas, clients, sizes);
   return layout;
 }
@@ -140,9 +136,8 @@ function fit(layout, sizes, radiusMax, place) {
 }
 
 /** @param {LogSize} log @param {Layout} layout @returns {LogSize} the size of an entry in flight */
-export function packetSizeFor(log, { radius, nodes }) {
-  if (log.tile) return FLYING_TILES.find((size) => size.radius <= radius) ?? log;
-  return log.cell.height < 24 ? log : "5" in nodes ? NUMBERED : log.cell.height > 36 ? LARGE : MEDIUM;
+export function packetSizeFor(log, { radius }) {
+  return (log.tile && FLYING_TILES.find((size) => size.radius <= radius)) ?? log;
 }
 
 /** @param {Layout} layout @param {Rect} area @param {string[]} replicas @param {string[]} clients @param {LogSize[]} sizes */
@@ -160,7 +155,7 @@ export function placeRing(layout, area, replicas, clients, sizes) {
 
   /** A single client stands in the corner that the ring leaves empty. @param {number} radius @param {LogSize | null} log */
   const inCorner = (radius, log) => {
-    const ring = clients.length === 1 && replicas.length > 2 && log && arrange(area, replicas.length, radius, log);
+    const ring = clients.length === 1 && replicas.length > 2 && log && arrange(area, replicas.length, radius, log, layout);
     if (!ring) return false;
     const { points, logs } = ring;
     const x = Math.max(area.x + client.x + 2, Math.min(...points.map((point) => point.x)) - 2 * radius);
@@ -176,7 +171,7 @@ export function placeRing(layout, area, replicas, clients, sizes) {
 
   /** @param {number} radius @param {LogSize | null} log */
   const inColumns = (radius, log) => {
-    const ring = arrange({ ...area, x: area.x + aside, width: area.width - aside }, replicas.length, radius, log);
+    const ring = arrange({ ...area, x: area.x + aside, width: area.width - aside }, replicas.length, radius, log, layout);
     if (!ring) return false;
     const edges = ring.points.flatMap((point, id) => footprint(point, ring.logs[id], radius, log).map(({ x, width }) => x - width / 2));
     const left = Math.max(area.x, Math.min(...edges) - aside - 40);
@@ -196,7 +191,7 @@ export function placeRing(layout, area, replicas, clients, sizes) {
   const besideOwn = (radius, log) => {
     const own = clientSize(layout, clients[0]);
     const pitch = 2 * client.y + 8;
-    const top = area.y + 2 * own.y + 14;
+    const top = area.y + 2 * own.y + 20;
     const perColumn = Math.max(1, Math.floor((area.y + area.height - top) / pitch));
     const boxes = clients.map((name, id) => {
       const half = clientSize(layout, name);
@@ -208,7 +203,7 @@ export function placeRing(layout, area, replicas, clients, sizes) {
     boxes[0].width += 2 * radius;
     const reach = Math.max(...boxes.map(({ x, width }) => x + width / 2)) - area.x;
     return [0, reach / 3, reach].some((inset) => {
-      const ring = arrange({ ...area, x: area.x + inset, width: area.width - inset }, replicas.length, radius, log);
+      const ring = arrange({ ...area, x: area.x + inset, width: area.width - inset }, replicas.length, radius, log, layout);
       const parts = ring?.points.flatMap((point, id) => footprint(point, ring.logs[id], radius, log));
       const isClear = inset === reach || !parts?.some((part) => boxes.some((box) => collide(part, box)));
       return ring && isClear && set(ring);
@@ -217,23 +212,23 @@ export function placeRing(layout, area, replicas, clients, sizes) {
   fit(layout, sizes, radiusMax, layout.own ? besideOwn : (radius, log) => inCorner(radius, log) || inColumns(radius, log));
 }
 
-/** @param {Layout} layout @param {Rect} area @param {string[]} replicas @param {string[]} clients @param {import("./sides.js").Split} split @param {LogSize[]} sizes */
-export function placeSides(layout, area, replicas, clients, split, sizes) {
+/** @param {Layout} layout @param {Rect} area @param {string[]} clients @param {import("./sides.js").Split} split @param {LogSize[]} sizes */
+export function placeSides(layout, area, clients, split, sizes) {
   const { nodes } = layout;
   const { bridge } = split;
-  const { boxes, gap, unit } = divide(layout, area, replicas, clients, split);
+  const { boxes, gap, unit } = divide(layout, area, clients, split);
   fit(layout, sizes, bridge ? Math.max(RADIUS.min, gap * 0.45) : RADIUS.max, (radius, log) => {
     // A bridge's log must fit between the sides.
     if (bridge && log && log.width > gap + unit * 0.3) return false;
     const rings = [];
     for (const box of boxes) {
-      const ring = arrange(box, box.names.length, radius, log);
+      const ring = arrange(box, box.names.length, radius, log, layout);
       if (!ring) return false;
       rings.push(ring);
     }
     rings.forEach(({ points, logs }, index) => {
       for (const [slot, name] of boxes[index].names.entries()) {
-        if (sideOf(split, name) === index) [nodes[name], layout.logs[name]] = [points[slot], logs[slot]];
+        [nodes[name], layout.logs[name]] = [points[slot], logs[slot]];
       }
     });
     if (bridge) layout.logs[bridge] = logOffset("below", radius, log);
@@ -272,9 +267,10 @@ const collide = (a, b) => Math.abs(a.x - b.x) < (a.width + b.width) / 2 && Math.
  * @param {number} count
  * @param {number} radius
  * @param {LogSize | null} log
+ * @param {Layout} layout
  * @returns {Arrangement | undefined} undefined if they do not fit; without logs at the minimum radius, the best attempt
  */
-function arrange(box, count, radius, log) {
+function arrange(box, count, radius, log, layout) {
   if (count === 0) return { points: [], logs: [] };
   const ids = [...Array(count).keys()];
   const isLast = !log && radius <= RADIUS.min;
@@ -314,11 +310,15 @@ function arrange(box, count, radius, log) {
       );
     }
   }
-  for (
-    let columns = 1;
-    columns <= count && (count === 2 || (radius < 19 && (count <= 4 || !log || STRIPS.includes(log) || (log.tile && log.tile.height < 24))));
-    columns += 1
-  ) {
+  const hasRoomForRing = count === 2 || layout.width > PHONE_WIDTH;
+  const isFixed = layout.keepsShape && hasRoomForRing && radius > RADIUS.legible;
+  const pairColumns = box.width < PAIR_WIDTH ? 1 : 2;
+  // A ring of two is a column.
+  if (isFixed && count === 2 && pairColumns === 2) options.length = 0;
+  const isSmall = radius < 19 && (count <= 4 || !log || (log.tile ?? log.cell).height < 24);
+  for (let columns = 1; columns <= count; columns += 1) {
+    const isAllowed = isFixed ? count === 2 && columns === pairColumns : count === 2 || isSmall;
+    if (!isAllowed) continue;
     const grid = ids.map((id) => ({ x: id % columns, y: Math.floor(id / columns) }));
     const cell = Math.max(captionWidth(radius), log?.width ?? 0);
     for (const side of /** @type {("below" | "right")[]} */ (log && columns === 1 ? ["below", "right"] : ["below"])) {

@@ -12,7 +12,6 @@ import { isDownRole, isSpareRole } from "../replica-state.js";
  * @property {string[][]} sides from left to right; a client on no side is not affected
  * @property {Flow} flow
  * @property {string} [bridge] a replica that still reaches both sides
- * @property {boolean} [isDraft] still being built, so a side may be empty
  * @typedef {Pick<import("../share/still.js").Still, "replicas" | "clients" | "lanes" | "quorums" | "outlooks" | "isPredicting">} Cluster
  * @typedef {import("../types.js").SideVerdict} SideVerdict
  */
@@ -96,13 +95,22 @@ function splitAmong(nodes, isCut) {
 
 /**
  * @param {Cluster} cluster
+ * @returns {Split | null} the partition that gets a wall. Only actions make one, so random faults and crashes move nobody
+ */
+export function walledSplitOf(cluster) {
+  return splitOf({ ...cluster, lanes: cluster.lanes.filter(({ block }) => block === "cut") }, () => false);
+}
+
+/**
+ * @param {Cluster} cluster
+ * @param {typeof isDownRole} isDown
  * @returns {Split | null} null if the cut links do not divide the cluster into sides
  */
-export function splitOf(cluster) {
+export function splitOf(cluster, isDown = isDownRole) {
   if (!cluster.lanes.some(({ block }) => block)) return null;
   const isCut = cutsOf(cluster);
   const all = nodeNames(cluster.replicas.length);
-  const running = all.filter((_, id) => !isDownRole(cluster.replicas[id]?.role));
+  const running = all.filter((_, id) => !isDown(cluster.replicas[id]?.role));
   const cutCount = (/** @type {string} */ node, /** @type {string[]} */ others) => others.filter((other) => isCut(node, other) || isCut(other, node)).length;
   // If that finds no split, ignore crashed replicas, since an open link to one connects nothing.
   let split = splitAmong(all, isCut) ?? splitAmong(running, isCut);

@@ -1,6 +1,6 @@
 /** Geometry that only the interactive drawing needs: transitions between layouts, and hit testing. */
 
-import { clientSize } from "./areas.js";
+import { clamp, clientSize } from "./areas.js";
 import { columnsOf, trayOf } from "./draw-log.js";
 import { between, curveOf, placeOf, pointOn } from "./geometry.js";
 import { isClient } from "./sides.js";
@@ -20,6 +20,40 @@ export function blend(from, to, part) {
   const nodes = Object.entries(to.nodes).map(([name, point]) => [name, between(from.nodes[name] ?? point, point, eased)]);
   const logs = Object.entries(to.logs).map(([name, offset]) => [name, between(from.logs[name] ?? offset, offset, eased)]);
   return { ...to, nodes: Object.fromEntries(nodes), logs: Object.fromEntries(logs), radius: from.radius + (to.radius - from.radius) * eased, target: to };
+}
+
+/** @param {Layout} layout @param {string} node @returns {Point} half its drawn size */
+export const halfSize = (layout, node) => (isClient(node) ? clientSize(layout, node) : { x: layout.radius, y: layout.radius });
+
+/** @param {Layout} layout @param {string} node @param {Point} point @returns {Layout} with the node there, still in view */
+export function withNodeAt(layout, node, { x, y }) {
+  const half = halfSize(layout, node);
+  const centre = { x: clamp(x, half.x, layout.width - half.x), y: clamp(y, half.y, layout.height - half.y) };
+  return { ...layout, nodes: { ...layout.nodes, [node]: centre }, target: layout.target ?? layout };
+}
+
+/** The least width and height of a target for a finger. */
+export const TOUCH_SIZE = 44;
+
+/** @param {Layout} layout @param {string} node @returns {Point} half the size of its target, which touches no other */
+export function targetSize(layout, node) {
+  const wanted = (/** @type {string} */ name) => {
+    const { x, y } = halfSize(layout, name);
+    return { x: Math.max(x + 3, TOUCH_SIZE / 2), y: Math.max(y + 3, TOUCH_SIZE / 2) };
+  };
+  const [centre, drawn, full] = [placeOf(layout, node), halfSize(layout, node), wanted(node)];
+  // Two neighbours each get the same share of the padding that they want.
+  let share = 1;
+  for (const [name, point] of Object.entries(layout.nodes)) {
+    if (name === node) continue;
+    const [otherDrawn, otherFull] = [halfSize(layout, name), wanted(name)];
+    const shareAlong = (/** @type {"x" | "y"} */ axis) => {
+      const filled = drawn[axis] + otherDrawn[axis];
+      return (Math.abs(point[axis] - centre[axis]) - filled - 1) / (full[axis] + otherFull[axis] - filled);
+    };
+    share = Math.min(share, Math.max(0, shareAlong("x"), shareAlong("y")));
+  }
+  return between(drawn, full, share);
 }
 
 /** @template T @param {T[]} items @param {(item: T) => number} costOf @param {number} [limit] @returns {T | undefined} */

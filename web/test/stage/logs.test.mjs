@@ -73,10 +73,17 @@ test("a user's message stays in the drawing after a checkpoint covers it", () =>
   assert.equal(labelsOf(scene, SIZES.phone).filter((label) => label === "old").length, 3);
 });
 
+test("an entry is only its number, unless it is a user's word", () => {
+  const labels = labelsOf(sceneAt(`v=1&load=0.2&${QUICK}&act=100.send.c0.hi_150.load.0`, 300));
+  assert.equal(labels.filter((label) => label === "hi").length, 3);
+  assert.ok(labels.filter((label) => /^\d+$/.test(label)).length >= 9);
+  assert.doesNotMatch(labels.join(), /#/);
+});
+
 test("logs shrink as replicas are added and the stage narrows", () => {
-  const width = (/** @type {keyof typeof SIZES} */ size, /** @type {number} */ replicas) => layoutOf(SIZES[size], replicas, 1, null).log?.cell.width ?? 0;
+  const width = (/** @type {keyof typeof SIZES} */ size, /** @type {number} */ replicas) => layoutOf(SIZES[size], replicas, 1, null).log?.width ?? 0;
   assert.ok(width("desktop", 3) > width("phone", 3) && width("phone", 3) > width("phone", 5) && width("phone", 5) > width("phone", 9));
-  assert.ok(width("phone", 9) > 0 && width("embed", 3) >= 48);
+  assert.ok(width("phone", 9) > 0 && layoutOf(SIZES.embed, 3, 1, null).log.tile.width >= 48);
 });
 
 test("a sentence names replicas, clients, ops and messages", () => {

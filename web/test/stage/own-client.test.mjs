@@ -60,7 +60,7 @@ test("an image and a poster have the box and the tiles, with the word as text", 
   const { frame } = sceneAt(`${freePlayLink(1)}&act=100.cut.0c0-12_120.send.c0.hex.3c623e`, 160);
   const [still, form] = [stillIn(frame), { ...SIZES.desktop, look: "light" }];
   for (const svg of [detailedPictureOf(frame, still, form), pictureOf(readStill(codeOf(still)), form)]) {
-    for (const text of ["Your client", "“&#60;b&#62;” stored", "on disk"]) assert.ok(svg.includes(text), text);
+    for (const text of ["Your client", "“&#60;b&#62;” waiting 0.40 s", "on disk"]) assert.ok(svg.includes(text), text);
     assert.ok(!svg.includes("<b>"));
   }
 });
