@@ -11,7 +11,7 @@ import { Spotlight } from "./spotlight.js";
 
 /** Longest time that a frame accounts for; a page that was busy does not make up for it. */
 const FRAME_MS_MAX = 100;
-/** The speed on display is an average over this long. */
+/** The measured speed is an average over this long. */
 const METER_MS = 400;
 
 /** How long the automatic speed rests on each step of the own client's write. */
@@ -62,6 +62,7 @@ export class Player {
 
   /** Another run begins. */
   reset() {
+    this.#spotlight.forget();
     this.#fraction = 0;
     this.#signature = "";
     this.#changedAt = 0;

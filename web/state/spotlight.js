@@ -1,6 +1,6 @@
 /**
  * Chooses the protocol milestones for which automatic playback slows down. A time budget limits how much of a busy run is slow, but a view
- * change, once shown, is shown to its end.
+ * change, once shown, is shown to its end. Of later view changes, only the start of the view is shown.
  */
 
 /** @typedef {import("../pure/types.js").Milestone} Milestone */
@@ -15,6 +15,8 @@ const TOGETHER_TICKS = 30;
 const BUDGET_MS = 16_000;
 /** Budget earned per millisecond at normal speed, so a long run is slow for about a third of the time. */
 const REFILL = 0.5;
+/** The phases that are left out once a view change has been seen. */
+const FAMILIAR_PHASES = ["timeout", "votes", "do-view-change", "merge", "first-commit"];
 
 export class Spotlight {
   /** The milestones to show. The first is on screen. @type {Milestone[]} */
@@ -25,6 +27,14 @@ export class Spotlight {
   #view = null;
   /** The last one shown of each kind. @type {Map<string, Milestone>} */
   #latest = new Map();
+
+  /** The first view whose change was shown. It stays slow for whoever rewinds to it. @type {number | null} */
+  #seenView = null;
+
+  /** Another run begins. */
+  forget() {
+    this.#seenView = null;
+  }
 
   /** @returns {Milestone | null} */
   get shown() {
@@ -52,6 +62,7 @@ export class Spotlight {
   add(milestones) {
     for (const milestone of milestones) {
       const { kind, view, row } = milestone;
+      if (this.#seenView !== null && view !== this.#seenView && FAMILIAR_PHASES.includes(kind)) continue;
       const continues = view !== null && view === this.#view && kind !== "timeout";
       const first = view === null ? this.#latest.get(kind)?.row : undefined;
       const isRepeat = first !== undefined && first.replica !== row.replica && row.tick - first.tick < TOGETHER_TICKS;
@@ -60,6 +71,7 @@ export class Spotlight {
         this.#queue = [];
         this.#leftMs = DWELL_MS;
       }
+      if (kind === "start-view" && this.#latest.get("merge")?.view === view) this.#seenView ??= view;
       this.#queue.push(milestone);
       this.#latest.set(kind, milestone);
       this.#budgetMs -= DWELL_MS;

@@ -60,6 +60,14 @@ test("a failover shows every phase within 20 s, whatever the cluster, load and f
   }
 });
 
+test("a second view change is brisk, and still says who became primary", (context) => {
+  const states = watch(context, "replicas=5&load=1&act=310.crash.0_1100.crash.1", 60);
+  const [first, second] = [1, 2].map((view) => states.filter(({ playback }) => playback.milestone?.view === view));
+  assert.equal(kindsIn(first).length, 6);
+  assert.deepEqual(kindsIn(second), ["start-view"]);
+  assert.ok(second.length < first.length / 3, `${second.length} frames after ${first.length}`);
+});
+
 test("a restart slows down for recovery and repair", (context) => {
   assert.deepEqual(kindsIn(watch(context, "act=50.crash.2", 10, () => ["restart.2"])), ["recovery", "repair"]);
 });
