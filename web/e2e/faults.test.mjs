@@ -116,7 +116,7 @@ test("behind a clog packets wait, with their count on the link, and then come al
   await person.seconds(1);
   await person.link(0, 1, "$").waitFor();
   await person.listEvents("replication", "ignored messages, checkpoints");
-  const burst = person.log.getByRole("button", { name: /^405\s+R1 / });
+  const burst = person.log.getByRole("button", { name: /^4\.05 s\s+R1 / });
   await burst.first().waitFor();
   assert.ok((await burst.count()) > 5, "they all came at tick 405");
   await person.close();

@@ -176,7 +176,7 @@ test("the log is one stop for Tab, and arrows go through its rows", async () => 
   await person.timelineMenu("As a list", (control) => control.press("Enter"));
   await person.page.getByRole("tab", { name: "On the timeline" }).press("ArrowRight");
   await tabTo(person, /^Event log$/);
-  const tickOf = async () => Number.parseInt(await focusedName(person), 10);
+  const tickOf = async () => Math.round(100 * Number.parseFloat(await focusedName(person)));
   await person.page.keyboard.press("ArrowUp");
   let last = await tickOf();
   assert.ok(last > 190);

@@ -69,7 +69,7 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   await person.panel("Invariants");
   const panel = person.card;
   await panel.getByText("R1 started view 1 with its head at op 2, but view 0 committed op 3").first().waitFor();
-  const row = person.log.getByRole("button", { name: new RegExp(`^${tick}.* I3 monotonic commits: R1 started view 1`) });
+  const row = person.log.getByRole("button", { name: new RegExp(`^${(tick / 100).toFixed(2)} s.* I3 monotonic commits: R1 started view 1`) });
   await person.panel("Events");
   await person.button("Filter").click();
   await page.getByRole("textbox", { name: "Search events" }).fill("monotonic");

@@ -6,9 +6,11 @@
 import { css, html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
 import { matches } from "../../pure/filter.js";
+import { counted, secondsText } from "../../pure/format.js";
 import { groupText, isShown } from "../../pure/groups.js";
-import { comparePositions } from "../../pure/link.js";
 import { rowText } from "../../pure/labels.js";
+import { EventSearch } from "../../state/analysis/event-search.js";
+import { branchOf, liveOf } from "../../state/store.js";
 import "../history/rule.js";
 import { shared, Panel } from "../panel.js";
 
@@ -111,7 +113,7 @@ export class Events extends Panel {
       }
       li > button {
         display: grid;
-        grid-template-columns: 40px 18px minmax(0, 1fr);
+        grid-template-columns: minmax(44px, auto) 18px minmax(0, 1fr);
         gap: 8px;
         width: 100%;
         height: 100%;
@@ -132,6 +134,7 @@ export class Events extends Panel {
       .t {
         color: var(--soft);
         font-size: 13.5px;
+        white-space: nowrap;
       }
       .who {
         text-align: center;
@@ -253,6 +256,8 @@ export class Events extends Panel {
     this.#resize.disconnect();
     this.#openSize.disconnect();
     clearTimeout(this.#filling);
+    this.#wholeRun?.cancel();
+    this.#filteredFor = "";
   }
 
   /** Follows the end only while the end is in sight, as it is now: a scroll may not have been told yet. @override */
@@ -315,40 +320,67 @@ export class Events extends Panel {
   /** Earlier rows come before those that are there, and what is in sight stays there. */
   #readBack() {
     const { rowsVersion, beside } = this.state.run;
-    if (beside) return;
+    if (beside || this.#wholeRun) return;
     this.app.now.readBack();
     if (this.state.run.rowsVersion !== rowsVersion && !this.#isFollowing) this.#kept = this.#rows.length * ROW - this.#top;
   }
 
   #filter() {
-    const { rows } = this.state.run;
-    const last = this.#rows[this.#rows.length - 1];
-    const isExtended = this.#filteredUpTo <= rows.length && (!last || rows[this.#lastIndex] === last);
-    if (!isExtended) {
+    const { rows, frame, branch } = this.state.run;
+    const query = this.#query.trim();
+    const searched = query && [query, branch, branchOf(this.state)?.acts];
+    const key = [frame?.group, this.#hasOthers, ...this.#shownGroups, searched].join();
+    const isOther = key !== this.#filteredFor;
+    this.#filteredFor = key;
+    const accepts = this.#predicate(query);
+    if (isOther) {
+      this.#wholeRun?.cancel();
+      this.#wholeRun = query ? new EventSearch(this.app, accepts, () => this.requestUpdate()) : null;
+    }
+    if (this.#wholeRun) {
+      void this.#wholeRun.extendTo(liveOf(this.state));
+      this.#rows = this.#wholeRun.matches;
+      return;
+    }
+    const last = this.#rows.at(-1);
+    const isExtended = this.#filteredUpTo <= rows.length && last !== undefined && rows[this.#lastIndex] === last;
+    if (isOther || !isExtended) {
       this.#rows = [];
       this.#filteredUpTo = 0;
     }
-    const { frame } = this.state.run;
-    // Another group shown is another log to read.
-    const key = `${frame?.group} ${this.#hasOthers} ${this.#query}`;
-    if (key !== this.#filteredFor) {
-      this.#filteredFor = key;
-      this.#rows = [];
-      this.#filteredUpTo = 0;
-    }
-    const groups = GROUPS.filter(({ name }) => this.#shownGroups.has(name));
     for (let index = this.#filteredUpTo; index < rows.length; index += 1) {
-      const row = rows[index];
-      if (!row || !groups.some(({ selects }) => selects(row))) continue;
-      if (row.routine && !this.#shownGroups.has(ROUTINE)) continue;
-      if (this.#query !== "" && !matches(this.#query, row.replica === null ? "" : `R${row.replica}`, row.client === null ? "" : `C${row.client}`, row.text)) continue;
-      if (!this.#hasOthers && !isShown(row, frame)) continue;
-      this.#rows.push(row);
+      if (!accepts(rows[index])) continue;
+      this.#rows.push(rows[index]);
       this.#lastIndex = index;
     }
     this.#filteredUpTo = rows.length;
   }
 
+  /** @param {string} query @returns {(row: EventRow) => boolean} */
+  #predicate(query) {
+    const { frame } = this.state.run;
+    const groups = GROUPS.filter(({ name }) => this.#shownGroups.has(name));
+    return (row) => {
+      if (!groups.some(({ selects }) => selects(row))) return false;
+      if (row.routine && !this.#shownGroups.has(ROUTINE)) return false;
+      if (!this.#hasOthers && !isShown(row, frame)) return false;
+      const names = [row.replica === null ? "" : `R${row.replica}`, row.client === null ? "" : `C${row.client}`];
+      return query === "" || matches(query, ...names, row.text);
+    };
+  }
+
+  /** @param {EventSearch} search */
+  #searchStatus({ matches: found, isBusy, isFull }) {
+    const { isPlaying } = this.state.playback;
+    const count = counted(found.length, "match", "matches");
+    let text = `${count} in the whole run, among the chosen kinds.`;
+    if (isFull) text = `The first ${count}. Add a word to narrow the search.`;
+    else if (isBusy || isPlaying) text = `${count} so far…`;
+    return html`<p class="soft small" role="status" aria-busy=${isBusy || isPlaying}>${text}</p>`;
+  }
+
+  /** While there is a query, its matches replace the recent rows. @type {EventSearch | null} */
+  #wholeRun = null;
   #lastIndex = 0;
   #filteredFor = "";
   /** Rows of groups that are not shown, too. */
@@ -364,7 +396,7 @@ export class Events extends Panel {
     return html`<div class="head">
         <button class="quiet small" aria-expanded=${this.#showsFilters} @click=${this.#toggleFilters}>Filter</button>
         <div class="filters" role="group" aria-label="Filter events" ?hidden=${!this.#showsFilters}>
-        <input type="text" aria-label="Search events" placeholder="Search recent events" .value=${this.#query} @input=${this.#search} />
+        <input type="text" aria-label="Search events" placeholder="Search the whole run" .value=${this.#query} @input=${this.#search} />
         ${GROUPS.map(
           ({ name }) =>
             html`<button class="chip" aria-pressed=${this.#shownGroups.has(name)} @click=${() => this.#toggle(name)}>${name}</button>`,
@@ -375,9 +407,10 @@ export class Events extends Panel {
             : html`<button class="chip" aria-pressed=${this.#hasOthers} @click=${this.#toggleOthers}>other groups</button>`
         }
         </div>
+        ${this.#wholeRun ? this.#searchStatus(this.#wholeRun) : nothing}
       </div>
       <div class="scroll" tabindex="0" role="region" aria-label="Event log" @scroll=${this.#scrolled} @wheel=${this.#leave} @touchmove=${this.#leave} @keydown=${this.#keyed}>
-        ${count === 0 ? html`<p class="none">${this.state.run.rows.length === 0 ? "No events yet." : "No recent event matches the filter."}</p>` : nothing}
+        ${count === 0 && !this.#wholeRun ? html`<p class="none">${this.state.run.rows.length === 0 ? "No events yet." : "No recent event matches the filter."}</p>` : nothing}
         <ol>
           ${repeat(
             this.#rows.slice(first, last),
@@ -395,7 +428,7 @@ export class Events extends Panel {
    * @param {number} index
    */
   #row(row, index) {
-    const isNow = comparePositions(row, this.state.run.shown) >= 0 || row.tick === this.state.run.shown.tick;
+    const isNow = row.tick === this.state.run.shown.tick;
     const loss = isLoss(row) ? "lost" : "";
     const { lit, history } = this.state.selection;
     const isLit = lit === null ? history?.lines.some(({ events }) => events.includes(row.number)) : row.op === lit && isShown(row, this.state.run.frame);
@@ -403,7 +436,7 @@ export class Events extends Panel {
     const isOpen = index === this.#openIndex;
     return html`<li data-top=${index * ROW + (index > this.#openIndex ? this.#extra : 0)} class="${isOpen ? "open" : ""} ${row.class} ${row.big ? "big" : ""} ${loss} ${isNow ? "now" : ""} ${isLit ? "lit" : ""} ${this.state.run.beside?.parting?.number === row.number ? "parts" : ""}">
       <button tabindex="-1" data-row=${index} aria-expanded=${isOpen} @click=${() => this.#expand(isOpen ? null : row)} title=${rowText(row)}>
-        <span class="t num">${row.tick}</span>
+        <span class="t num">${secondsText(row.tick)}</span>
         <span class="who num">${row.replica !== null ? `R${row.replica}` : row.client === null ? nothing : `C${row.client}`}</span>
         <span class="x">${other === "" ? nothing : html`<span class="group">${other}: </span>`}${row.text}</span>
       </button>
@@ -459,8 +492,6 @@ export class Events extends Panel {
   #toggle(name) {
     if (this.#shownGroups.has(name)) this.#shownGroups.delete(name);
     else this.#shownGroups.add(name);
-    this.#rows = [];
-    this.#filteredUpTo = 0;
     this.requestUpdate();
   }
 
