@@ -16,6 +16,12 @@ export class Picture extends LitElement {
       display: block;
       position: relative;
     }
+    @media (forced-colors: active) {
+      svg {
+        forced-color-adjust: none;
+        background: var(--paper);
+      }
+    }
     svg {
       position: absolute;
       width: 100%;

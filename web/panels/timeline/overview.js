@@ -112,7 +112,7 @@ export class Level {
       if (!whole || !strip) return [];
       const series = this.#hasCharts ? wholeSeries(source, playback.isPlaying) : undefined;
       // The whole run decides the rows, so that scrubbing does not move the lanes.
-      return { strip, series, rows: outageRows(whole), name: run.beside?.names[index] };
+      return { strip, whole, series, rows: outageRows(whole), name: run.beside?.names[index] };
     });
     return runs.length === sources.length ? runs : null;
   }

@@ -5,6 +5,7 @@
 
 import { round } from "../stage/geometry.js";
 import { BOLD, line, tag, textWidth } from "../draw/svg.js";
+import { isBand, isOnLane, TAG_HEIGHT } from "./bands.js";
 import { gutterOf } from "./bar.js";
 import { chartScale, drawCharts } from "./charts.js";
 import { drawKey, KEY_HEIGHT, keyRows } from "./key.js";
@@ -18,7 +19,7 @@ import { distinctTimeouts, drawTimeouts } from "./timeouts.js";
 
 /** @import { Drawing, Range, Target } from "../timeline/types.js" */
 /** @import { Series, Strip } from "../types.js" */
-/** @import { Axis, Row } from "./lane.js" */
+/** @import { Axis, LaneRow, Row } from "./lane.js" */
 /** @import { Bar, Colours } from "./marks.js" */
 
 /**
@@ -28,6 +29,7 @@ import { distinctTimeouts, drawTimeouts } from "./timeouts.js";
  * @property {string | undefined} [name]
  * @property {number} [live] where open spans end, if later than the strip
  * @property {number} [rows] for outages; by default, as many as the strip needs
+ * @property {Strip} [whole] the whole run, which decides the lanes that have room for the tags of faults
  * @property {number[]} [violations] their ticks
  * @property {number[]} [followed] the ticks in the history of the followed op
  * @property {number} [branch] only a run with a branch can be pressed
@@ -40,11 +42,12 @@ import { distinctTimeouts, drawTimeouts } from "./timeouts.js";
  * @property {Target["selection"] | undefined} [selected]
  * @typedef {Axis & { branch: number | undefined }} RunAxis
  * @typedef {{ markup: string, targets: Target[] }} Part
- * @typedef {{ lane: number, chart: number, key: number }} Heights
+ * @typedef {{ lane: number, chart: number, key: number, tag: number }} Heights
  */
 
 /** The heights of a lane. Below `roomy`, the key gives way. */
 const LANE = { min: 11, roomy: 14, max: 32 };
+const TAG_ROW = TAG_HEIGHT + 1;
 const BAR_HEIGHT_MAX = 20;
 /** A chart is as high as this many lanes, or more once they are at their highest. */
 const CHART_LANES = 3;
@@ -56,10 +59,20 @@ const MARKER = 6;
 /** @param {Run} run */
 const rowsOf = (run) => run.rows ?? outageRows(run.strip);
 
+/** @param {Run} run @returns {boolean[]} for the clients' lane and each replica's, whether it has a band */
+function bandedLanes({ strip, whole = strip }) {
+  const ids = [null, ...Array(strip.replicas).keys()];
+  return ids.map((id) => whole.faults.some((fault) => isBand(fault) && isOnLane(fault, id)));
+}
+
+/** @param {Run} run */
+const bandCount = (run) => bandedLanes(run).filter(Boolean).length;
+
 /** @param {Run} run @param {Heights} heights */
-function runHeight(run, { lane, chart }) {
+function runHeight(run, { lane, chart, tag }) {
+  const tags = tag && tag * bandCount(run);
   const lanes = rowsOf(run) + 1 + run.strip.replicas;
-  return (run.name ? HEIGHTS.name : 0) + (run.series ? 2 * chart : 0) + lanes * lane + HEIGHTS.briefFaults;
+  return (run.name ? HEIGHTS.name : 0) + (run.series ? 2 * chart : 0) + lanes * lane + tags + HEIGHTS.briefFaults;
 }
 
 /** @param {Run[]} runs @param {Heights} heights */
@@ -68,20 +81,26 @@ function totalHeight(runs, heights) {
 }
 
 /** @param {Run[]} runs @param {number} lane its height @returns {number} without the key */
-export const overviewHeight = (runs, lane = LANE.min) => totalHeight(runs, { lane, chart: CHART_LANES * lane, key: 0 });
+export function overviewHeight(runs, lane = LANE.min) {
+  return totalHeight(runs, { lane, chart: CHART_LANES * lane, key: 0, tag: 0 });
+}
 
 /** @param {number} lanes @param {number} lane its height @returns {number} for one plain run, without the key */
 export const lanesHeight = (lanes, lane) => lanes * lane + HEIGHTS.briefFaults + HEIGHTS.axis;
 
 /** @param {Run[]} runs @param {Form} form @param {number} keyRowsWanted @returns {Heights} */
-function fitHeights(runs, { height, hasKey }, keyRowsWanted) {
+function fitHeights(runs, { height: total, hasKey }, keyRowsWanted) {
+  const tagRows = runs.reduce((sum, run) => sum + bandCount(run), 0);
+  const tag = total - tagRows * TAG_ROW >= overviewHeight(runs, LANE.roomy) + (hasKey ? KEY_HEIGHT : 0) ? TAG_ROW : 0;
+  const height = total - tagRows * tag;
   const rowsThatFit = Math.max(0, Math.floor((height - overviewHeight(runs, LANE.roomy)) / KEY_HEIGHT));
   const key = KEY_HEIGHT * (hasKey === undefined ? Math.min(keyRowsWanted, rowsThatFit) : Number(hasKey));
   const fixed = overviewHeight(runs, 0);
   const share = (height - key - fixed) / (overviewHeight(runs, 1) - fixed);
   const lane = Math.max(LANE.min, Math.min(LANE.max, Math.floor(share)));
   const spare = Math.max(0, height - key - overviewHeight(runs, lane));
-  return { lane, key, chart: Math.min(CHART_HEIGHT_MAX, CHART_LANES * lane + Math.floor(spare / (2 * runs.length))) };
+  const chart = Math.min(CHART_HEIGHT_MAX, CHART_LANES * lane + Math.floor(spare / (2 * runs.length)));
+  return { lane, key, chart, tag };
 }
 
 /** @param {Overview} overview @param {Form} form @returns {Drawing & { bottom: number }} the lanes end at `bottom` */
@@ -106,7 +125,7 @@ export function drawOverview({ runs, range }, form) {
     const axis = axes[index];
     const chartsTop = bottom + (run.name ? HEIGHTS.name : 0);
     const lanesTop = chartsTop + (run.series ? 2 * heights.chart : 0);
-    const own = drawRun(run, strips[index], axis, lanesTop, heights.lane);
+    const own = drawRun(run, strips[index], axis, lanesTop, heights);
     if (run.name) own.push(plain(drawName(run.name, bottom, form)));
     if (run.series) own.push(...drawCharts(run.series, scale, axis, chartsTop, heights.chart));
     parts.push(...(run.branch === undefined ? own.map(({ markup }) => plain(markup)) : own));
@@ -162,17 +181,20 @@ function drawName(name, top, { width, colours }) {
  * @param {Strip} strip its part on the axis
  * @param {RunAxis} axis
  * @param {number} top
- * @param {number} lane its height
+ * @param {Heights} heights
  * @returns {Part[]} topmost last
  */
-function drawRun(run, strip, axis, top, lane) {
+function drawRun(run, strip, axis, top, { lane, tag: tagRow }) {
   const { x, colours } = axis;
   const height = Math.min(BAR_HEIGHT_MAX, lane - Math.floor(lane / 6));
   const rowAt = (/** @type {number} */ index) => ({ y: top + (index + 0.5) * lane, height });
   const bands = Array.from({ length: rowsOf(run) }, (_, index) => rowAt(index));
-  const clients = rowAt(bands.length);
-  const replicas = Array.from({ length: strip.replicas }, (_, id) => rowAt(bands.length + 1 + id));
-  const bottom = top + (bands.length + 1 + replicas.length) * lane;
+  let bottom = top + bands.length * lane;
+  const [clients, ...replicas] = bandedLanes(run).map((isBanded) => {
+    const row = { y: bottom + lane / 2, height, hasTagRow: isBanded && tagRow > 0 };
+    bottom += lane + (isBanded ? tagRow : 0);
+    return row;
+  });
   const isWide = x(axis.from) > 50;
   /** @type {(y: number, text: string) => string} */
   const name = (y, text) => label(0, y, text, Math.min(12, lane), colours.soft);
@@ -204,7 +226,7 @@ function drawRun(run, strip, axis, top, lane) {
  * @param {ReturnType<typeof viewsOf>} views
  * @param {number | null} id null for the clients' lane
  * @param {RunAxis} axis
- * @param {Row} row
+ * @param {LaneRow} row
  * @param {Bar[]} covers
  * @returns {Part}
  */
@@ -213,12 +235,13 @@ function drawRow(strip, views, id, axis, row, covers) {
   const primaries = bare.roles.filter(({ span }) => isPrimary(span));
   const changes = bare.roles.filter(({ span }) => span.role === "view-change");
   const waits = strip.timeouts.filter(({ lane }) => (id === null ? lane.startsWith("c") : lane === String(id)));
-  const bars = [...primaries, ...bare.faults].map(({ bar }) => bar);
+  const inLane = bare.faults.filter(({ span }) => !row.hasTagRow || !isBand(span));
+  const bars = [...primaries, ...changes, ...inLane].map(({ bar }) => bar);
   const timeouts = drawTimeouts(waits, axis, row, [...bars, ...covers]);
   const lane = timeouts.labels.length > 0 ? drawLane(strip, id, axis, row, [...covers, ...timeouts.labels]) : bare;
   const targets = [
     ...[...primaries, ...changes].map(({ span, bar }) => entryTarget(roleEntry(span, views, axis.live), bar, axis)),
-    ...bare.faults.map(({ span, bar }) => entryTarget(faultEntry(span, axis.live), bar, axis)),
+    ...lane.faults.map(({ span, bar }) => entryTarget(faultEntry(span, axis.live), bar, axis)),
     ...timeouts.targets,
   ];
   return { markup: timeouts.arrows + lane.markup + timeouts.markup, targets };
@@ -268,9 +291,13 @@ function drawViolations(violations, axis, top, bottom) {
     const bar = markerBar(tick, axis, { y: (top + bottom) / 2, height: bottom - top });
     if (bar.left - (part.bars.at(-1)?.left ?? 0) <= 2) continue;
     const d = `M${round(bar.left)} ${top}h${2 * MARKER}l${2 - MARKER} 9V${bottom}h-4V${top + 9}Z`;
-    const target = targetOf(bar, { kind: "verdict", invariant: null }, "Invariant violated", { from: tick, to: tick });
+    const [at, span] = [
+      { tick, step: 0 },
+      { from: tick, to: tick },
+    ];
+    const target = targetOf(bar, { kind: "verdict", invariant: null, at }, "Invariant violated", span);
     part.markup += tag("path", { class: "bad", d, fill: axis.colours.bad, stroke: axis.colours.sheet });
-    part.targets.push({ ...target, key: `violation ${tick}`, isWide: false });
+    part.targets.push({ ...target, key: `violation ${tick}` });
     part.bars.push(bar);
   }
   return part;

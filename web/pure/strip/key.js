@@ -15,7 +15,7 @@ const ROLES = [
   ["view-change", "view change"],
   ["primary", "primary"],
   ["backup", "backup"],
-  ["stale-primary", "old primary, unaware of the new one"],
+  ["stale-primary", "stale primary, unaware of the new one"],
   ["recovering", "recovering"],
 ];
 

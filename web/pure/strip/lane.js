@@ -1,8 +1,9 @@
-/** One replica's roles and faults as bars, on any time axis. Every level of the timeline draws its lanes with it. */
+/** One replica's roles as bars, with its faults under them, on any time axis. Overview and Messages use it. */
 
 import { hueIndex } from "../stage/palette.js";
 import { at, BOLD, textWidth } from "../draw/svg.js";
-import { crown, faultBox, faultColours, faultIcon, fitLabel, ICON_WIDTH, iconLabel, label, roleMark } from "./marks.js";
+import { BAND_HEIGHT, drawAsides, drawBands, isBand, isOnLane, TAG_HEIGHT } from "./bands.js";
+import { box, crown, faultBox, faultColours, faultIcon, fitLabel, ICON_WIDTH, iconLabel, label, roleMark } from "./marks.js";
 
 /** @import { Strip, StripFault } from "../types.js" */
 /** @import { Bar, Colours } from "./marks.js" */
@@ -10,22 +11,27 @@ import { crown, faultBox, faultColours, faultIcon, fitLabel, ICON_WIDTH, iconLab
 /**
  * @typedef {{ from: number, until: number | null }} Span
  * @typedef {{ y: number, height: number }} Row y is its centre
+ * @typedef {Row & { hasTagRow?: boolean }} LaneRow without a row under it, the tags of its faults stand in the lane
  * @typedef {object} Axis
  * @property {(tick: number) => number} x need not be linear
  * @property {number} from the first tick shown
  * @property {number} until the last tick shown
  * @property {number} live where open spans end
  * @property {Colours} colours
+ * @typedef {{ markup: string, essential: Bar }} DrawnRole no tag may cover its essential part
  * @typedef {object} Lane
  * @property {string} markup
  * @property {{ span: Strip["roles"][number], bar: Bar }[]} roles
- * @property {{ span: StripFault, bar: Bar }[]} faults topmost last
+ * @property {{ span: StripFault, bar: Bar }[]} faults their bars and tags, topmost last
  */
 
 const CROWN_WIDTH = 9;
 /** With more primaries than this, bars widened for their crowns would look like several primaries at once. */
 const CROWNS_MAX = 30;
 const SMALL_ICON_WIDTH = 7;
+const VIEW_CHANGE_WIDTH_MIN = 8;
+/** Tags keep this far from each change of role. */
+const CHANGE_MARGIN = 4;
 const CENTRED = { ...BOLD, "text-anchor": "middle" };
 
 /** @param {Span} span @param {Axis} axis */
@@ -45,24 +51,49 @@ export const isPrimary = ({ role }) => role === "primary" || role === "stale-pri
  * @param {Pick<Strip, "roles" | "faults">} strip
  * @param {number | null} id a replica, or null for the faults of the clients' lane
  * @param {Axis} axis
- * @param {Row} row
+ * @param {LaneRow} row
  * @param {Bar[]} [covers] what the caller draws over the lane, which labels avoid
  * @returns {Lane}
  */
 export function drawLane(strip, id, axis, row, covers = []) {
   const roles = placeRoles(strip.roles, id, axis, row);
   const faults = placeFaults(strip.faults, id, axis, row);
-  const stale = roles.filter(({ span }) => span.role === "stale-primary").map(({ bar }) => bar);
-  const lines = roles.filter(({ span }) => !isPrimary(span));
-  const primaries = roles.filter(({ span }) => isPrimary(span));
-  const stack = [...[...primaries, ...faults].map(({ bar }) => bar), ...covers];
+  const bands = faults.filter(({ span }) => isBand(span));
+  const downtimes = faults.filter(({ span }) => !isBand(span));
+  const changes = roles.filter(({ span }) => span.role === "view-change");
+  const lines = roles.filter(({ span }) => !isPrimary(span) && span.role !== "view-change");
+  const named = [...changes, ...roles.filter(({ span }) => isPrimary(span))];
+  const stack = [...[...named, ...downtimes].map(({ bar }) => bar), ...covers];
   const { colours } = axis;
+  const drawn = named.map((role, index) => {
+    return (isPrimary(role.span) ? drawPrimary : drawViewChange)(role, stack.slice(index + 1), colours);
+  });
   const markup = [
     ...lines.map(({ span, bar }) => roleMark(span.role, bar, colours.views[hueIndex(span.view)], colours)),
-    ...primaries.map((primary, index) => drawPrimary(primary, stack.slice(index + 1), colours)),
-    ...faults.map((fault, index) => drawFault(fault, stack.slice(primaries.length + index + 1), stale, colours)),
-  ];
-  return { markup: markup.join(""), roles, faults };
+    ...drawn.map((role) => role.markup),
+    ...downtimes.map((fault, index) => drawDowntime(fault, stack.slice(named.length + index + 1), colours)),
+  ].join("");
+  if (bands.length === 0) return { markup, roles, faults };
+  const starts = roles.map(({ bar }) => ({ ...bar, left: bar.left - CHANGE_MARGIN, right: bar.left + CHANGE_MARGIN }));
+  const inLane = [...starts, ...drawn.map(({ essential }) => essential), ...stack.slice(named.length)];
+  const obstacles = row.hasTagRow ? covers.filter(({ height }) => height > row.height) : inLane;
+  const tagged = drawBands(bands, id, axis, tagRowOf(row), obstacles);
+  const asides = row.hasTagRow ? drawAsides(tagged.tags, bands, id, axis, obstacles) : "";
+  return { markup: markup + tagged.markup + asides, roles, faults: [...faults, ...tagged.tags] };
+}
+
+/** @param {LaneRow} row @returns {Row} */
+function tagRowOf({ y, height, hasTagRow }) {
+  const bottom = y + height / 2;
+  if (hasTagRow) return { y: bottom + 1 + TAG_HEIGHT / 2, height: TAG_HEIGHT };
+  const own = Math.min(TAG_HEIGHT, height);
+  return { y: bottom + 1 - own / 2, height: own };
+}
+
+/** @param {LaneRow} row @returns {Row} */
+function bandRowOf({ y, height, hasTagRow }) {
+  const bottom = y + height / 2;
+  return hasTagRow ? { y: bottom + 1 + BAND_HEIGHT / 2, height: BAND_HEIGHT } : { y: bottom + 0.5, height: 2.5 };
 }
 
 /** @param {Strip["roles"]} roles @param {number | null} id @param {Axis} axis @param {Row} row */
@@ -72,20 +103,20 @@ function placeRoles(roles, id, axis, row) {
   const own = shown.filter(({ replica }) => replica === id);
   return own.map((span) => {
     const bar = barOf(span, axis, row);
-    // Even the briefest primary has room for its crown.
-    const widened = Math.max(axis.x(axis.from), Math.min(bar.left, bar.right - CROWN_WIDTH - 2));
-    return { span, bar: span.role === "primary" && !isCrowded ? { ...bar, left: widened } : bar };
+    // Even the briefest primary has room for its crown, and the briefest view change can be seen before it.
+    const least = span.role === "primary" ? CROWN_WIDTH + 2 : VIEW_CHANGE_WIDTH_MIN;
+    const widened = Math.max(axis.x(axis.from), Math.min(bar.left, bar.right - least));
+    const isWidened = !isCrowded && (span.role === "primary" || span.role === "view-change");
+    return { span, bar: isWidened ? { ...bar, left: widened } : bar };
   });
 }
 
-/** @param {StripFault[]} faults @param {number | null} id @param {Axis} axis @param {Row} row */
+/** @param {StripFault[]} faults @param {number | null} id @param {Axis} axis @param {LaneRow} row */
 function placeFaults(faults, id, axis, row) {
-  const own = faults.filter(({ replicas }) => (id === null ? replicas.length === 0 : replicas.includes(id)));
-  const placed = own
-    .filter((span) => isShown(span, axis))
+  const placed = faults
+    .filter((span) => isOnLane(span, id) && isShown(span, axis))
     .map((span) => {
-      // The lower edge of the role stays visible, unless the replica is down.
-      const bar = barOf(span, axis, span.icon === "down" ? row : { y: row.y - 1, height: row.height - 2 });
+      const bar = barOf(span, axis, isBand(span) ? bandRowOf(row) : row);
       const least = span.by === "nemesis" && span.from !== span.until ? 2 : ICON_WIDTH - 1;
       const left = Math.min(bar.left, axis.x(axis.until) - least);
       return { span, bar: { ...bar, left, right: Math.max(bar.right, left + least) } };
@@ -94,30 +125,42 @@ function placeFaults(faults, id, axis, row) {
   return placed.sort((a, b) => b.bar.right - b.bar.left - (a.bar.right - a.bar.left));
 }
 
-/** @param {Lane["roles"][number]} primary @param {Bar[]} covers @param {Colours} colours */
+/** @param {Lane["roles"][number]} primary @param {Bar[]} covers @param {Colours} colours @returns {DrawnRole} */
 function drawPrimary({ span, bar }, covers, colours) {
   const hue = colours.views[hueIndex(span.view)];
   const size = Math.min(12.5, bar.height - 1);
   const isStale = span.role === "stale-primary";
   const ink = isStale ? hue : colours.on;
-  const texts = isStale ? ["old primary", ""] : [`primary, ${span.name}`, span.name, ""];
+  const texts = isStale ? [`stale primary, ${span.name}`, "stale primary", "stale", ""] : [`primary, ${span.name}`, span.name, ""];
   const mark = roleMark(span.role, bar, hue, colours);
   const place = fitLabel(bar, covers, texts, size, ICON_WIDTH + 1);
-  if (place) return mark + crown(place.left + 8, bar.y, ink) + iconLabel(place, bar.y, size, ink);
+  if (place) {
+    const markup = mark + crown(place.left + 8, bar.y, ink) + iconLabel(place, bar.y, size, ink);
+    const right = place.left + ICON_WIDTH + textWidth(place.text, size) + 4;
+    return { markup, essential: { ...bar, left: place.left, right } };
+  }
   const tight = fitLabel(bar, covers, [""], size, CROWN_WIDTH);
-  return tight ? mark + crown((tight.left + tight.right) / 2, bar.y, ink) : mark;
+  return { markup: tight ? mark + crown((tight.left + tight.right) / 2, bar.y, ink) : mark, essential: bar };
 }
 
-/**
- * @param {Lane["faults"][number]} fault
- * @param {Bar[]} covers
- * @param {Bar[]} stale where the replica is an old primary, which the fault would hide
- * @param {Colours} colours
- */
-function drawFault({ span: { icon, word }, bar }, covers, stale, colours) {
+/** @param {Lane["roles"][number]} change @param {Bar[]} covers @param {Colours} colours @returns {DrawnRole} */
+function drawViewChange({ span, bar }, covers, colours) {
+  const hue = colours.views[hueIndex(span.view)];
+  const size = Math.min(12, bar.height - 1);
+  const mark = roleMark(span.role, bar, hue, colours);
+  const place = fitLabel(bar, covers, [`changing to ${span.name}`, `to ${span.name}`], size, 2 * VIEW_CHANGE_WIDTH_MIN);
+  if (!place) return { markup: mark, essential: bar };
+  const left = place.left + VIEW_CHANGE_WIDTH_MIN;
+  const plate = { ...bar, left, right: left + textWidth(place.text, size) + 2, height: bar.height - 2 };
+  const name = label((left + plate.right) / 2, bar.y, place.text, size, hue, CENTRED);
+  return { markup: mark + box(plate, { fill: colours.sheet }) + name, essential: plate };
+}
+
+/** @param {Lane["faults"][number]} fault @param {Bar[]} covers @param {Colours} colours */
+function drawDowntime({ span: { icon, word }, bar }, covers, colours) {
   const size = Math.min(12, bar.height);
   const { ink } = faultColours(icon, colours);
-  let markup = faultBox(icon, bar, colours);
+  const markup = faultBox(icon, bar, colours);
   const full = word !== "" && fitLabel(bar, covers, [word], size, ICON_WIDTH + 1);
   // Where only one of them fits, the word says more than the icon.
   const bare = word !== "" && !full && fitLabel(bar, covers, [word], size, 2);
@@ -127,12 +170,5 @@ function drawFault({ span: { icon, word }, bar }, covers, stale, colours) {
     const small = at({ x: (bar.left + bar.right) / 2, y: bar.y }, faultIcon(icon, 0, 0, colours), "scale(.7)");
     return bar.right - bar.left >= SMALL_ICON_WIDTH ? markup + small : markup;
   }
-  markup += faultIcon(icon, place.left + 7, bar.y, colours) + iconLabel(place, bar.y, size, ink);
-  const labelEnd = place.left + ICON_WIDTH + textWidth(place.text, size) + 9;
-  for (const { left, right } of stale) {
-    const rest = { ...bar, left: Math.max(left, labelEnd), right: Math.min(right, bar.right) };
-    const note = fitLabel(rest, covers, ["still acts as primary", "old primary", ""], size, ICON_WIDTH + 2);
-    if (note) markup += crown(note.left + 8, bar.y, ink) + iconLabel(note, bar.y, size, ink);
-  }
-  return markup;
+  return markup + faultIcon(icon, place.left + 7, bar.y, colours) + iconLabel(place, bar.y, size, ink);
 }

@@ -81,8 +81,12 @@ export function faultColours(icon, colours) {
 }
 
 /** @param {FaultIcon} icon @param {Bar} bar @param {Colours} colours */
-export const faultBox = (icon, bar, colours) =>
-  box(bar, { fill: faultColours(icon, colours).fill, stroke: icon === "down" || icon === "change" ? colours.edge : "#a8840a", "stroke-width": 0.6 });
+export function faultBox(icon, bar, colours) {
+  const stroke = icon === "down" || icon === "change" ? colours.edge : "#a8840a";
+  const shape = box(bar, { fill: faultColours(icon, colours).fill, stroke, "stroke-width": 0.6 });
+  // On a dark page, a black bar would look like an empty lane.
+  return icon === "down" ? shape + box(bar, { fill: colours.ink, "fill-opacity": 0.27 }) : shape;
+}
 
 /** @param {FaultIcon} icon @param {number} x @param {number} y @param {Colours} colours */
 export const faultIcon = (icon, x, y, colours) => at({ x, y }, line(ICONS[icon][0], faultColours(icon, colours).ink, icon === "down" ? 1.8 : 1.3));

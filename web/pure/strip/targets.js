@@ -23,7 +23,7 @@ export function keyOf(selection) {
  */
 export function targetOf({ left, right, y, height }, selection, text, span) {
   const box = { left, right: Math.max(right, left + WIDTH_MIN), top: y - height / 2, bottom: y + height / 2 };
-  return { ...box, position: { tick: span.from, step: 0 }, selection, text, span, key: keyOf(selection), isWide: true };
+  return { ...box, position: { tick: span.from, step: 0 }, selection, text, span, key: keyOf(selection) };
 }
 
 /** @param {Entry} entry @param {Bar} bar @param {RunAxis} axis @returns {Target} */

@@ -13,7 +13,7 @@ import { targetOf } from "./targets.js";
 /** @import { Bar } from "./marks.js" */
 
 /** This much of a fault's or a primary's bar stays free for its own label. */
-const BAR_LABEL_WIDTH = 90;
+const BAR_LABEL_WIDTH = 130;
 /** Two timeouts are alike if their ends differ by less than this share of their length in total. */
 const ALIKE = 0.3;
 const PADDING = 4;

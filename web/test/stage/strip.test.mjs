@@ -32,7 +32,7 @@ test("the strip names the outages, the primaries and the faults, and says where 
   const strip = stripOf("load=0.1&retry=50&act=300.crash.0_1300.restart.0_1800.cut.1-02_3200.heal_3500.crash.0_3700.crash.1", 4300);
   const texts = labelsOf(draw(strip, 1364));
   assert.equal(texts.filter((text) => /^no reply for \d\.\d s(\. Why\?)?$/.test(text)).length, 2);
-  for (const text of ["view 0", "primary, view 1", "primary, view 2", "crashed", "cut off", "still acts as primary", "backup"])
+  for (const text of ["view 0", "primary, view 1", "primary, view 2", "crashed", "R1 cut from R0, R2", "stale primary, view 1", "backup"])
     assert.ok(texts.includes(text), text);
   assert.match(texts.join(), /6\.1 s so far/);
   assert.deepEqual(
@@ -40,9 +40,7 @@ test("the strip names the outages, the primaries and the faults, and says where 
     [...listOf(strip)].sort((a, b) => a.from - b.from).map(({ kind }) => kind),
   );
   assert.deepEqual(
-    draw(strip, 1300)
-      .targets.map(({ selection }) => selection.kind)
-      .filter((kind) => kind === "outage" || kind === "fault"),
+    [...new Map(draw(strip, 1300).targets.map(({ key, selection }) => [key, selection.kind])).values()].filter((kind) => kind === "outage" || kind === "fault"),
     ["outage", "outage", "outage", "fault", "fault", "fault", "fault"],
   );
 });
@@ -55,6 +53,26 @@ test("a failover shows one heartbeat timeout, and its view change and primary zo
   const sentences = new Set(targets.map(({ text }) => text));
   assert.deepEqual(sentences, new Set(["View change to view 1, for 130 ms", "R1 is primary of view 1"]));
   for (const { span } of targets) assert.deepEqual(span, { from: 691, to: 724 });
+});
+
+test("no fault hides a primary or a view change, with or without room under the lanes", () => {
+  const strip = stripOf("replicas=5&load=0.1&act=66.cut.04-12_300.crash.0_400.slow.1.2", 2500);
+  for (const height of [110, 220]) {
+    const drawing = draw(strip, 1300, height);
+    assert.ok(labelsOf(drawing).includes("primary, view 1"));
+    const [faults, roles] = ["fault", "view"].map((kind) => drawing.targets.filter((it) => it.selection.kind === kind));
+    assert.ok(roles.length >= 4);
+    for (const role of roles) {
+      const [x, y] = [role.left + 2, (role.top + role.bottom) / 2];
+      assert.ok(!faults.some(({ left, right, top, bottom }) => left < x && x < right && top < y && y < bottom), role.text);
+    }
+  }
+});
+
+test("a one-way fault says its direction on a replica's lane, however brief it is", () => {
+  for (const act of ["clog.1to0.300", "clog.1to0.2", "mute.1-0"]) {
+    for (const width of [370, 1300]) assert.match(labelsOf(draw(stripOf(`act=100.${act}`, 900), width)).join(), /R1 → R0/, act);
+  }
 });
 
 test("nine replicas fit a low window", () => {
@@ -95,7 +113,7 @@ test("a figure's totals add up to the replies, at any width", () => {
     const replies = run.events(0, 30_000).filter((row) => row.waited_ticks !== null).length;
     for (const width of [340, 720]) {
       const markup = overviewPicture(readOverview(run, { from: 0, to: 1000 }, false), { width, height: 200, colours });
-      const totals = [...markup.matchAll(/(\d+) (write|read|registration|refusal)/g)];
+      const totals = [...markup.matchAll(/(\d+) (write|read|registration|expected error)/g)];
       const sum = totals.reduce((sum, [, count]) => sum + Number(count), 0);
       assert.equal(sum, replies, link);
     }

@@ -1,0 +1,96 @@
+/** The faults of a running process, as thin bands under its lane. They never hide a change of its role. */
+
+import { at, BOLD, textWidth } from "../draw/svg.js";
+import { nodeLabel } from "../stage/sides.js";
+import { faultBox, faultColours, faultIcon, fitLabel, label } from "./marks.js";
+
+/** @import { StripFault } from "../types.js" */
+/** @import { Axis, Lane, Row } from "./lane.js" */
+/** @import { Bar } from "./marks.js" */
+
+export const BAND_HEIGHT = 4;
+/** The height of a band's tag, which a lane reserves under its role if there is room. */
+export const TAG_HEIGHT = 12;
+const TEXT_SIZE = 11;
+const ICON_ROOM = 13;
+/** It allows for an arrow, which is wider than a letter. */
+const TEXT_PADDING = 7;
+
+/** @param {StripFault} fault */
+export const isBand = ({ icon }) => icon !== "down";
+
+/** @param {StripFault} fault @param {number | null} id a replica, or null for the clients */
+export const isOnLane = ({ replicas }, id) => (id === null ? replicas.length === 0 : replicas.includes(id));
+
+/** @param {string[]} lanes */
+const namesOf = (lanes) => [...new Set(lanes)].map(nodeLabel).join(", ");
+
+/** @param {StripFault} fault @param {number | null} id @returns {string[]} longest first */
+function textsOf({ links, word, label: sentence }, id) {
+  const own = id === null ? links : links.filter((link) => link.includes(String(id)));
+  const [senders, receivers] = [own.map(([from]) => from), own.map(([, to]) => to)];
+  if (own.length === 0) return [word || sentence];
+  if (senders.some((lane) => receivers.includes(lane))) return [sentence, word || sentence];
+  const [from, to] = [namesOf(senders), namesOf(receivers)];
+  return [sentence, `${from} → ${to}`, senders.includes(String(id)) ? `→ ${to}` : `${from} →`];
+}
+
+/**
+ * @param {Lane["faults"]} bands longest first
+ * @param {number | null} id
+ * @param {Axis} axis
+ * @param {Row} row of the tags
+ * @param {Bar[]} covers what the tags must leave free
+ * @returns {{ markup: string, tags: Lane["faults"] }}
+ */
+export function drawBands(bands, id, axis, row, covers) {
+  const { colours } = axis;
+  const size = Math.min(TEXT_SIZE, row.height);
+  const taken = [...covers];
+  /** @type {Lane["faults"]} */
+  const tags = [];
+  let markup = bands.map(({ span, bar }) => faultBox(span.icon, bar, colours)).join("");
+  // A short band has the least choice, so it is labelled first.
+  for (const band of bands.toReversed()) {
+    const { span } = band;
+    const worded = fitLabel(band.bar, taken, textsOf(span, id), size, ICON_ROOM + TEXT_PADDING);
+    const place = worded ?? fitLabel(band.bar, taken, [""], size, ICON_ROOM);
+    if (!place) continue;
+    const width = ICON_ROOM + (worded ? textWidth(place.text, size) + TEXT_PADDING : 0);
+    const bar = { ...row, left: place.left, right: place.left + width };
+    markup += faultBox(span.icon, bar, colours);
+    markup += at({ x: bar.left + ICON_ROOM / 2, y: row.y }, faultIcon(span.icon, 0, 0, colours), "scale(.85)");
+    taken.push(bar);
+    tags.push({ span, bar });
+    if (worded) {
+      markup += label(bar.left + ICON_ROOM, row.y, place.text, size, faultColours(span.icon, colours).ink, BOLD);
+    }
+  }
+  return { markup, tags };
+}
+
+/**
+ * Names the bands that are too short for words beside them, where nothing else is.
+ * @param {Lane["faults"]} tags
+ * @param {Lane["faults"]} bands
+ * @param {number | null} id
+ * @param {Axis} axis
+ * @param {Bar[]} covers
+ */
+export function drawAsides(tags, bands, id, { x, from, until, colours }, covers) {
+  const taken = [...covers, ...bands.map(({ bar }) => bar)];
+  let markup = "";
+  for (const { span, bar: tag } of tags.filter(({ bar }) => bar.right - bar.left < ICON_ROOM + 1)) {
+    const { left, right } = bands.find((band) => band.span === span)?.bar ?? tag;
+    const places = textsOf(span, id).flatMap((text) => {
+      const width = textWidth(text, TEXT_SIZE) + TEXT_PADDING;
+      return [right, left - width - 1].map((start) => ({ ...tag, text, left: start, right: start + width }));
+    });
+    const isFree = (/** @type {Bar} */ it) => taken.every((bar) => bar.right <= it.left || bar.left >= it.right);
+    const place = places.find((it) => it.left >= x(from) && it.right <= x(until) && isFree(it));
+    if (!place) continue;
+    taken.push(place);
+    markup += label(place.left + 3, tag.y, place.text, TEXT_SIZE, colours.ink, BOLD);
+  }
+  return markup;
+}
