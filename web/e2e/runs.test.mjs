@@ -176,7 +176,11 @@ test("Share pauses, and its URL keeps the view and the comparison", async () => 
   await crash(0);
   await person.view("Messages");
   await person.panel("Runs and branches");
+  const before = await person.place();
   await person.button(/^Side by side with seed/).click();
+  await page.locator("vsr-pair").waitFor();
+  assert.deepEqual(await person.place(), before);
+  await person.button("Play").click();
   await page.getByRole("group", { name: "Playback" }).getByRole("button", { name: "Pause" }).waitFor();
   await person.button("Share").click();
   const url = new URL(await page.getByRole("textbox", { name: "URL", exact: true }).inputValue());

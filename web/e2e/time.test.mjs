@@ -37,7 +37,7 @@ function placeOf(link) {
 }
 
 /**
- * Presses on the timeline.
+ * Presses on the timeline's axis, where no mark takes the press.
  * @param {Person} person
  * @param {number} part of its width
  */
@@ -45,7 +45,7 @@ async function scrub(person, part) {
   const { tick } = await person.place();
   const box = await person.timeline.boundingBox();
   assert.ok(box);
-  await person.timeline.click({ position: { x: Math.round(box.width * part), y: box.height / 2 } });
+  await person.timeline.click({ position: { x: Math.round(box.width * part), y: box.height - 25 } });
   await person.page.waitForFunction((before) => {
     const app = /** @type {any} */ (document.querySelector("vsr-app"));
     return app.tick !== before && !app.isSeeking;
@@ -379,7 +379,7 @@ test("who scrolls up the log reads on where it began, and what was in sight stay
     person.log.evaluate((log) => {
       const { top } = log.getBoundingClientRect();
       const rows = [...log.querySelectorAll("button")].filter((row) => row.getBoundingClientRect().top >= top);
-      return Number.parseInt(rows[0]?.querySelector(".t")?.textContent ?? "", 10);
+      return Math.round(100 * Number.parseFloat(rows[0]?.querySelector(".t")?.textContent ?? ""));
     });
   let tick = 3000;
   while (tick > 2000) {

@@ -78,7 +78,7 @@ export class Beside {
   }
 
   /**
-   * Compares the shown branch with another one.
+   * Compares the shown branch with another one, at the current tick.
    * @param {number} id the other branch's id
    */
   async openBranch(id) {
@@ -86,12 +86,15 @@ export class Beside {
     const [own, other] = [branchOf(this.#store.state), branches.find((branch) => branch.id === id)];
     if (!own || !other) return;
     const link = linkOf(own, null);
-    await this.#open({
+    /** @type {Pairing} */
+    const pairing = {
       other: linkOf(other, null),
       names: [own.name, other.name],
       until: Math.min(own.live.tick, other.live.tick),
       isGood: () => this.#shownLink() === link,
-    });
+    };
+    this.#store.route.showRun();
+    await this.#open(pairing, false);
   }
 
   /**

@@ -57,6 +57,9 @@ test("stepping by polls changes no hash, and the view shows the CLI's schedule h
       .last(),
   );
   await see(person, "Tick 62, 7 polls");
+  const before = await person.place();
+  await person.button("Go here").click();
+  await person.elsewhere(before.link);
   const { report } = replayNatively(link);
   assert.equal((await person.place()).hash, report.hash);
   assert.equal(await person.page.getByTestId("schedule-hash").innerText(), report.schedule_hash);

@@ -202,9 +202,10 @@ test("charts have axes that seek, and the slowest request leads to its messages"
   const { link } = await person.place();
   const time = await person.timeline.getByText("10 s", { exact: true }).boundingBox();
   const lane = await person.timeline.getByText("Latency").boundingBox();
-  await page.mouse.click(time.x + time.width / 2, lane.y + 20);
+  await page.mouse.click(time.x + time.width / 2, time.y + time.height / 2);
   await person.elsewhere(link);
   assert.ok(Math.abs((await person.place()).tick - 1000) < 15);
+  await page.mouse.click(time.x, lane.y + 20);
   const request = page.getByRole("group", { name: "20.15 s: C0, op 2" });
   await request.getByText("440 ms to reach a quorum, 19.59 s to recover from a lost Reply").waitFor();
   await isClean(person, "the latency card", { part: "vsr-details" });
@@ -229,7 +230,6 @@ test("two branches are compared on one time axis, with their first difference de
   await page.getByRole("button", { name: /^Side by side with branch \d+/ }).click();
   const told = page.getByText(/^The runs diverge at tick 501: “Action: crash R0” in the first run, .+ in the second/);
   await told.waitFor();
-  // Seek back, because playback may have moved the event log past the divergence.
   await told.getByRole("button", { name: "tick 501" }).click();
   await person.stands();
   await person.listEvents();

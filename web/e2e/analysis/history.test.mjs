@@ -74,8 +74,8 @@ test("an event expands in place and opens its op's history, which Messages highl
   const { link: atViewStart } = await person.place();
   // The drawing itself takes no pointer events.
   await page.locator("vsr-timeline .drawing").getByText("DoViewChange", { exact: true }).first().click({ force: true });
-  await person.elsewhere(atViewStart);
   await person.card.getByRole("heading", { name: /DoViewChange/ }).waitFor();
+  assert.equal((await person.place()).link, atViewStart);
   await sentence.filter({ hasText: /for op 3\b/ }).waitFor({ state: "detached" });
   await person.close();
 });

@@ -22,14 +22,16 @@ for (const [where, options] of /** @type {const} */ ([
   ["by mouse", {}],
   ["on a phone", phone],
 ])) {
-  test(`pressing a message seeks to it and breaks down its latency, and later marks stay, ${where}`, async () => {
+  test(`pressing a message breaks down its latency, its card leads to it, and later marks stay, ${where}`, async () => {
     const person = await Person.calm(site, options);
     await person.open("v=1&story=a1&at=640", "?view=messages&range=610-640");
     // The drawing itself takes no pointer events.
     await label(person, "Reply 9").click({ force: true });
     await person.card.getByRole("heading", { name: /Reply/ }).waitFor();
     await person.stands();
-    assert.equal((await person.place()).tick, 622);
+    assert.equal((await person.place()).tick, 640);
+    await person.button("Go to 6.22 s").click();
+    await person.at(622);
     await person.page.getByText("C3 waited 100 ms for op 9: 10 ms until a primary prepared it, 80 ms to reach a quorum, 10 ms to deliver the Reply.").waitFor();
     await label(person, /^6\.\d\d s$/).waitFor();
     await label(person, "crashed").waitFor();
@@ -51,7 +53,7 @@ test("only the faults that last into the range are labelled, and heartbeats can 
 
 test("Messages opens on activity at the start of a run, and long after its last write", async () => {
   const person = await Person.calm(site);
-  for (const link of ["v=1&seed=7&at=1", "v=1&load=0&act=50.send.c0.hi&at=9000"]) {
+  for (const link of ["v=1&seed=7&at=30", "v=1&load=0&act=50.send.c0.hi&at=9000"]) {
     await person.open(link);
     await person.view("Overview");
     await person.view("Messages");

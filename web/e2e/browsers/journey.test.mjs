@@ -29,7 +29,8 @@ async function makeFaultsAndRewind(visitor) {
   await visitor.press("Clog", replica(2), replica(3));
   const end = await visitor.restsAt(2001, 3000);
   assert.match(end.link, /crash\.0_\d+\.cut\.01-234_\d+\.clog\.2to3/);
-  await visitor.click(await visitor.sees("Timeline", "[role=slider]"));
+  // A press on a mark would only open its card.
+  await visitor.click(await visitor.sees("10 s", "[role=slider] text"));
   const rewound = await visitor.restsAt(1, 1999);
   const replay = await replayer();
   for (const { hash, link } of [start, end, rewound]) assert.equal(hash, replay(link), link);

@@ -50,12 +50,11 @@ export class WriteCard extends SubjectCard {
     ];
   }
 
-  /** Messages opens near the playhead, so this goes to the write's last step. @param {number} tick @param {number} op */
-  async #showMessages(tick, op) {
-    const { store, time } = this.app;
-    await time.seek({ tick, step: 0 });
+  /** @param {number} tick of the write's last step @param {number} op */
+  #showMessages(tick, op) {
+    const { store } = this.app;
     store.selection.light(op);
-    store.route.zoom("messages");
+    store.route.zoom("messages", { from: tick, to: tick });
   }
 }
 

@@ -200,6 +200,14 @@ export const cardStyles = css`
   .moments > li > button:is(:hover, [aria-current]) {
     background: var(--wash);
   }
+  .jump::after {
+    content: "Jump";
+    float: right;
+    margin: 2px 2px 0 6px;
+    color: var(--soft);
+    font-size: 12px;
+    text-decoration: underline;
+  }
   .when {
     justify-self: end;
     color: var(--soft);

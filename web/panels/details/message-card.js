@@ -13,6 +13,7 @@ import { SubjectCard } from "./subject-card.js";
 import { zoomButtons } from "./zoom.js";
 
 /** @import { Details } from "../../pure/engine-types.js" */
+/** @import { Position } from "../../pure/link.js" */
 /** @import { Packet } from "../../pure/types.js" */
 
 /** The engine looks only so far ahead, so the forecast for a message that is held up is renewed this often. */
@@ -40,8 +41,11 @@ export class MessageCard extends SubjectCard {
     if (target.kind !== "packet") return nothing;
     const { key } = target;
     this.#packet = this.state.run.packets.find((packet) => packet.key === key) ?? this.#packet;
-    const details = this.details("message", key);
-    const actions = actionContent(this, this.#actions(key, details));
+    const present = this.details("message", key);
+    // A message on the timeline may be sent after the playhead, or so long before it that the engine has forgotten it.
+    const details = present ?? (target.at ? this.#arrival(key, target.at) : null);
+    const actions = actionContent(this, this.#actions(key, details, present?.is_in_flight ?? false));
+    if (!details && this.#isForecasting) return this.card({ title: "Message", text: "Replaying…", isBusy: true });
     if (!details) return this.card({ title: "Message", text: "It is not in flight at this time.", ...actions });
     const outcome = details.is_in_flight ? this.#arrival(key) : details;
     const heading = details.is_in_flight ? "On arrival" : "What happened";
@@ -64,27 +68,27 @@ export class MessageCard extends SubjectCard {
   }
 
   /** The run is deterministic, so a forecast holds until its actions change. @param {string} key */
-  #arrival(key) {
+  #arrival(key, from = this.state.run.shown) {
     const { branch, shown, group } = this.state.run;
     const question = [key, branch, group, branchOf(this.state)?.acts].join();
     const known = this.#forecast?.question === question ? this.#forecast : null;
     const isOld = known?.details?.is_in_flight && Math.abs(shown.tick - known.tick) >= RENEW_TICKS;
-    if ((!known || isOld) && !this.#isForecasting && !this.app.now.isBusy) void this.#runAhead(key, question);
+    if ((!known || isOld) && !this.#isForecasting && !this.app.now.isBusy) void this.#runAhead(key, question, from);
     return known?.details ?? null;
   }
 
-  /** @param {string} key @param {string} question */
-  async #runAhead(key, question) {
+  /** @param {string} key @param {string} question @param {Position} from */
+  async #runAhead(key, question, from) {
     const { shown } = this.state.run;
     this.#isForecasting = true;
-    const details = await forecastArrival(this.app, key, () => this.isConnected);
+    const details = await forecastArrival(this.app, key, () => this.isConnected, from);
     this.#forecast = { question, tick: shown.tick, details: details ?? null };
     this.#isForecasting = false;
     this.requestUpdate();
   }
 
-  /** @param {string} key @param {Details | null} details */
-  #actions(key, details) {
+  /** @param {string} key @param {Details | null} details @param {boolean} isInFlight at the playhead */
+  #actions(key, details, isInFlight) {
     const { store, now } = this.app;
     const [link] = key.split(".");
     const [from, to] = link.split("to");
@@ -93,7 +97,7 @@ export class MessageCard extends SubjectCard {
     const op = details?.op ?? 0;
     /** @param {string} control @param {string} label @param {string} name */
     const fault = (control, label, name, argument = "") => {
-      return { control, label, name, acts: details?.is_in_flight ? [`${control}.${key}${argument}`] : [] };
+      return { control, label, name, acts: isInFlight ? [`${control}.${key}${argument}`] : [] };
     };
     const follow = () => {
       if (packet && !isShown(packet, store.state.run.frame)) now.showGroup(packet.group);

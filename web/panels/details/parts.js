@@ -25,7 +25,7 @@ export function fieldTable(fields) {
  * Pressing a line goes to its position.
  * @param {App} app
  * @param {Line[]} lines
- * @param {(index: number) => void} [beforeSeek]
+ * @param {() => void} [beforeSeek]
  */
 export function momentList({ store, time }, lines, beforeSeek) {
   const { shown } = store.state.run;
@@ -33,13 +33,13 @@ export function momentList({ store, time }, lines, beforeSeek) {
   const item = (/** @type {Line} */ line) => {
     const { tick, step, text, tone, note } = line;
     const seek = () => {
-      beforeSeek?.(lines.indexOf(line));
+      beforeSeek?.();
       void time.seek({ tick, step });
     };
     return html`<li class="${tone ?? ""} ${comparePositions(line, shown) > 0 ? "ahead" : ""}">
-      <button aria-current=${line === current ? "step" : nothing} title="Go to tick ${tick}" @click=${seek}>
+      <button aria-current=${line === current ? "step" : nothing} title="Go to ${secondsText(tick)}" @click=${seek}>
         <span class="when num">${secondsText(tick)}</span>
-        <span class="what">${text}</span>
+        <span class="what"><span class="jump" aria-hidden="true"></span>${text}</span>
       </button>
       ${note ? html`<div class="note">${note}</div>` : nothing}
     </li>`;

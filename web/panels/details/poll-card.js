@@ -1,4 +1,4 @@
-/** The card of the poll or phase at the playhead: what it did, why this task ran, and which others could have. */
+/** The card of the selected poll or phase: what it did, why this task ran, and which others could have. */
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
@@ -84,7 +84,7 @@ export class PollCard extends SubjectCard {
         canAct && { label: "Seed streams", render: () => this.#seeds(place) },
         canAct && { label: "Executor bugs", render: () => this.#bugs() },
       ],
-      actions: [first],
+      actions: [first, html`<button @click=${() => this.#stepper?.goToSelected()}>Go here</button>`],
       more: others.length > 0 ? () => html`<div class="choices">${others}</div>` : null,
     });
   }

@@ -1,6 +1,7 @@
 /** The base of the cards whose content is the engine's `details`: a replica, a client, a link and a message. */
 
 import { html } from "lit";
+import { timeOf } from "../../state/slices/selection.js";
 import "../controls/term.js";
 import "../history/rule.js";
 import { DetailsCard } from "./card.js";
@@ -57,7 +58,12 @@ export class SubjectCard extends DetailsCard {
     if (event === null) return null;
     const render = () => {
       const moment = this.app.now.moments(event, [], { max: 1, allGroups: true })?.find(({ number }) => number === event);
-      return html`<b ?hidden=${!moment}>${moment?.text}</b>${buttons}<vsr-rule .app=${this.app} .event=${event}></vsr-rule>`;
+      const { target } = this.state.selection;
+      const pressed = target.kind === "replicas" && target.event === event ? target : null;
+      const text = moment?.text ?? pressed?.text;
+      const tick = (target.kind === "poll" ? this.state.selection.poll : timeOf(target))?.tick ?? null;
+      return html`<b ?hidden=${!text}>${text}</b>${buttons}
+        <vsr-rule .app=${this.app} .event=${event} .tick=${tick}></vsr-rule>`;
     };
     return { label: RULE_SECTION, render };
   }

@@ -82,14 +82,11 @@ export class EntryCard extends HistoryCard {
     ];
   }
 
-  /** Messages shows the time around the playhead, so this also goes to the op's reply, or to its latest step. */
   #showMessages(look = "") {
     if (isEmbed || this.state.route.screen === "editor") return nothing;
     const show = () => {
-      const lines = this.state.selection.history?.lines ?? [];
-      const last = lines.find(({ kind }) => kind === "reply") ?? lines.at(-1);
-      this.app.store.route.showView("messages");
-      if (last) void this.app.time.seek({ tick: last.tick, step: last.step });
+      this.app.store.takeOver();
+      this.app.store.route.zoom("messages");
     };
     return html`<button class=${look} @click=${show}>Show its messages</button>`;
   }

@@ -116,22 +116,27 @@ export class LatencyCard extends DetailsCard {
     };
     return html`<div class="request" role="group" aria-label="${durationText(latency)}: ${name}">
       <div class="row">
-        <button class="link num" @click=${() => this.app.time.seek({ tick, step: 0 })}>
-          <b>${durationText(latency)}</b>: ${name}
-        </button>
+        <span class="num"><b>${durationText(latency)}</b>: ${name}</span> ${this.#jump(tick)}
         ${showMessages(this.app, { from: tick - latency, to: tick }, { look: "link small", prepare })}
       </div>
       <p class="soft small">${text ?? "Replaying…"}</p>
     </div>`;
   }
 
+  /** @param {number} tick */
+  #jump(tick) {
+    const seek = () => this.app.time.seek({ tick, step: 0 });
+    return html`<button class="link small" @click=${seek}>Go to ${secondsText(tick)}</button>`;
+  }
+
   /** @param {Series} series */
   #outages({ outages, worst_outages: worst, outage_threshold_ticks: threshold }) {
     const rows = worst.map(
       ({ client, from, ticks, is_answered: isAnswered, text }) => html`<div class="request">
-        <button class="link num" @click=${() => this.app.time.seek({ tick: from, step: 0 })}>
-          <b>${durationText(ticks)}</b>: C${client}, from ${secondsText(from)}
-        </button>
+        <div class="row">
+          <span class="num"><b>${durationText(ticks)}</b>: C${client}, from ${secondsText(from)}</span>
+          ${this.#jump(from)}
+        </div>
         <p class="soft small">${isAnswered ? nothing : "Still no reply."} ${text}</p>
       </div>`,
     );

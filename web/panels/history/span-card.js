@@ -9,7 +9,7 @@ import { inquire, removeFault, showOutageGroup, watchBoth } from "../../state/an
 import { branchOf, challengeOf, inspectedOf, liveOf } from "../../state/store.js";
 import { wholeStrip } from "../../state/strip.js";
 import { DetailsCard } from "../details/card.js";
-import { momentList } from "../details/parts.js";
+import { momentList, subjectList } from "../details/parts.js";
 import { toneOf } from "./history-card.js";
 import { showMessages } from "../details/zoom.js";
 
@@ -185,7 +185,6 @@ export class SpanCard extends DetailsCard {
     const shown = isEmbed ? entries : entries.slice(0, MEANWHILE_MAX);
     const more = entries.length - shown.length;
     return html`<div>
-      <h3>Meanwhile</h3>
       ${this.#entries(shown)}
       ${more > 0 ? html`<button class="link soft" @click=${this.#showList}>Show ${more} more</button>` : nothing}
     </div>`;
@@ -211,12 +210,10 @@ export class SpanCard extends DetailsCard {
 
   /** @param {Entry[]} entries */
   #entries(entries) {
-    const lines = entries.map(({ kind, from, text }) => ({
-      tick: from,
-      step: 0,
-      text: kind === "outage" ? html`<b>${text}</b>` : text,
-    }));
-    return momentList(this.app, lines, (index) => this.#open(entries[index].inspected));
+    const subjects = entries.map(({ from, text, inspected }) => {
+      return { text, note: secondsText(from), open: () => this.#open(inspected) };
+    });
+    return subjectList("Meanwhile", subjects);
   }
 
   /** @param {Inspected} inspected */

@@ -6,6 +6,7 @@ import { countText, secondsText } from "../../pure/format.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { Examiner } from "../../state/analysis/examiner.js";
 import "../details/account.js";
+import { goToButton } from "../details/zoom.js";
 import { shownVerdict, verdictStyles } from "../shell/verdict.js";
 import { HistoryCard } from "./history-card.js";
 import { invariantList, invariantStyles } from "./invariants.js";
@@ -96,7 +97,8 @@ export class VerdictCard extends HistoryCard {
     const isHarmed = verdict.state === "violated" || verdict.state === "lost";
     // The history stays while its reader visits the steps before the violation.
     const ahead = verdict.state === "holds" && history?.violation ? `Later: ${history.violation}` : null;
-    const holds = isHarmed ? "" : "No invariant has been violated so far.";
+    const later = target.at ? ` One is violated at ${secondsText(target.at.tick)}.` : "";
+    const holds = isHarmed ? "" : `No invariant has been violated so far.${later}`;
     const headline = chosen?.first.words ?? ahead ?? (verdict.detail || holds);
     return this.card({
       name: "Verdict",
@@ -108,7 +110,7 @@ export class VerdictCard extends HistoryCard {
         <input type="search" aria-label="Filter invariants" placeholder="Filter invariants" @input=${this.#filter} />
         ${invariantList(this.#catalog ?? [], frame, this.#query)}
         ${this.#query === "" ? html`<vsr-account .app=${this.app}></vsr-account>` : nothing}`,
-      actions: violated.length > 0 && !isEmbed ? this.#actions() : [],
+      actions: violated.length > 0 && !isEmbed ? this.#actions() : [goToButton(this.app)],
     });
   }
 

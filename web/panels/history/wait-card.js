@@ -78,12 +78,12 @@ export class WaitCard extends DetailsCard {
 
   /** Opens the card of whoever waited, at the decision that ended the wait if there is one. @param {LaneWait} wait */
   #showOwner({ lane, until, event }) {
-    const { store, time } = this.app;
+    const { store } = this.app;
     const hasDecision = !isClient(lane) && event !== null && until !== null;
-    const show = async () => {
-      if (hasDecision) await time.seek({ tick: until, step: 0 });
+    const at = hasDecision ? { at: { tick: until, step: 0 } } : {};
+    const show = () => {
       if (isClient(lane)) store.selection.selectClient(Number(lane.slice(1)));
-      else store.selection.selectDecision(Number(lane), event);
+      else store.selection.select({ kind: "replicas", ids: [Number(lane)], event, ...at });
     };
     return html`<button @click=${show}>Show ${hasDecision ? "the decision" : nodeLabel(lane)}</button>`;
   }

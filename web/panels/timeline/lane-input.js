@@ -2,7 +2,6 @@
 
 import { comparePositions } from "../../pure/link.js";
 import { inTimeOrder, targetAt, targetForKey } from "../../pure/timeline/targets.js";
-import { liveOf } from "../../state/store.js";
 import { Gestures, MOUSE, pointOf } from "./gestures.js";
 import { scrubTo } from "./slider.js";
 
@@ -63,15 +62,11 @@ export class LaneInput {
     }
     const target = targetAt(this.#targets, point, reach);
     this.#key = target?.key ?? "";
-    this.#lastTap = { event, target, done: target ? this.#press(target, point.x) : this.#scrub(point.x) };
-  }
-
-  /** @param {Target} target @param {number} x */
-  #press(target, x) {
-    const { state, viewport } = this.#host;
-    if (!target.isWide || !viewport.drawing) return viewport.press(target);
-    const tick = Math.min(liveOf(state).tick, Math.round(viewport.drawing.positionAt(x).tick));
-    return viewport.press(target, { tick, step: 0 });
+    if (target) viewport.press(target);
+    // Only Overview is a slider. Elsewhere, such a press has just missed a mark.
+    const start = viewport.drawing?.xOf({ tick: 0, step: 0 }) ?? 0;
+    const scrubs = !target && viewport.name === "overview" && point.x >= start;
+    this.#lastTap = { event, target, done: scrubs ? this.#scrub(point.x) : Promise.resolve() };
   }
 
   /** @param {number} x */
@@ -89,7 +84,7 @@ export class LaneInput {
    */
   #drag(start, reach) {
     const { state, viewport } = this.#host;
-    const isOnPlayhead = Math.abs((viewport.drawing?.xOf(state.run.shown) ?? 0) - start.x) <= reach;
+    const isOnPlayhead = !viewport.isAway && Math.abs((viewport.drawing?.xOf(state.run.shown) ?? 0) - start.x) <= reach;
     if (viewport.name === "overview" || isOnPlayhead) return (x) => this.#scrub(x);
     const pan = viewport.beginPan();
     return (x) => pan(start.x - x);
@@ -151,7 +146,7 @@ export class LaneInput {
     event.stopPropagation();
     app.store.takeOver();
     this.#key = target.key;
-    if (event.key === "Enter") void viewport.press(target);
+    if (event.key === "Enter") viewport.press(target);
     this.#host.reveal(target);
     this.#host.requestUpdate();
   };

@@ -114,12 +114,12 @@ export class TimelineList extends Panel {
 
   /** Overview lists the outages, faults and primaries of the whole run, whatever its range. @returns {Row[]} */
   #spanRows() {
-    const { store, time } = this.app;
+    const { store } = this.app;
     const strip = this.state.route.level === "overview" && wholeStrip(this.app);
     return (strip ? listOf(strip) : []).map(({ kind, from: tick, text, inspected }, index) => {
       const press = () => {
-        if (inspected) store.selection.inspect(inspected);
-        return time.seek({ tick, step: 0 });
+        store.takeOver();
+        store.selection.inspect(inspected);
       };
       return { key: `span ${index}`, tick, text, isBold: kind === "outage", press };
     });

@@ -140,15 +140,9 @@ export class Level {
 
   /** @param {Range | null} span */
   async open(span) {
-    const { opening } = this.#state.route;
     if (this.#state.playback.isPlaying) return null;
     const range = await findActivity(this.#app, this.#pages, span, fullCapacity(this.#page?.width ?? innerWidth));
-    const { route, run, playback } = this.#state;
-    if (!range || route.opening !== opening || playback.isPlaying) return null;
-    // Whatever lies after the playhead is dimmed, and what lies after the live edge is not drawn.
-    const isInside = run.shown.tick > range.from && run.shown.tick <= range.to;
-    if (!isInside || range.to > liveOf(this.#state).tick) await this.#app.time.seek({ tick: range.to, step: 0 });
-    return range;
+    return this.#state.playback.isPlaying ? null : range;
   }
 
   sentence() {

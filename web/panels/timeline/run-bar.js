@@ -4,7 +4,7 @@ import { css, html, nothing, svg } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { shownHistory } from "../../pure/analysis/history.js";
 import { BAR_HEIGHT, drawRunBar, PAGE_COLOURS } from "../../pure/strip/bar.js";
-import { shifted } from "../../pure/timeline/range.js";
+import { hasPlayhead, shifted } from "../../pure/timeline/range.js";
 import { endOf } from "../../state/scale.js";
 import { liveOf } from "../../state/store.js";
 import { wholeStrip } from "../../state/strip.js";
@@ -149,15 +149,21 @@ export class RunBar extends Panel {
     void scrubTo(this.app, near.sort((a, b) => distance(a) - distance(b))[0] ?? x * this.#ticksPerPixel);
   }
 
-  /** The window takes the playhead along. @param {number} start @param {number} reach @returns {(x: number) => void} */
+  /**
+   * A window that holds the playhead takes it along.
+   * @param {number} start
+   * @param {number} reach
+   * @returns {(x: number) => void}
+   */
   #drag(start, reach) {
     const { app, range } = this;
     const isOnWindow = range && start >= this.#x(range.from, 0) - reach && start <= this.#x(range.to, 0) + reach;
     if (!isOnWindow) return (x) => scrubTo(app, x * this.#ticksPerPixel);
     const offset = Math.max(0, Math.min(range.to, this.state.run.shown.tick) - range.from);
+    const scrubs = hasPlayhead(range, this.state.run.shown.tick);
     return (x) => {
       const moved = shifted(range, (x - start) * this.#ticksPerPixel, liveOf(this.state).tick);
-      void scrubTo(app, moved.from + offset);
+      if (scrubs) void scrubTo(app, moved.from + offset);
       this.dispatchEvent(new CustomEvent("pan", { detail: moved }));
     };
   }

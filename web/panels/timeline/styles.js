@@ -166,6 +166,20 @@ export const timelineStyles = css`
     text-overflow: ellipsis;
     white-space: nowrap;
   }
+  /* It lies over the end of the axis, so that it moves nothing when it appears. */
+  .away {
+    position: relative;
+  }
+  .away button {
+    position: absolute;
+    inset: auto 0 0 auto;
+    min-height: 24px;
+    padding: 0 10px;
+    border-color: var(--ink);
+    border-radius: 12px;
+    font-size: 13px;
+    font-weight: 600;
+  }
   .lazy {
     position: absolute;
     top: 0;

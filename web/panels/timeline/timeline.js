@@ -5,7 +5,7 @@ import { keyed } from "lit/directives/keyed.js";
 import { secondsText } from "../../pure/format.js";
 import { LEVELS } from "../../pure/routes.js";
 import { gutterOf, PAGE_COLOURS } from "../../pure/strip/bar.js";
-import { WHOLE_RUN } from "../../pure/timeline/range.js";
+import { hasPlayhead, WHOLE_RUN } from "../../pure/timeline/range.js";
 import { endOf } from "../../state/scale.js";
 import { liveOf } from "../../state/store.js";
 import { loadFailure } from "../lazy.js";
@@ -149,7 +149,7 @@ export class Timeline extends Panel {
         </div>
         ${this.#progress()}
       </div>
-      ${this.hasBar ? this.#rails() : nothing}
+      ${viewport.isAway ? this.#wayBack() : nothing} ${this.hasBar ? this.#rails() : nothing}
     </section>`;
   }
 
@@ -175,6 +175,12 @@ export class Timeline extends Panel {
   reveal({ top, bottom }) {
     const lanes = this.#lanes;
     lanes.scrollTop = Math.min(top, Math.max(lanes.scrollTop, bottom - lanes.clientHeight));
+  }
+
+  #wayBack() {
+    return html`<div class="away">
+      <button @click=${() => this.viewport.showPlayhead()}>Back to ${secondsText(this.state.run.shown.tick)}</button>
+    </div>`;
   }
 
   #progress() {
@@ -230,7 +236,7 @@ export class Timeline extends Panel {
     const { range, bottom = drawing.height - AXIS_HEIGHT } = drawing;
     const { shown } = this.state.run;
     const { width } = this.#size;
-    if (shown.tick < range.from - 1 || shown.tick > range.to) return nothing;
+    if (!hasPlayhead(range, shown.tick)) return nothing;
     const x = Math.max(0, Math.min(width - 1, drawing.xOf(shown)));
     // The words of the selected poll are right of the playhead.
     const hasFuture = shown.tick < liveOf(this.state).tick && this.viewport.name !== "executor";

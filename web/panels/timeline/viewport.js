@@ -2,7 +2,7 @@
 
 import { comparePositions } from "../../pure/link.js";
 import { gutterOf } from "../../pure/strip/bar.js";
-import { shifted } from "../../pure/timeline/range.js";
+import { hasPlayhead, shifted } from "../../pure/timeline/range.js";
 import { fitted, following, LIMITS, zoomed } from "../../pure/timeline/zoom.js";
 import { endOf } from "../../state/scale.js";
 import { liveOf } from "../../state/store.js";
@@ -29,10 +29,6 @@ export class Viewport {
   #ownRange = null;
   /** The route's request that the level is answering. @type {unknown} */
   #request = null;
-  /** The number of presses that are still seeking. They leave the range alone. */
-  #presses = 0;
-  /** What the latest press selected. @type {unknown} */
-  #selected = null;
   #position;
   #unsubscribe;
 
@@ -85,10 +81,17 @@ export class Viewport {
     return this.#isRouted && this.#state.route.opening !== null;
   }
 
-  /** Whether the open card was opened from the lanes. */
-  get hasSelection() {
-    const { target } = this.#state.selection;
-    return target === this.#selected && target.kind !== "none";
+  /** Whether the visitor has looked at another time than the playhead's. */
+  get isAway() {
+    const { run, playback, selection } = this.#state;
+    const isChosen = this.range !== null || (this.name === "executor" && selection.poll !== null);
+    if (!this.drawing || !isChosen || playback.isPlaying || playback.figure) return false;
+    return !hasPlayhead(this.drawing.range, run.shown.tick);
+  }
+
+  showPlayhead() {
+    this.#app.store.selection.selectPoll(null);
+    this.setRange(null);
   }
 
   /** The range that was asked for. Null follows the playhead. */
@@ -107,7 +110,7 @@ export class Viewport {
   draw(form) {
     if (!this.level) return;
     this.#width = form.width;
-    // Opening seeks, which must not happen during a render.
+    // Opening changes the state, which must not happen during a render.
     if (this.isOpening) queueMicrotask(() => this.#open());
     else this.drawing = this.level.draw({ ...form, range: fitted(this.name, this.range, this.#end) }) ?? this.drawing;
   }
@@ -125,7 +128,7 @@ export class Viewport {
     const hasMoved = comparePositions(run.shown, this.#position) !== 0;
     this.#position = run.shown;
     const { range } = this;
-    if (!hasMoved || !range || this.#presses > 0 || playback.figure) return;
+    if (!hasMoved || !range || playback.figure) return;
     const next = following(range, { tick: run.shown.tick, end: this.#end, isPlaying: playback.isPlaying });
     if (next !== range) this.setRange(next);
   }
@@ -135,21 +138,13 @@ export class Viewport {
     if (this.range === null && this.drawing && this.name === "messages") this.setRange(this.drawing.range);
   }
 
-  /** Goes to a target, and opens its card. @param {Target} target */
-  async press(target, position = target.position) {
-    const { store, time, tools } = this.#app;
+  /** Opens a target's card. It pauses, and leaves the playhead where it is. @param {Target} target */
+  press(target) {
+    const { store, tools } = this.#app;
     tools.cancel();
     store.takeOver();
     this.hold();
-    this.#presses += 1;
-    try {
-      const seeking = time.seek(position);
-      this.#selected = target.selection;
-      store.selection.select(target.selection);
-      await seeking;
-    } finally {
-      this.#presses -= 1;
-    }
+    store.selection.select(target.selection);
   }
 
   /** @param {number} factor below 1 zooms in @param {number} [x] stays in place; by default, the playhead does */

@@ -2,7 +2,7 @@
 
 /**
  * @typedef {{ tick: number, name: string, at: import("../link.js").Position, replica?: number | undefined }} PollCursor
- *   the selected poll or phase; valid while the timeline is at `at`
+ *   the selected poll or phase, of any tick; it stays selected while the playhead is at `at`
  */
 
 /**
@@ -16,9 +16,9 @@ export function cursorOf({ selection: { poll }, run: { shown } }) {
 /**
  * @param {string | null} text `65.3` or `65.deliver`
  * @param {import("../link.js").Position} at
- * @returns {PollCursor | null} null unless its tick is that of `at` or the next one
+ * @returns {PollCursor | null} null if it comes after the next tick
  */
 export function parseCursor(text, at) {
   const [, tick, name] = /^([1-9]\d*)\.([\w-]+)$/.exec(text ?? "") ?? [];
-  return name && [at.tick, at.tick + 1].includes(Number(tick)) ? { tick: Number(tick), name, at } : null;
+  return name && Number(tick) <= at.tick + 1 ? { tick: Number(tick), name, at } : null;
 }

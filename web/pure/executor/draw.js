@@ -228,10 +228,10 @@ function arrivalTarget(place, shape) {
   const pump = `R${replica} pump${place.traced.shards > 1 ? ` ${shard}` : ""}`;
   const text = `Tick ${place.traced.tick}. Into the inbox of ${pump}: ${shape.mark.labels[0]}`;
   if (packet && !second) {
-    target.selection = { kind: "packet", key: packet };
     // Without a cursor, a position before the tick's first step would show the tick before.
     const step = place.entry.step || Math.min(1, place.traced.entries.at(-1)?.step ?? 0);
     target.position = { tick: place.traced.tick, step };
+    target.selection = { kind: "packet", key: packet, at: target.position };
   }
   return [{ ...target, text, key: `${target.key}.${replica}.${shard}` }];
 }

@@ -219,7 +219,7 @@ function targetOf(arrow, box, { scale }, now) {
     ...box,
     key,
     position: { tick, step: 0 },
-    selection: { kind: "packet", key },
+    selection: { kind: "packet", key, at: { tick, step: 0 } },
     text: `${nameOf([arrow])} from ${nodeLabel(from)} to ${nodeLabel(to)}: ${outcome}`,
     span: { from: tick, to: tick },
   };

@@ -81,7 +81,7 @@ export function dotPieces(dot, { colours }) {
     ...boxAround(dot.centre, { x: DOT_RADIUS + 3, y: DOT_RADIUS + 3 }),
     key: decisionKey(event),
     position: { tick, step },
-    selection: { kind: "replicas", ids: [Number(lane)], event },
+    selection: { kind: "replicas", ids: [Number(lane)], event, text, at: { tick, step } },
     text,
     span: { from: tick, to: tick },
   };

@@ -151,7 +151,7 @@ function trackPieces(track, sheet) {
 }
 
 /**
- * Cards are about the first run, so a press in the second only seeks.
+ * Cards are about the first run, so a mark of the second has only its text.
  * @param {Target} target
  * @param {string} name
  * @returns {Target}

@@ -197,7 +197,6 @@ function waitTarget(wait, { from, until, live }) {
     selection: { kind: "wait", wait: known },
     text: known.text,
     span,
-    isWide: true,
   };
 }
 
@@ -209,7 +208,6 @@ function faultTarget({ id, from, until, label: text }, axis, branch) {
     position: { tick: Math.max(from, axis.from), step: 0 },
     selection: { kind: "fault", id, tick: isOpen ? axis.live : until, isOpen, branch },
     text,
-    isWide: true,
   };
 }
 

@@ -15,6 +15,9 @@ export function parseRange(text) {
   return from <= to ? { from, to } : null;
 }
 
+/** The end of one tick is the start of the next. @param {Range} range @param {number} tick the playhead's */
+export const hasPlayhead = ({ from, to }, tick) => tick >= from - 1 && tick <= to;
+
 /**
  * Keeps the length, and stops at the ends of the run.
  * @param {Range} range

@@ -18,11 +18,9 @@ export type Target = {
   bottom: number;
   /** An arrow is hit near its line, and not in its whole box. */
   line?: { a: Point; b: Point };
-  /** A press seeks here, and opens the card of `selection`. */
   position: Position;
+  /** A press opens its card. */
   selection: Selection;
-  /** A pointer seeks to where it pressed instead. */
-  isWide?: boolean;
   /** Its sentence in the list. */
   text: string;
   /** What zooming in on it shows. */
@@ -59,7 +57,7 @@ export type Form = {
 export type Level = {
   /** Called on every render, so it returns the same object unless something changed. */
   draw(form: Form): Drawing | null;
-  /** Finds the nearest activity, seeks there if the run is paused, and returns the range to show. */
+  /** Finds the nearest activity, and returns the range to show. */
   open(span: Range | null): Promise<Range | null>;
   /** One line about the selection. */
   sentence?(): string;

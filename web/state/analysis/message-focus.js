@@ -5,6 +5,7 @@ import { distanceTo, episodesOf, nearest } from "../../pure/messages/episodes.js
 import { narrow } from "../../pure/messages/scale.js";
 import { decisionKey, waitKey } from "../../pure/messages/subject.js";
 import { LIMITS } from "../../pure/timeline/zoom.js";
+import { timeOf } from "../slices/selection.js";
 import { liveOf } from "../store.js";
 import { wholeStrip } from "../strip.js";
 
@@ -19,8 +20,6 @@ import { wholeStrip } from "../strip.js";
 const MARGIN = 2;
 /** A view change or a repair this near wins over a nearer commit. */
 const NOTABLE_TICKS = 30;
-/** A run that has only just begun is searched this far for its first messages. */
-const FIRST_TICKS = 200;
 /** How much is searched for an episode, as a load. */
 const SEARCH_CAPACITY = 220;
 
@@ -49,6 +48,11 @@ function selectedSpan(state) {
   const lines = shownHistory(state)?.lines.filter(({ tick }) => tick <= live) ?? [];
   const last = (target.kind === "entry" && lines.find(({ kind }) => kind === "reply")) || lines.at(-1);
   return last ? { from: lines[0].tick, to: last.tick } : null;
+}
+
+/** @param {Readonly<State>} state @returns {number} that of the selected mark, or else the playhead's */
+function tickOfInterest({ selection: { target, poll }, run }) {
+  return ((target.kind === "poll" ? poll : timeOf(target)) ?? run.shown).tick;
 }
 
 /** @param {App} app @param {Range} span @returns {number} when its last view began, or else its end */
@@ -81,12 +85,11 @@ function chooseEpisode(episodes, tick, span, op) {
 export async function findActivity(app, pages, asked, most) {
   const { state } = app.store;
   const span = asked ?? selectedSpan(state);
-  const [shown, live, focus] = [state.run.shown.tick, liveOf(state).tick, focusOf(state)];
+  const [live, focus] = [liveOf(state).tick, focusOf(state)];
+  const shown = Math.min(live, tickOfInterest(state));
   const tick = Math.min(live, span ? turningPoint(app, span) : shown);
   const request = { tick, capacity: SEARCH_CAPACITY, past: 0.6, showsAll: false };
-  const search = (/** @type {number} */ to) => pages.search({ ...request, bounds: { from: 0, to } });
-  let found = await search(Math.max(1, live));
-  if (found && episodesOf(found.runs[0]).length === 0 && live < FIRST_TICKS) found = await search(FIRST_TICKS);
+  const found = await pages.search({ ...request, bounds: { from: 0, to: Math.max(1, live) } });
   if (!found) return null;
   const { runs, range: known } = found;
   const episode = chooseEpisode(episodesOf(runs[0]), tick, span, focus.op);
@@ -94,7 +97,7 @@ export async function findActivity(app, pages, asked, most) {
   const capacity = episode?.topic === "view-change" ? most : most * 0.6;
   if (!episode) return span && narrow(runs, known, { tick, capacity, past: 0.7 });
   const range = { from: Math.max(known.from, episode.from - MARGIN), to: Math.min(known.to, episode.to + MARGIN) };
-  // The playhead stays where it is if it marks the selection, or if nothing has happened since.
+  // The range includes that tick if it marks the selection, or if nothing has happened since.
   const isQuietSince = shown > range.to && !runs[0].arrows.some(({ sent }) => sent > episode.to && sent <= shown);
   const isWellPlaced = isQuietSince || focus.key !== undefined || distanceTo(range, shown) === 0;
   const staysPut = !span && range.to <= live && isWellPlaced;

@@ -7,6 +7,7 @@ import { isActive } from "../../pure/executor/trace.js";
 import { comparePositions, tickOf } from "../../pure/link.js";
 import { pictureCueAt } from "../../pure/story/picture-cue.js";
 import { messageOf } from "../errors.js";
+import { timeOf } from "../slices/selection.js";
 import { branchOf, liveOf } from "../store.js";
 import { ScheduleReplay } from "./schedule-replay.js";
 
@@ -79,7 +80,7 @@ export class PollStepper {
   }
 
   /**
-   * Goes to the poll behind the selected decision or message, or else to the nearest one.
+   * Selects the poll behind the selected decision or message, or else the nearest one.
    * @param {Range | null} span
    */
   open(span) {
@@ -92,7 +93,9 @@ export class PollStepper {
       const staysPut = !span && (state.story.caption !== null || cursorOf(state) !== null);
       const place = subject ?? (staysPut ? null : await this.#nearestPoll(span));
       const isUndisturbed = store.state.run.shown === state.run.shown && !store.state.playback.isPlaying;
-      if (place && isUndisturbed) await this.#show(place, subject !== undefined);
+      if (!place || !isUndisturbed) return;
+      this.#select(place);
+      if (subject) store.selection.select({ kind: "poll" });
     });
   }
 
@@ -104,11 +107,18 @@ export class PollStepper {
       await this.#load();
       const place = this.selected && (await this.#pollBeyond(this.selected, direction));
       if (place) {
-        await this.#show(place);
+        if (this.#isBrowsing(place)) this.#select(place);
+        else await this.#show(place);
         store.notices.say(placeHeadline(place));
       } else if (!this.#replay.isClosed) {
         store.notices.notify(`No task runs in the ${direction > 0 ? "next" : "previous"} 10 seconds.`);
       }
+    });
+  }
+
+  goToSelected() {
+    this.#enqueue(async () => {
+      if (this.selected) await this.#show(this.selected);
     });
   }
 
@@ -133,7 +143,7 @@ export class PollStepper {
     });
   }
 
-  /** @param {string} stream the PRNG stream to reseed in a new branch, which then plays beside the original */
+  /** @param {string} stream the PRNG stream to reseed in a new branch, which then opens beside the original */
   async reseed(stream) {
     const { store, hand, beside } = this.#app;
     const { branch, branches, shown } = store.state.run;
@@ -170,7 +180,7 @@ export class PollStepper {
     const key = target.kind === "packet" && !target.key.includes("toc") ? target.key : null;
     if (event === null && key === null) return;
     const row = run.rows.findLast(({ number, packet }) => (key ? packet === key : number === event));
-    const { tick } = row ?? run.shown;
+    const { tick } = row ?? timeOf(target) ?? run.shown;
     const isSought = (/** @type {Place} */ { entry }) => {
       return key ? entry.took?.packet === key : entry.rows.some(({ number }) => number === event);
     };
@@ -219,15 +229,27 @@ export class PollStepper {
     return this.#queue;
   }
 
+  /** Stepping through the polls of another time leaves the playhead alone. @param {Place} next */
+  #isBrowsing(next) {
+    const { state } = this.#app.store;
+    const ticksAhead = (this.selected?.traced.tick ?? 0) - state.run.shown.tick;
+    return (ticksAhead < 0 || ticksAhead > 1) && next.traced.tick <= liveOf(state).tick;
+  }
+
   /** @param {Place} place */
-  async #show(place, opensCard = false) {
+  #select(place) {
+    const { store } = this.#app;
+    store.selection.selectPoll({ ...cursorAt(place), at: store.state.run.shown });
+  }
+
+  /** Moves the playhead to a poll. @param {Place} place */
+  async #show(place) {
     const { store, time } = this.#app;
     const cursor = cursorAt(place);
     await time.seek(cursor.at);
     // Another seek may have overtaken this one.
     if (comparePositions(store.state.run.shown, cursor.at) !== 0) return;
     store.selection.selectPoll(cursor);
-    if (opensCard) store.selection.select({ kind: "poll" });
   }
 
   async #load() {

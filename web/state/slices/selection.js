@@ -4,22 +4,24 @@ import { wireEnds } from "../../pure/wires.js";
 import { Slice } from "./slice.js";
 
 /** @import { PollCursor } from "../../pure/analysis/poll-cursor.js" */
+/** @import { Position } from "../../pure/link.js" */
 /** @import { Inspected } from "../../pure/strip/spans.js" */
 
 /**
  * What the open card is about. A replica's `event` is a decision to explain, and a span belongs to one branch.
+ * A mark of the timeline says `at` which position it happened, since the playhead may be elsewhere.
  * @typedef {{ kind: "none" }
  *   | { kind: "cluster" }
- *   | { kind: "replicas", ids: number[], event?: number | null }
+ *   | { kind: "replicas", ids: number[], event?: number | null, text?: string, at?: Position }
  *   | { kind: "client", id: number }
  *   | { kind: "wire", a: string, b: string }
- *   | { kind: "packet", key: string }
+ *   | { kind: "packet", key: string, at?: Position }
  *   | { kind: "poll", cursor?: PollCursor }
  *   | { kind: "entry", op: number, replica: number | null }
  *   | { kind: "write", id: number }
  *   | { kind: "wait", wait: import("../../pure/types.js").LaneWait }
  *   | { kind: "latency" }
- *   | { kind: "verdict", invariant: string | null }
+ *   | { kind: "verdict", invariant: string | null, at?: Position }
  *   | (Inspected & { branch: number })} Selection
  */
 
@@ -166,12 +168,15 @@ export class SelectionSlice extends Slice {
     const isFaultTarget = state.route.panel === "faults" && target.kind === "replicas";
     this.#store.batch(() => {
       this.set({ target });
-      if (target.kind === "poll" && target.cursor) this.set({ poll: target.cursor });
+      if (target.kind === "poll" && target.cursor) this.set({ poll: { ...target.cursor, at: state.run.shown } });
       if (follow !== this.value.follow) this.set({ follow, followedAt: state.run.shown.tick, history: null });
       if (target.kind !== "none" && !isFaultTarget) route.closePanel();
     });
   }
 }
+
+/** @param {Selection} target @returns {Position | undefined} */
+export const timeOf = (target) => ("at" in target ? target.at : undefined);
 
 /** @param {Selection} target */
 function followOf(target) {
