@@ -72,7 +72,7 @@ export class FreePlay extends Screen {
 
   #tryThis() {
     const isCompact = this.size !== "wide";
-    const goals = () => html`<vsr-try-this ?compact=${isCompact} .app=${this.app}></vsr-try-this>`;
+    const goals = html`<vsr-try-this ?compact=${isCompact} .app=${this.app}></vsr-try-this>`;
     return html`<div class="goals">${freePlay(goals)}</div>`;
   }
 
