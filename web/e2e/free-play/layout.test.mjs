@@ -146,6 +146,8 @@ test("in a very low window, the answers cover no row of a decision", async () =>
     await person.button(/^(Next|Skip ahead)$/).evaluateAll(([button]) => button?.click());
     await person.stands();
   }
+  await page.locator("vsr-decision table").waitFor();
+  await settle();
   await assertInSight(page.locator("vsr-decision td").last());
   await assertInSight(answers.getByRole("button").last());
 });

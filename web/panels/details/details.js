@@ -48,7 +48,7 @@ const styles = css`
   }
   /* Its sheet sets these sizes. */
   :host([floating]) {
-    --tallest: var(--sheet-height, calc(min(100%, var(--room, 100%), 560px) - 8px));
+    --tallest: var(--sheet-height, calc(min(100%, var(--room, 100%), 450px) - 8px));
     width: var(--sheet-width, auto);
     min-height: min(var(--grown, 0px), var(--tallest));
     max-height: var(--tallest);

@@ -183,13 +183,17 @@ export const freePlayStyles = css`
       .screen {
         --line-height: 38px;
         grid-template-areas:
-          "head head card" "line line card" "picture picture card" "status pictures card" "time time time" "tools tools tools";
+          "head head card" "line line card" "picture picture card"
+          "status pictures card" "time time time" "tools tools tools";
       }
       .pictures {
         align-self: center;
       }
+    }
+    @media (width < 1280px) {
       vsr-tool-prompt {
         grid-column-end: -1;
+        z-index: 5;
       }
     }
     /* Above the timeline, a card would have no room for a replica's disk. */
@@ -243,7 +247,7 @@ export const freePlayStyles = css`
     .screen {
       --scene-height: 50dvh;
       --least-size: 18px;
-      --narrow-height: 38px;
+      --narrow-height: 50px;
       grid-template:
         "head head" 44px
         "goals goals" 24px
@@ -254,6 +258,14 @@ export const freePlayStyles = css`
         "send send" auto
         "time time" auto
         "tools tools" 52px / auto minmax(0, 1fr);
+    }
+    /* Where not all rows fit, the controls come before the details. */
+    @media (height < 800px) {
+      .screen {
+        grid-template-areas:
+          "head head" "goals goals" "picture picture" "pictures undo" "send send"
+          "status status" "line line" "time time" "tools tools";
+      }
     }
     .with-lanes {
       --scene-height: 150px;
@@ -274,7 +286,7 @@ export const freePlayStyles = css`
       container: undo / inline-size;
     }
     vsr-tool-prompt {
-      grid-area: line;
+      grid-area: picture-end / 1 / auto / -1;
       z-index: 6;
     }
     .send {
@@ -352,14 +364,16 @@ export const freePlayStyles = css`
       font-size: 14px;
     }
     .toolbar > vsr-fault-tools {
-      width: 280px;
+      width: 300px;
       container: toolbar / inline-size;
     }
-    vsr-undo {
+    .toolbar > vsr-undo {
+      min-width: 150px;
       container: undo / inline-size;
     }
-    .send {
-      width: 27%;
+    .toolbar > .send {
+      flex: 0 1 27%;
+      min-width: 0;
     }
     .pictures {
       justify-self: end;

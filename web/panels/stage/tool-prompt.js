@@ -89,7 +89,7 @@ export class ToolPrompt extends Panel {
         min-width: 32px;
         padding: 0 8px;
       }
-      @container (max-width: 880px) {
+      @container (max-width: 1020px) {
         .soft {
           display: none;
         }
