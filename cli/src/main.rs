@@ -87,6 +87,7 @@ fn dispatch(arguments: Arguments) -> Result<u8, InputError> {
         Some(Command::Test(test)) => commands::test::run(&test),
         Some(Command::Story(story)) => commands::story::run(&story),
         Some(Command::Challenge(challenge)) => commands::challenge::run(&challenge),
+        Some(Command::Rule(rule)) => commands::rule::run(&rule),
         Some(Command::Mutants(table)) => commands::mutants::run(&table),
         Some(Command::Rolling(table)) => commands::rolling::run(&table),
         Some(Command::Golden(table)) => commands::golden::run(&table),

@@ -11,6 +11,7 @@ mod details;
 mod experiment;
 mod history;
 mod judge;
+mod rules;
 mod worker;
 
 #[doc(hidden)]
@@ -483,6 +484,7 @@ pub fn read_link(text: &str) -> Result<JsValue, JsError> {
         clients: run.cluster.clients,
         partitions: run.cluster.partitions,
         story: run.story.name(),
+        written_rules: run.written_rules(),
         acts: engine::scenario::write_acts(&run.acts),
         settings: encode(&Run {
             epoch: engine::scenario::EPOCH,

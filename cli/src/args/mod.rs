@@ -5,6 +5,7 @@ pub(crate) mod challenge;
 pub(crate) mod compare;
 pub(crate) mod crash_points;
 mod help;
+pub(crate) mod rule;
 pub(crate) mod search;
 pub(crate) mod shape;
 pub(crate) mod values;
@@ -84,6 +85,9 @@ pub(crate) enum Command {
     /// Verify solution URLs against a challenge, check a challenge file, or list the built-in challenges
     #[command(visible_aliases = ["verify"], alias = "challenges")]
     Challenge(challenge::ChallengeArgs),
+    /// Check a protocol rule that you wrote against scripted cases and random seeds
+    #[command(after_help = rule::HELP)]
+    Rule(rule::RuleArgs),
     /// Mutation testing: disable each protocol rule and check that an invariant catches it
     #[command(visible_aliases = ["mutations"])]
     Mutants(MutantsArgs),

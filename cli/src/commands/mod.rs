@@ -9,6 +9,7 @@ pub(crate) mod mutants;
 pub(crate) mod odds;
 pub(crate) mod replay;
 pub(crate) mod rolling;
+pub(crate) mod rule;
 pub(crate) mod search;
 pub(crate) mod shrink;
 pub(crate) mod single;

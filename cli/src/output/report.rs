@@ -36,6 +36,9 @@ pub(crate) fn header(run: &Run, ticks: u32) -> String {
             mutation.behaviour_when_disabled()
         );
     }
+    for rule in run.written_rules() {
+        text += &format!("{}: {}\n", rule.key, rule.text);
+    }
     for (index, setting) in Setting::all().enumerate() {
         text += if index % 5 == 0 { "\n  " } else { "   " };
         text += &format!(

@@ -97,6 +97,9 @@ fn setup_text(run: &Run, mut defaults: Run) -> String {
     }
     let mut text = row("story", run.story.name().unwrap_or_default());
     text += &row("settings", &settings.join(" "));
+    for rule in run.written_rules() {
+        text += &row("written", &rule.sentence);
+    }
     for rule in run.mutations.iter() {
         text += &row("disabled", &format!("{}: {}", rule.name(), rule.rule()));
     }

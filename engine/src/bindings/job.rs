@@ -4,6 +4,7 @@
 use serde::Serialize;
 
 use crate::fuzz::crash_points::{CaseResult, DiskOperation};
+use crate::fuzz::rule_check::{RuleOutcome, RuleProgress};
 use crate::fuzz::{Continuation, Hit};
 use crate::run::{Simulation, VerdictKind};
 
@@ -66,6 +67,13 @@ pub enum Report {
     },
     /// The crash point cases that finished since the last report.
     CrashCasesFinished { results: Vec<CaseResult> },
+    /// How far a check of written rules has come.
+    RuleProgress { progress: RuleProgress },
+    /// Its result.
+    RuleChecked {
+        progress: RuleProgress,
+        outcome: RuleOutcome,
+    },
     /// The job failed with this error message.
     Refused { text: String },
     /// The job has finished.

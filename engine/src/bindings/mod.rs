@@ -4,6 +4,7 @@
 mod compact;
 pub mod job;
 mod refusal;
+pub mod rules;
 pub mod story;
 #[cfg(all(test, not(target_arch = "wasm32")))]
 mod typescript;
@@ -214,6 +215,8 @@ pub struct ParsedLink {
     pub start: String,
     /// The run without any script. It spells out the settings that a story implies.
     pub settings: String,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub written_rules: Vec<rules::WrittenRule>,
 }
 
 /// What a challenge asks for and allows.

@@ -22,6 +22,8 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<super::compact::FrameTables>();
     types.visit::<super::story::BuildTables>();
     types.visit::<super::job::Report>();
+    types.visit::<super::rules::ParsedRule>();
+    types.visit::<super::rules::RuleInfo>();
     types.visit::<super::story::StoryDocument<'_>>();
     types.visit::<super::ActionFacts>();
     types.visit::<crate::frame::AccountLine>();

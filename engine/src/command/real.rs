@@ -52,6 +52,12 @@ pub fn fit(run: &mut Run) -> Result<Tick, String> {
 /// # Errors
 /// Names the first setting whose value only the simulator supports.
 pub fn check_settings(run: &Run) -> Result<(), String> {
+    if let Some(written) = run.mutations.written.iter().next() {
+        return Err(format!(
+            "{}: only the simulator supports a written rule",
+            written.rule.key()
+        ));
+    }
     Setting::all().try_for_each(|it| check_setting(it, it.read(run)))
 }
 

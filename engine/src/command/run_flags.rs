@@ -13,6 +13,7 @@ use crate::scenario::{
     suggest, whole_number, write_mutations,
 };
 use crate::vsr::mutation::Mutations;
+use crate::vsr::written::{RuleName, WrittenRules};
 
 /// The client retry timeout. It is shorter than a URL's default because our clients try every other
 /// replica before they resend to the primary, whereas Iggy's recover a lost reply with one resend.
@@ -87,6 +88,9 @@ impl RunFlags {
             for drawn in quorums.into_iter().chain([Setting::Members]) {
                 drawn.write(0, &mut plan.run);
             }
+        }
+        for &rule in self.written_rules()?.iter() {
+            plan.run.adopt_rule(rule);
         }
         plan.run = self.apply_overrides(plan.run.clone(), true, Some(&plan.run))?;
         let mut phases = self.phases(&plan.run)?;
@@ -165,6 +169,9 @@ impl RunFlags {
         if let Some(text) = self.value(Flag::Mutations) {
             run.set_mutations(parse_mutations(text)?);
         }
+        for &rule in self.written_rules()?.iter() {
+            run.mutations.written.set(rule);
+        }
         if may_grow && !self.has(Flag::Replicas) {
             run.grow_to_fit_quorums();
         }
@@ -241,11 +248,30 @@ impl RunFlags {
         if let Some(text) = self.value(Flag::Mutations) {
             pairs.insert("mutations", write_mutations(parse_mutations(text)?));
         }
+        for rule in self.written_rules()?.iter() {
+            pairs.insert(rule.rule.key(), rule.url_value());
+        }
         let pairs: Vec<_> = pairs
             .iter()
             .map(|(key, value)| format!("{key}={value}"))
             .collect();
         Ok(pairs.join("&"))
+    }
+
+    /// The rules that are given as `--set rule-log=EXPRESSION`.
+    fn written_rules(&self) -> Result<WrittenRules, InputError> {
+        let mut rules = WrittenRules::NONE;
+        for (rule, text) in self.values(Flag::Set).filter_map(split_rule) {
+            if rules.has(rule) {
+                return Err(InputError::new(
+                    "--set",
+                    format!("{} twice", rule.key()),
+                    "each value once",
+                ));
+            }
+            rules.set(rule.read(text)?);
+        }
+        Ok(rules)
     }
 
     /// Returns the settings that the flags override, in the order in which they apply.
@@ -265,7 +291,7 @@ impl RunFlags {
                 });
             }
         }
-        for pair in self.values(Flag::Set) {
+        for pair in self.values(Flag::Set).filter(|it| split_rule(it).is_none()) {
             let given = parse_set(pair)?;
             let earlier = all.iter().find(|other| {
                 other.setting == given.setting
@@ -379,6 +405,11 @@ fn parse_set(pair: &str) -> Result<Override<'_>, InputError> {
         text,
         value,
     })
+}
+
+fn split_rule(pair: &str) -> Option<(RuleName, &str)> {
+    let (key, text) = pair.split_once('=')?;
+    Some((RuleName::from_key(key)?, text))
 }
 
 fn parse_mutations(text: &str) -> Result<Mutations, InputError> {

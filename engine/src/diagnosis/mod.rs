@@ -29,6 +29,7 @@ use crate::sim::faults::spans::Span;
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
 use crate::vsr::mutation::Mutation;
+use crate::vsr::written::RuleName;
 pub(crate) use blocker::{Blocker, Kind};
 pub use blocker::{GroupPhase, WaitCause, replica_blocker};
 pub(crate) use context::describe_faults;
@@ -47,6 +48,8 @@ const ALONE: [&str; 2] = [
     "{primary} needs no quorum to commit, because rule M84 is disabled.",
     "{primary} needs no quorum to commit, because rule M01 is disabled.",
 ];
+const ALONE_BY_WRITTEN_RULE: &str =
+    "{primary} needs no quorum to commit, because of the written commit rule.";
 
 /// A wait of more than two seconds without a commit is always a stall.
 pub(crate) const STALL_TICKS: u64 = 200;
@@ -180,7 +183,7 @@ pub(crate) fn diagnose_with(
     if is_first_awaited || blocker.is_none() && first_commit.is_some() {
         phase = GroupPhase::FirstCommit;
     }
-    let disabled = simulator.current_settings().mutations;
+    let disabled = &simulator.current_settings().mutations;
     let mut text = match (blocker, first_commit) {
         (Some(blocker), _) if is_first_awaited => it.fill(STARTED) + &blocker.text(),
         (Some(blocker), _) => blocker.text(),
@@ -192,6 +195,9 @@ pub(crate) fn diagnose_with(
             let time = ended.map(|it| it.ticks).max().map(duration_text);
             let resumed = time.map(|it| RESUMED.to_owned() + &it.replace(' ', "\u{a0}"));
             it.at(op).fill(FIRST_COMMIT) + &resumed.unwrap_or_default() + "."
+        }
+        _ if quorum.len() < members.configured && disabled.written.has(RuleName::Commit) => {
+            it.fill(ALONE_BY_WRITTEN_RULE)
         }
         _ if quorum.len() < members.configured => {
             it.fill(ALONE[usize::from(disabled.contains(Mutation::CommitWithoutQuorum))])
@@ -242,9 +248,11 @@ pub(crate) fn diagnose_with(
         && (record.oracles.suspensions().iter())
             .any(|it| it.invariant == Invariant::Availability && it.is_current);
     let (sizes, count) = (simulator.voters(group).quorums, members.all.len());
+    let is_stricter =
+        disabled.written.has(RuleName::Commit) && members.quorums.replication > sizes.replication;
     let is_safe = sizes.intersect(count)
-        && (sizes.replication, sizes.view_change)
-            == (members.quorums.replication, members.quorums.view_change);
+        && sizes.view_change == members.quorums.view_change
+        && (sizes.replication == members.quorums.replication || is_stricter);
     let remedy = undo_all(&named);
     Diagnosis {
         phase,

@@ -34,7 +34,7 @@ const SKIP_PERSISTING: [Mutation; 3] = [
 
 impl Members<'_> {
     fn is_any_disabled(&self, rules: &[Mutation]) -> bool {
-        let disabled = self.simulator.current_settings().mutations;
+        let disabled = &self.simulator.current_settings().mutations;
         rules.iter().any(|&it| disabled.contains(it))
     }
 

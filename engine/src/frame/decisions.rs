@@ -13,6 +13,7 @@ use crate::vsr::awaited::Awaited;
 use crate::vsr::events::protocol::{AbdicationCause, Ignored, ProtocolEvent, RequestDropped};
 use crate::vsr::io::Status;
 use crate::vsr::kind::MessageKind;
+use crate::vsr::written::RuleName;
 
 /// For how long a decision is news. Acks that take longer than this are late.
 pub(super) const RECENT_TICKS: u64 = 30;
@@ -49,6 +50,10 @@ pub(super) struct Decision {
     is_open: bool,
     /// Whether it is part of serving generated load, or of any view change.
     is_routine: bool,
+    /// The expression, if a written rule decides.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    rule: Option<String>,
 }
 
 /// The selected group's, the most important one first: the newest that is not routine.
@@ -125,6 +130,10 @@ fn open_tally(sim: &Simulation, replica: &Replica) -> Option<Decision> {
         tick,
         event: event.map(|it| it.number),
         is_open: true,
+        rule: written_text(
+            sim,
+            (kind == DecisionKind::Acks).then_some(RuleName::Commit),
+        ),
         is_routine: !is_late
             && (is_empty || kind == DecisionKind::Acks && !is_scripted(sim, id, op)),
     })
@@ -180,6 +189,7 @@ fn decided(sim: &Simulation, event: &Event, found: &[Decision]) -> Option<Decisi
         tick: event.tick,
         event: Some(event.number),
         is_open: false,
+        rule: written_text(sim, RuleName::of_event(note)),
         is_routine,
     })
 }
@@ -210,6 +220,10 @@ fn is_outdated_refusal(note: &ProtocolEvent, replica: &Replica) -> bool {
         },
         _ => false,
     }
+}
+
+fn written_text(sim: &Simulation, rule: Option<RuleName>) -> Option<String> {
+    sim.run().mutations.written.text(rule?)
 }
 
 fn refused_message(note: &ProtocolEvent) -> Option<(ReplicaId, &'static str)> {

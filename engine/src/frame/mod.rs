@@ -64,6 +64,7 @@ pub use replicas::{
     TransferFrame, log_entries,
 };
 pub use settings::{FaultsView, RegionFrame, WorkloadView};
+pub(crate) use tables::message_text;
 pub use tables::{
     DiskTable, RecentChanges, ViewChangeTable, disk_table, recent_changes, view_change_table,
 };
@@ -90,6 +91,7 @@ use crate::oracle::{Check, Suspension};
 use crate::run::goals::FreePlayGoal;
 use crate::run::{MutationState, Simulation, Verdict};
 use crate::scenario::Shards;
+use crate::scenario::written::WrittenRule;
 use crate::sim::Quiesce;
 use crate::sim::record::Totals;
 use crate::vsr::knobs::Knobs;
@@ -175,6 +177,9 @@ pub struct DiagnosedFrame {
     truncated: Vec<tables::TruncatedEntry>,
     /// What its replicas are counting or have just decided, the most important first.
     decisions: Vec<decisions::Decision>,
+    /// The expressions that decide in place of built-in rules.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    written_rules: Vec<WrittenRule>,
     /// The client that sends only what the user types.
     own_client: Option<ClientId>,
     /// The goals of free play that the user has reached in the selected group, oldest first.
@@ -300,6 +305,7 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
         membership: membership::membership_frame(simulator, sim.selected_group()),
         effective_quorums: simulator.effective_quorums(sim.selected_group()),
         suspensions: sim.suspensions(),
+        written_rules: sim.run().written_rules(),
         active_faults,
         heal,
         cache_faults: (0..sim.run().cluster.replicas)

@@ -355,6 +355,9 @@ fn damage(sim: &Simulation) -> Option<(String, Marks)> {
             causes.push(format!("disabling rule {}", mutation.name()));
         }
     }
+    for written in sim.run().mutations.written.iter() {
+        causes.push(format!("the written {} rule", written.rule.name()));
+    }
     let marks = Marks::of_nodes(ignoring.iter().collect());
     (!causes.is_empty()).then(|| (causes.join(" and "), marks))
 }

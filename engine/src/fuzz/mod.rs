@@ -10,7 +10,7 @@
 //! run's first failure, and `odds` estimates failure probability over time. `coverage` names the
 //! protocol decisions that a run reached. `search` finds actions that continue a run to a goal.
 //! `compare` measures variants of a run over many seeds. `crash_points` crashes a run at each of
-//! its writes and fsyncs.
+//! its writes and fsyncs. `rule_check` tests written rules.
 
 mod actions;
 mod candidates;
@@ -32,6 +32,8 @@ mod reproduction;
 mod rewrite;
 #[doc(hidden)]
 pub mod rotation;
+#[doc(hidden)]
+pub mod rule_check;
 mod search;
 mod shrink;
 mod weaken;

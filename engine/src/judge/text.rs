@@ -64,7 +64,9 @@ pub(super) fn setup_difference(setup: &Run, attempt: &Run) -> Option<String> {
         "seed"
     } else if attempt.cluster != setup.cluster {
         "cluster size"
-    } else if !attempt.mutations.iter().eq(setup.mutations.iter()) {
+    } else if !attempt.mutations.iter().eq(setup.mutations.iter())
+        || attempt.mutations.written != setup.mutations.written
+    {
         "protocol rules"
     } else if attempt.faults.profile != setup.faults.profile {
         "fault profile"

@@ -195,6 +195,9 @@ impl Oracles {
         for mutation in mutations.iter() {
             self.causes.set_disabled(mutation, true);
         }
+        for rule in mutations.written.iter() {
+            self.causes.add_written_rule(rule.rule.name(), &rule.text());
+        }
         self
     }
 

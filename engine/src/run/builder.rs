@@ -48,6 +48,7 @@ pub struct Builder {
     clients: Option<u8>,
     topic_partitions: Option<u8>,
     settings: Vec<(Setting, u32)>,
+    written_rules: Vec<(String, String)>,
     recording: Option<(Recording, usize)>,
 }
 
@@ -104,6 +105,14 @@ impl Builder {
         self
     }
 
+    /// Makes every replica decide `commit`, `new-request` or `log` by an expression, such as `acks > replicas / 2`.
+    /// [`build`](Self::build) reports an invalid one.
+    pub fn write_rule(mut self, name: &str, expression: &str) -> Self {
+        self.written_rules
+            .push((name.to_owned(), expression.to_owned()));
+        self
+    }
+
     /// Schedules an action. The first tick is 1. An action that is impossible at its tick is skipped, with an
     /// [`EventKind::Skipped`](crate::EventKind::Skipped) event.
     pub fn action_at(mut self, tick: Tick, action: impl Into<Action>) -> Self {
@@ -141,6 +150,9 @@ impl Builder {
             run.set_profile(profile);
         }
         run.mutations = mutations;
+        for (name, expression) in &self.written_rules {
+            run.write_rule(name, expression)?;
+        }
         let cluster = &mut run.cluster;
         cluster.replicas = self.replicas.unwrap_or(cluster.replicas);
         cluster.clients = self.clients.unwrap_or(cluster.clients);

@@ -18,6 +18,7 @@ use super::story_scripts::StoryScript;
 use super::suggest;
 use crate::error::InputError;
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX, TICK_MAX, Tick};
+use crate::vsr::written::RuleName;
 
 /// The maximum length of an encoded run.
 pub const LINK_BYTES_MAX: usize = 16 * 1024;
@@ -27,7 +28,18 @@ const FORMAT_VERSION: &str = "1";
 
 /// The URL keys that come before and after the settings.
 const KEYS_BEFORE: [&str; 6] = ["v", "seed", "replicas", "clients", "partitions", "faults"];
-const KEYS_AFTER: [&str; 7] = ["mutations", "story", "do", "act", "at", "epoch", "hash"];
+const KEYS_AFTER: [&str; 10] = [
+    "mutations",
+    RuleName::Commit.key(),
+    RuleName::NewRequest.key(),
+    RuleName::Log.key(),
+    "story",
+    "do",
+    "act",
+    "at",
+    "epoch",
+    "hash",
+];
 
 /// The hint for an unknown key that has no close match.
 const UNKNOWN_KEY_HINT: &str =
@@ -101,6 +113,9 @@ pub fn encode(run: &Run) -> String {
     }
     if !run.mutations.is_empty() {
         pair("mutations", &write_mutations(run.mutations));
+    }
+    for rule in run.mutations.written.iter() {
+        pair(rule.rule.key(), &rule.url_value());
     }
     match run.story.name() {
         Some(name) => pair("story", name),
@@ -256,6 +271,11 @@ fn read_run(pairs: &Pairs<'_>) -> Result<Run, InputError> {
             .read("mutations", parse_mutations)?
             .unwrap_or_default(),
     );
+    for rule in RuleName::ALL {
+        if let Some(text) = pairs.get(rule.key()) {
+            run.mutations.written.set(rule.read(text)?);
+        }
+    }
     if let Some(text) = pairs.get("act") {
         run.acts = parse_acts("act", text)?;
     }

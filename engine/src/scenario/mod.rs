@@ -29,6 +29,7 @@ mod strategies;
 pub(crate) mod suggest;
 mod swarm;
 mod values;
+pub(crate) mod written;
 
 pub(crate) use bounds::Relation;
 #[doc(hidden)]

@@ -176,6 +176,7 @@ impl Run {
     pub fn validate(&self) -> Result<(), InputError> {
         self.validate_sizes()?;
         self.validate_values()?;
+        self.validate_written_rules()?;
         let key = self.story.name().map_or("do", |_| "story");
         for action in self.story.actions() {
             action

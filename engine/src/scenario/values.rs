@@ -21,8 +21,8 @@ pub struct Values {
     pub faults: Faults,
     /// Timers and limits of the protocol.
     pub knobs: Knobs,
-    /// The disabled protocol rules. Assigning to it also resets the [deployment](Self::deployment),
-    /// which [`Self::set_mutations`] keeps.
+    /// The disabled protocol rules. Assigning to it also resets the [deployment](Self::deployment)
+    /// and the written rules, which [`Self::set_mutations`] keeps.
     pub mutations: Mutations,
 }
 

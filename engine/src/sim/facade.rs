@@ -273,7 +273,8 @@ impl Simulator {
 
     /// Enables every rule at once, without the event and step that an action would add.
     pub(crate) fn enable_all_rules(&mut self) {
-        if !std::mem::take(&mut self.cluster.run.mutations).is_empty() {
+        if !self.cluster.run.mutations.is_empty() {
+            self.cluster.run.set_mutations(Default::default());
             super::settings::apply(&mut self.cluster, &mut self.clients);
         }
     }

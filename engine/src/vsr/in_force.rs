@@ -31,6 +31,21 @@ impl Replica {
         self.mutations.weaken(self.quorums, self.member_count())
     }
 
+    /// The count to show for an op that has `have` acks, if a written rule decides it.
+    pub(super) fn written_acks_needed(&self, have: u8) -> Option<u8> {
+        self.mutations
+            .written
+            .acks_needed(have, self.member_count())
+    }
+
+    /// Whether this many acks commit an op, by the written rule or else the built-in one.
+    pub(super) fn are_enough_acks(&self, acks: u8) -> bool {
+        match self.written_acks_needed(acks) {
+            Some(needed) => needed == acks,
+            None => self.has_commit_quorum(acks),
+        }
+    }
+
     /// Merges DoViewChange logs, and emits an event for each mutation that changes the result.
     pub(super) fn merge_logs(
         &self,

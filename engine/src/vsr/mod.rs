@@ -66,6 +66,7 @@ mod tests;
 pub mod timeout;
 pub mod view_change;
 pub(crate) mod wire;
+pub(crate) mod written;
 
 #[cfg(test)]
 mod testing;

@@ -7,6 +7,7 @@ use serde::Serialize;
 use crate::deployment::Deployment;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::quorum::Quorums;
+use crate::vsr::written::WrittenRules;
 
 /// Defines [`Mutation`]. Each row has the variant, its number, its permanent code in share URLs,
 /// the rule, the behaviour when the rule is disabled, and the invariants that may fail first.
@@ -434,13 +435,14 @@ const _: () = {
 
 /// A set of mutations, that is, of disabled protocol rules.
 ///
-/// It also carries the run's [`Deployment`], because the other parts of a run's settings are released
+/// It also carries the run's [`Deployment`] and written rules, because the other parts of a run's settings are released
 /// structs that cannot gain a field. Only `Values` and [`Rules`] read it from here. To replace a run's set and keep its deployment, use
 /// [`Values::set_mutations`](crate::scenario::Values::set_mutations).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Mutations {
     bits: u128,
     pub(crate) deployment: Deployment,
+    pub(crate) written: WrittenRules,
     #[cfg(test)]
     pub(crate) planted: Option<crate::testing::PlantedBug>,
 }
@@ -456,17 +458,20 @@ impl Mutations {
     pub const NONE: Self = Self {
         bits: 0,
         deployment: Deployment::DEFAULT,
+        written: WrittenRules::NONE,
         #[cfg(test)]
         planted: None,
     };
 
     /// Whether the mutation is active, so that its rule is disabled.
     #[must_use]
+    #[inline(always)]
     pub fn contains(self, mutation: Mutation) -> bool {
         self.bits & (1 << mutation as u8) != 0
     }
 
     #[must_use]
+    #[inline]
     pub fn is_empty(self) -> bool {
         self.bits == 0
     }
@@ -483,7 +488,7 @@ impl Mutations {
         Self { bits, ..self }
     }
 
-    /// Returns the mutations of `other`, with the deployment of `self`.
+    /// Returns the mutations of `other`, with the deployment and written rules of `self`.
     pub(crate) fn replaced_by(self, other: Self) -> Self {
         Self {
             bits: other.bits,
@@ -497,11 +502,13 @@ impl Mutations {
         self.weaken(self.deployment.quorums(replica_count), replica_count)
     }
 
-    /// Applies the mutations that shrink a quorum.
-    pub(crate) fn weaken(self, quorums: Quorums, replica_count: u8) -> Quorums {
+    /// Applies the mutations that shrink a quorum, and a written `commit` rule.
+    pub(crate) fn weaken(&self, quorums: Quorums, replica_count: u8) -> Quorums {
         let half_of_the_others = (replica_count - 1) / 2;
         Quorums {
-            replication: if self.contains(Mutation::CommitWithoutQuorum) {
+            replication: if let Some(acks) = self.written.acks_needed(1, replica_count) {
+                acks
+            } else if self.contains(Mutation::CommitWithoutQuorum) {
                 1
             } else {
                 quorums.replication
@@ -521,7 +528,8 @@ impl Mutations {
 
     /// Iterates over the mutations in ascending order of code.
     pub fn iter(self) -> impl Iterator<Item = Mutation> {
-        Mutation::all().filter(move |&mutation| self.contains(mutation))
+        let bits = self.bits;
+        Mutation::all().filter(move |&mutation| bits & (1 << mutation as u8) != 0)
     }
 }
 

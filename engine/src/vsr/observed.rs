@@ -9,10 +9,12 @@ use crate::vsr::message::DoViewChange;
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::replica::Replica;
 use crate::vsr::view_change::dvc_merge::Merge;
+use crate::vsr::written::Asked;
 
 pub(crate) enum Fact {
     Merge(MergeAttempt),
     Misreport(Misreport),
+    Asked(Asked),
     /// The replica removed this entry from its log.
     Dropped(Rc<Header>),
 }

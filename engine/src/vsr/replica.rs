@@ -184,7 +184,7 @@ impl Replica {
             marks: Marks::default(),
             facts: None,
             is_halted: false,
-            was_mutated: !mutations.is_empty(),
+            was_mutated: !mutations.is_empty() || !mutations.written.is_empty(),
             durable: Rc::new(superblock),
             knobs,
             mutations,

@@ -1,6 +1,7 @@
 //! Runs long jobs in time slices: in a web worker, or on the main thread where workers are blocked.
 //! A job's wasm memory is never restored from a snapshot, so it may refer to JavaScript values.
 
+mod check_rule;
 mod compare;
 mod crash_points;
 mod estimate;
@@ -45,11 +46,12 @@ impl Runner {
             "shrink" => Box::new(shrink::Shrink::new(&order)?),
             "search" => Box::new(search::SearchJob::new(&order)?),
             "compare" => Box::new(compare::Compare::new(&order)?),
+            "check-rule" => Box::new(check_rule::CheckRule::new(&order)?),
             "odds" => Box::new(estimate::Estimate::new(&order)?),
             "crash-points" => Box::new(crash_points::CrashPointsJob::new(&order)?),
             _ => {
                 return Err(JsError::new(
-                    "`kind` must be sweep, search, compare, shrink, odds or crash-points",
+                    "`kind` must be sweep, search, compare, shrink, check-rule, odds or crash-points",
                 ));
             }
         };

@@ -20,7 +20,7 @@ pub(super) struct Sweep {
     /// The stride between seeds. Other workers run the rest.
     step: u32,
     phases: FuzzOptions,
-    /// Whether the seeds are those of `sweep --all`, which keeps only the run's disabled rules.
+    /// Whether the seeds are those of `sweep --all`, which keeps only the run's disabled and written rules.
     is_all: bool,
     /// Whether to report after every seed instead of in batches.
     reports_each_seed: bool,
@@ -65,7 +65,7 @@ impl Sweep {
             return Ok(fuzz_run);
         }
         let mut plan = SweepStrategy::for_seed(run.seed).plan(run.seed, None);
-        plan.run.set_mutations(run.mutations);
+        plan.run.adopt_rules(&run);
         let mut fuzz_run = FuzzRun::begin(plan.run.clone(), plan.phases(), recorder)?;
         fuzz_run.follow(&plan);
         Ok(fuzz_run)

@@ -16,9 +16,11 @@ use crate::explain::history::Replay;
 use crate::ids::{Process, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::scenario::Run;
+use crate::scenario::written::WrittenRule;
 use crate::trace::{Event, EventKind, PacketOutcome, Recording, Row};
 use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 use crate::vsr::mutation::Mutation;
+use crate::vsr::written::RuleName;
 pub use source::SourceLine;
 
 /// Why an event happened, and where to read more about it.
@@ -36,6 +38,10 @@ pub struct EventDetail {
     pub source: SourceLine,
     /// The code of that rule itself. For the event of a disabled rule, `source` is the planted bug.
     pub rule_source: Option<SourceLine>,
+    /// The written rule that decided. The built-in rule and its code then did not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    written_rule: Option<WrittenRule>,
 }
 
 /// A section of a page in `docs/`.
@@ -127,7 +133,13 @@ pub fn event_detail(sim: &Simulation, number: u64) -> Option<EventDetail> {
         causes.retain(is_match);
     }
     let reference = references::of(&event.kind, record.recorder().message_type(number));
+    let decided_by = match &event.kind {
+        EventKind::Noted { note, .. } => RuleName::of_event(note),
+        _ => None,
+    };
+    let written = decided_by.and_then(|rule| sim.run().mutations.written.get(rule));
     Some(EventDetail {
+        written_rule: written.map(WrittenRule::of),
         causes,
         rule: reference.rule,
         mutation: reference.mutation,

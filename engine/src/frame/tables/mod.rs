@@ -81,7 +81,7 @@ struct TableEntry {
 }
 
 /// Returns the message in the entry with this header, if a user wrote it.
-pub(super) fn message_text(record: &Record, header: &Header) -> Option<String> {
+pub(crate) fn message_text(record: &Record, header: &Header) -> Option<String> {
     record.tracker.requests().iter().find_map(|request| {
         let text = pinned_text(&request.body)?;
         (checksum_bytes(&request.body) == header.body_checksum).then(|| text.to_owned())

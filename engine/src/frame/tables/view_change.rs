@@ -17,7 +17,8 @@ use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::observed::{MergeAttempt, MergeResult, Received};
 use crate::vsr::quorum::Quorums;
 use crate::vsr::view_change::dvc_merge::explain::{Explanation, MergeBasis, OpVerdict, explain};
-use crate::vsr::view_change::dvc_merge::{Merge, merge_for};
+use crate::vsr::view_change::dvc_merge::{Merge, merge_for, written_winner};
+use crate::vsr::written::{RuleName, log_values};
 
 /// One view change, as its new primary saw it.
 #[derive(Debug, Serialize)]
@@ -40,6 +41,10 @@ pub struct ViewChangeTable {
     pub(super) by_rule: Option<MergeFrame>,
     /// The codes of the disabled rules that make the difference.
     pub(super) mutations: Vec<&'static str>,
+    /// The expression, if a written rule ranks the logs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    rule: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -67,6 +72,10 @@ pub(super) struct SenderRow {
     pub(super) is_trusted: bool,
     /// One per column. Empty if no DoViewChange has arrived.
     pub(super) cells: Vec<SenderCell>,
+    /// What a written rule gives for this log.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    rank: Option<String>,
 }
 
 /// How a replica's log fared.
@@ -215,6 +224,7 @@ fn table_in(sim: &Simulation, group: GroupId, view: View) -> Option<ViewChangeTa
         None if is_current(sim, change) => ViewChangeProgress::InProgress,
         None => ViewChangeProgress::Abandoned,
     };
+    let rule = attempt.mutations.written.get(RuleName::Log);
     let mut rows = Vec::new();
     for (id, node) in (0..count).map(ReplicaId).zip(simulator.nodes()) {
         let Some(Received { dvc, .. }) = attempt.received.iter().find(|it| it.from == id) else {
@@ -266,6 +276,7 @@ fn table_in(sim: &Simulation, group: GroupId, view: View) -> Option<ViewChangeTa
             head: dvc.head,
             commit: dvc.commit_max,
             is_trusted: dvc.trusted,
+            rank: rule.map(|it| it.result_text(&log_values(dvc))),
             cells,
         });
     }
@@ -273,6 +284,7 @@ fn table_in(sim: &Simulation, group: GroupId, view: View) -> Option<ViewChangeTa
     Some(ViewChangeTable {
         view,
         primary,
+        rule: rule.map(|it| it.text()),
         progress,
         have: u8::try_from(voters).unwrap_or(u8::MAX),
         need: actual.quorums().view_change,
@@ -296,6 +308,7 @@ impl SenderRow {
             head: Op(0),
             commit: Op(0),
             is_trusted: true,
+            rank: None,
             cells: Vec::new(),
         }
     }
@@ -359,6 +372,12 @@ impl<'a> Inputs<'a> {
     ) -> MergeFrame {
         let mut logs = self.logs.iter();
         let winner = logs.position(|dvc| Some((dvc.log_view, dvc.head)) == explained.winner);
+        let winner = match self.mutations.written.get(RuleName::Log) {
+            Some(rule) if explained.basis == MergeBasis::WrittenRule => {
+                winner.and(written_winner(rule, &self.logs))
+            }
+            _ => winner,
+        };
         let mut verdicts = Vec::new();
         for op in &explained.ops {
             let count = |vote| op.votes.iter().map(|&it| u8::from(it == vote)).sum();

@@ -38,6 +38,7 @@ use crate::run::Simulation;
 use crate::scenario::duration::to_ticks;
 use crate::scenario::{Run, Story, decode, encode, excerpt_for_error, seeds_from_text};
 use crate::trace::outage::threshold_ticks;
+use crate::vsr::written::RuleName;
 use meter::Meter;
 use script::{Player, Script};
 use vary::{FIXED_KEYS, Variant};
@@ -312,7 +313,9 @@ impl Experiment {
             link = format!("{link}&{pair}");
         }
         for (key, value) in &variant.settings {
-            if (*key, value.as_str()) != ("mutations", "none") && *key != vary::OMIT {
+            let is_of_rules = *key == "mutations" || RuleName::from_key(key).is_some();
+            let is_built_in = is_of_rules && value == "none";
+            if !is_built_in && *key != vary::OMIT {
                 link = format!("{link}&{key}={value}");
             }
         }

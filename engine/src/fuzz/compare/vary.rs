@@ -7,6 +7,7 @@ use crate::scenario::duration::{duration_text, ticks_per_unit};
 use crate::scenario::seeds::parse_range;
 use crate::scenario::{Setting, Syntax, excerpt_for_error, millionths_to_text, suggest, url_keys};
 use crate::vsr::mutation::Mutation;
+use crate::vsr::written::RuleName;
 
 const VARIANTS_MAX: usize = 12;
 
@@ -162,6 +163,9 @@ fn parse_value(key: &str, text: &str) -> Result<String, InputError> {
     if value.is_empty() {
         return Err(wrong("an empty value".into(), "values between the commas"));
     }
+    if let Some(rule) = RuleName::from_key(key).filter(|_| value != "none") {
+        return Ok(rule.read(text)?.url_value());
+    }
     if key == "mutations" && value != "none" {
         let rules = text.split(['-', '+', ' ']).filter(|rule| !rule.is_empty());
         let rules = rules.map(|rule| format!("M{:0>2}", rule.trim_start_matches(['m', 'M'])));
@@ -178,6 +182,10 @@ fn parse_value(key: &str, text: &str) -> Result<String, InputError> {
 }
 
 pub(super) fn label_of(key: &str, value: &str) -> String {
+    if let Some(rule) = RuleName::from_key(key) {
+        let built_in = |_| format!("built-in {} rule", rule.name());
+        return rule.read(value).map_or_else(built_in, |it| it.text());
+    }
     let setting = Setting::from_name(key);
     match (key, setting, value.parse::<u64>()) {
         (OMIT, ..) if value == "none" => "all actions".to_owned(),

@@ -14,6 +14,8 @@ const SPELLED_OUT_MAX: usize = 3;
 pub(in crate::oracle) struct Causes {
     disabled: Mutations,
     was_any_disabled: bool,
+    /// Sentences that quote the written rules. No checker gets more of them than this text.
+    written: String,
     /// The rules whose absence has changed a decision.
     triggered: Mutations,
     pub(in crate::oracle) assumptions: BrokenAssumptions,
@@ -40,6 +42,12 @@ impl Causes {
         self.was_any_disabled |= disabled;
     }
 
+    /// A written rule disables the built-in one.
+    pub(in crate::oracle) fn add_written_rule(&mut self, name: &str, text: &str) {
+        self.written += &format!(" Written {name} rule: “{text}”.");
+        self.was_any_disabled = true;
+    }
+
     /// Whether only a bug could cause a violation.
     pub(in crate::oracle) fn is_empty(&self) -> bool {
         !self.was_any_disabled && self.are_assumptions_met()
@@ -61,9 +69,10 @@ impl Causes {
             capitalized = format!("{capitalized}. {warning}");
         }
         format!(
-            "{}.{}",
+            "{}.{}{}",
             self.with_assumptions(capitalized),
-            self.describe_disabled_rules(invariant)
+            self.describe_disabled_rules(invariant),
+            self.written
         )
     }
 

@@ -7,6 +7,7 @@ use serde::{Serialize, Serializer};
 use super::cue::words_of;
 use super::subject::{SubjectItem, message_kind};
 use super::values::normalize_typography;
+use super::write_step::WriteStep;
 use crate::ids::{ClientId, Op, Process, ReplicaId};
 use crate::scenario::problem::{Problem, excerpt_for_error};
 use crate::scenario::script::outcome_term::PLACEHOLDERS;
@@ -142,6 +143,10 @@ pub(crate) struct MarkedCard {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, ts(optional))]
     pub(super) decider: Option<u8>,
+    /// The rule that the reader writes in this card.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    pub(super) write: Option<WriteStep>,
 }
 
 fn script_names<S: Serializer>(nodes: &[Process], serializer: S) -> Result<S::Ok, S::Error> {

@@ -28,6 +28,7 @@ mod reader;
 mod staging;
 mod subject;
 mod values;
+mod write_step;
 
 use super::challenge::Challenge;
 use super::mutations::parse_mutation;

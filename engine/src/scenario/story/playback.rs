@@ -1,5 +1,5 @@
 //! Parses the lines of a card that control playback: `Wait:`, `Speed:`, `Pause:`, `Group:`,
-//! `Subject:`, `Marks:` and `Decider:`. None of them changes the run. A line with any other value is
+//! `Subject:`, `Marks:`, `Decider:` and `Write:`. None of them changes the run. A line with any other value is
 //! narration.
 
 use serde::Serialize;
@@ -7,6 +7,7 @@ use serde::Serialize;
 use super::marks::{self, MarkedCard, Marks};
 use super::subject;
 use super::values::normalize_typography;
+use super::write_step::WriteStep;
 use crate::scenario::duration::{ticks_per_unit, to_ticks};
 use crate::scenario::problem::Problem;
 use crate::scenario::script::group_name::GroupName;
@@ -41,6 +42,7 @@ pub(super) enum PlaybackLine {
     Subject(String, Marks),
     Marks(Marks),
     Decider(u8),
+    Write(WriteStep),
 }
 
 impl PlaybackLine {
@@ -50,6 +52,7 @@ impl PlaybackLine {
             Self::Subject(_, subject) => card.subject = Some(subject.clone()),
             Self::Marks(marks) => card.marks.get_or_insert_default().extend(marks),
             Self::Decider(replica) => card.decider = Some(*replica),
+            Self::Write(step) => card.write = Some(step.clone()),
             Self::Wait(..) | Self::Setting(_) => {}
         }
     }
@@ -69,6 +72,7 @@ pub(super) fn parse(line: &str) -> Option<Result<PlaybackLine, Problem>> {
         }
         "marks" => return Some(Ok(PlaybackLine::Marks(Marks::parse(written)?))),
         "decider" => return Some(Ok(PlaybackLine::Decider(marks::parse_decider(value)?))),
+        "write" => return Some(Ok(PlaybackLine::Write(WriteStep::parse(written)?))),
         "pause" => PlaybackSetting::Pause(match value {
             "yes" | "true" | "on" => true,
             "no" | "false" | "off" => false,

@@ -37,7 +37,7 @@ pub struct Staging {
     /// The answers that have their own actions and cards.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub alternatives: Vec<Alternative>,
-    /// The cards that have a `Subject:`, `Marks:` or `Decider:` line, in order.
+    /// The cards that have a `Subject:`, `Marks:`, `Decider:` or `Write:` line, in order.
     pub(crate) marked: Vec<MarkedCard>,
     /// The story's `Terms:`. Without them, the page takes them from the cards that name no marks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -157,7 +157,7 @@ impl Staging {
                 &PlaybackLine::Decider(id) => {
                     advice.check(*line, check_node(ReplicaId(id).into(), cluster))
                 }
-                PlaybackLine::Wait(..) | PlaybackLine::Setting(_) => None,
+                PlaybackLine::Wait(..) | PlaybackLine::Setting(_) | PlaybackLine::Write(_) => None,
             };
             let PlaybackLine::Wait(triggers, _) = content else {
                 continue;
@@ -262,7 +262,8 @@ impl Staging {
                     }
                 }
                 (PlaybackLine::Wait(..), None)
-                | (PlaybackLine::Marks(_) | PlaybackLine::Decider(_), _) => {}
+                | (PlaybackLine::Marks(_) | PlaybackLine::Decider(_) | PlaybackLine::Write(_), _) =>
+                    {}
             }
             line.content.mark(&mut marked[card]);
         }

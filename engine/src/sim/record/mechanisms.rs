@@ -15,8 +15,10 @@ use crate::trace::{Event, EventKind};
 use crate::vsr::entry::Header;
 use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 use crate::vsr::observed::{Fact, MergeAttempt, Misreport};
+use crate::vsr::written::Asked;
 
 const VIEW_CHANGES_KEPT: usize = 16;
+const ASKED_KEPT: usize = 4_096;
 const DROPPED_KEPT: usize = 256;
 pub(super) const HANDLED_KEPT: usize = 2_048;
 
@@ -45,6 +47,8 @@ pub(crate) struct GroupMechanisms {
     /// Each replica's last request for entries or a snapshot.
     pub(crate) fetches: Vec<Fetch>,
     pub(crate) commits: Commits,
+    /// The latest questions to written rules.
+    pub(crate) asked: VecDeque<(ReplicaId, Tick, Asked)>,
 }
 
 #[derive(Default)]
@@ -220,6 +224,12 @@ impl Mechanisms {
                 if reports.iter().all(|known| known.sent != report.sent) {
                     reports.push(report);
                 }
+            }
+            Observed::Replica(Fact::Asked(asked)) => {
+                if group.asked.len() == ASKED_KEPT {
+                    group.asked.pop_front();
+                }
+                group.asked.push_back((replica, tick, asked));
             }
             Observed::Replica(Fact::Dropped(header)) => {
                 if group.dropped.len() == DROPPED_KEPT {

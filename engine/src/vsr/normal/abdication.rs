@@ -88,9 +88,12 @@ impl Replica {
 
     /// What the next op waits for, if there is one or the WAL has no room for it.
     pub(in crate::vsr) fn waiting_op(&self) -> Option<AbdicationCause> {
-        let need = self.quorums.replication;
         match self.acks().next() {
-            Some((op, have)) => Some(AbdicationCause::MissingAcks { op, have, need }),
+            Some((op, have)) => {
+                let written = self.written_acks_needed(have.len());
+                let need = written.unwrap_or(self.quorums.replication);
+                Some(AbdicationCause::MissingAcks { op, have, need })
+            }
             None => (self.log.head() >= self.journal_limit()).then_some(AbdicationCause::FullWal),
         }
     }
@@ -154,7 +157,7 @@ impl Replica {
         *next = position.saturating_add(1);
         progress.backups.insert(backup);
         let expected_acks = ackers.union(progress.backups).len();
-        if self.has_commit_quorum(expected_acks) && self.timers.is_running(Timer::Abdicate) {
+        if self.are_enough_acks(expected_acks) && self.timers.is_running(Timer::Abdicate) {
             self.restart_abdication_timer();
         }
     }

@@ -92,11 +92,17 @@ impl Replica {
             "only a proven, committed op may be executed"
         );
         let header = &prepare.header;
-        let execute_duplicate = self.sessions.has_executed(header)
-            && self.mutation_applies(Mutation::ExecuteDuplicates, ctx);
-        let mut executed = self
-            .sessions
-            .execute(prepare, execute_duplicate, ctx.machine);
+        let mut is_new = self.executes_by_written_rule(header, ctx);
+        if is_new.is_some() && self.is_halted() {
+            return;
+        }
+        if is_new.is_none()
+            && self.sessions.has_executed(header)
+            && self.mutation_applies(Mutation::ExecuteDuplicates, ctx)
+        {
+            is_new = Some(true);
+        }
+        let mut executed = self.sessions.execute_as(prepare, is_new, ctx.machine);
         let is_refused = matches!(
             executed.answer,
             Err(Rejection::NoSession | Rejection::SessionTooOld | Rejection::RequestTooOld)

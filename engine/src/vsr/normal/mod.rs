@@ -27,6 +27,7 @@ use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::sessions::Verdict;
 use crate::vsr::status::Status;
 use crate::vsr::timeout::Timer;
+use crate::vsr::written::RuleName;
 
 impl Replica {
     // Primary.
@@ -41,7 +42,11 @@ impl Replica {
             Self::drop_request(request, reason, ctx);
             return self.watch_retries(request, ctx);
         }
-        let verdict = self.sessions.classify(request, self.commit_min);
+        let is_new = self.is_new_by_written_rule(request, ctx);
+        if is_new.is_some() && self.is_halted() {
+            return;
+        }
+        let verdict = self.sessions.classify_as(request, self.commit_min, is_new);
         if let Some(verdict) = self.apply_request_mutations(request, verdict, ctx) {
             self.serve_request(request, verdict, ctx);
         }
@@ -234,19 +239,29 @@ impl Replica {
             };
         let ackers = &mut self.phase.acks[index];
         if ackers.insert(from) {
+            let have = ackers.len();
+            let need = self.written_acks_needed(have);
             ctx.emit(ProtocolEvent::AckCounted {
                 op,
                 from,
-                have: ackers.len(),
-                need: self.effective_quorums().replication,
+                have,
+                need: need.unwrap_or_else(|| self.effective_quorums().replication),
             });
         }
     }
 
     /// An op commits, and its client gets a reply, once a replication quorum has acked it. The primary's own ack
     /// counts. Every view change hears from one of those replicas, so the op outlives its primary.
-    fn has_commit_quorum(&self, acks: u8) -> bool {
+    pub(super) fn has_commit_quorum(&self, acks: u8) -> bool {
         acks >= self.quorums.replication
+    }
+
+    fn commits_next_op(&mut self, ackers: ReplicaSet, ctx: &mut Context<'_>) -> bool {
+        let has_quorum = match self.mutations.written.has(RuleName::Commit) {
+            false => self.has_commit_quorum(ackers.len()),
+            true => self.commits_by_written_rule(ackers, ctx),
+        };
+        has_quorum || self.commits_without_quorum(ackers.len(), ctx)
     }
 
     /// Commits ops in order, for as long as the next one has a replication quorum of acks.
@@ -258,8 +273,8 @@ impl Replica {
             "only a primary may commit an op"
         );
         let before = self.commit_max;
-        while let Some(acks) = self.phase.acks.front().map(|ackers| ackers.len())
-            && (self.has_commit_quorum(acks) || self.commits_without_quorum(acks, ctx))
+        while let Some(&ackers) = self.phase.acks.front()
+            && self.commits_next_op(ackers, ctx)
         {
             self.phase.acks.pop_front();
             self.commit_max = self.commit_max.next();
@@ -313,7 +328,7 @@ impl Replica {
         let unacked: Vec<(Op, ReplicaSet)> =
             (first..).map(Op).zip(self.phase.acks.clone()).collect();
         for (op, ackers) in unacked {
-            if self.has_commit_quorum(ackers.len()) {
+            if self.are_enough_acks(ackers.len()) {
                 continue;
             }
             let Some(prepare) = self.log.prepare(op).map(Rc::clone) else {

@@ -9,11 +9,13 @@ use crate::vsr::message::{Message, Rejection, Reply, Request};
 use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::{Context, Replica};
 use crate::vsr::sessions::Verdict;
+use crate::vsr::written::RuleName;
 
 impl Replica {
     /// Mutations M01, M25 and M81: whether the next op commits although it lacks a quorum.
     pub(super) fn commits_without_quorum(&self, acks: u8, ctx: &mut Context<'_>) -> bool {
-        (acks > 0 && self.mutation_applies(Mutation::CommitWithoutQuorum, ctx))
+        let is_built_in = !self.mutations.written.has(RuleName::Commit);
+        (acks > 0 && is_built_in && self.mutation_applies(Mutation::CommitWithoutQuorum, ctx))
             || self.mutation_applies(Mutation::ReplyBeforeCommit, ctx)
             || (acks > 0 && self.skips_handover_quorum(ctx))
     }
@@ -34,7 +36,8 @@ impl Replica {
         match verdict {
             Verdict::New => {}
             Verdict::Duplicate(_) | Verdict::Rejected(RequestTooOld | NumberReused)
-                if self.mutation_applies(Mutation::ExecuteDuplicates, ctx) => {}
+                if !self.mutations.written.has(RuleName::NewRequest)
+                    && self.mutation_applies(Mutation::ExecuteDuplicates, ctx) => {}
             verdict => return Some(verdict),
         }
         if self.rejects_request_number_gap(request, ctx) {

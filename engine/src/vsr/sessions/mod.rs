@@ -90,6 +90,16 @@ impl Sessions {
     /// Classifies a request before it is prepared. `executed` is the last executed op.
     #[must_use]
     pub fn classify(&self, request: &Request, executed: Op) -> Verdict {
+        self.classify_as(request, executed, None)
+    }
+
+    /// Like [`Self::classify`]. `is_new` overrides the comparison of request numbers.
+    pub(super) fn classify_as(
+        &self,
+        request: &Request,
+        executed: Op,
+        is_new: Option<bool>,
+    ) -> Verdict {
         // Even a repeat goes through the log, since a deposed primary could return an ended session.
         if request.operation == Operation::Register {
             return Verdict::New;
@@ -102,7 +112,7 @@ impl Sessions {
             _ if request.session > executed => return Verdict::Ahead,
             _ => return Verdict::Rejected(Rejection::NoSession),
         };
-        if is_new_request(request.request, session.latest_request) {
+        if is_new.unwrap_or(is_new_request(request.request, session.latest_request)) {
             return Verdict::New;
         }
         let cached = session
@@ -167,6 +177,16 @@ impl Sessions {
         execute_duplicates: bool,
         machine: &mut dyn StateMachine,
     ) -> Executed {
+        self.execute_as(prepare, execute_duplicates.then_some(true), machine)
+    }
+
+    /// Like [`Self::execute`]. `is_new` overrides the comparison of request numbers.
+    pub(super) fn execute_as(
+        &mut self,
+        prepare: &Prepare,
+        is_new: Option<bool>,
+        machine: &mut dyn StateMachine,
+    ) -> Executed {
         let executed = match prepare.header.operation {
             Operation::Root | Operation::Reconfigure => Executed {
                 answer: Err(Rejection::NoSession),
@@ -174,7 +194,7 @@ impl Sessions {
                 evicted: None,
             },
             Operation::Register => self.register(prepare),
-            Operation::Machine => self.execute_request(prepare, execute_duplicates, machine),
+            Operation::Machine => self.execute_request(prepare, is_new, machine),
         };
         let answer = match &executed.answer {
             Ok(reply) => checksum_bytes(&reply.result).0,
@@ -242,7 +262,7 @@ impl Sessions {
     fn execute_request(
         &mut self,
         prepare: &Prepare,
-        execute_duplicates: bool,
+        is_new: Option<bool>,
         machine: &mut dyn StateMachine,
     ) -> Executed {
         let header = &prepare.header;
@@ -257,7 +277,7 @@ impl Sessions {
         if session.epoch != header.session {
             return no_effect(Rejection::SessionTooOld);
         }
-        if !is_new_request(header.request, session.latest_request) && !execute_duplicates {
+        if !is_new.unwrap_or(is_new_request(header.request, session.latest_request)) {
             return no_effect(Rejection::RequestTooOld);
         }
         let reply = Rc::new(Reply {

@@ -396,6 +396,10 @@ impl Replica {
         };
         let logs = self.valid_do_view_changes(ctx);
         let senders: Vec<&DoViewChange> = logs.iter().map(Rc::as_ref).collect();
+        if let Some(error) = self.ranking_error(&senders) {
+            self.halt_on(error, ctx);
+            return self.report_merge(MergeResult::NotTried);
+        }
         let mut merge = match self.merge_logs(&senders, own, ctx) {
             Ok(merge) => merge,
             Err(conflict) => {

@@ -12,6 +12,7 @@ use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::replicated::lineage::Lineage;
+use crate::vsr::written::RuleName;
 
 /// How a merge picks the log that the new view continues.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -25,6 +26,8 @@ pub(crate) enum MergeBasis {
     LongestLog,
     LastEntry,
     OwnLog,
+    /// The highest value of the run's written `log` rule.
+    WrittenRule,
 }
 
 /// What a merge did with one op.
@@ -112,6 +115,8 @@ pub(crate) fn explain(
         MergeBasis::OwnLog
     } else if is_at_risk {
         MergeBasis::SurvivingPrefix
+    } else if mutations.written.has(RuleName::Log) {
+        MergeBasis::WrittenRule
     } else if mutations.contains(Mutation::LongestLogWins) {
         MergeBasis::LongestLog
     } else if mutations.contains(Mutation::LastEntryWins) {

@@ -12,6 +12,8 @@ use crate::vsr::message::{DoViewChange, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::quorum::Quorums;
 use crate::vsr::replicated::survivors::longest_surviving_prefix;
+use crate::vsr::written::expression::Expression;
+use crate::vsr::written::{RuleName, log_values};
 
 /// The merge's decision on one op above the commit point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -201,7 +203,7 @@ impl Tally {
 
 /// The new primary takes the log that ranks highest: that of the latest view, and of those the longest. A log from
 /// an earlier view may be longer, but only by ops that never committed.
-fn rank_log(log: &DoViewChange) -> (View, Op) {
+pub(crate) fn rank_log(log: &DoViewChange) -> (View, Op) {
     (log.log_view, log.head)
 }
 
@@ -216,6 +218,12 @@ fn mutated_rank(log: &DoViewChange, mutations: Mutations) -> Option<(View, Op)> 
     }
 }
 
+/// The index of the log that a written rule ranks highest. A tie goes to the first, that of the lowest replica.
+pub(crate) fn written_winner(rule: &Expression, logs: &[&DoViewChange]) -> Option<usize> {
+    let rank = |&index: &usize| rule.evaluate(&log_values(logs[index])).ok();
+    (0..logs.len()).rev().max_by_key(rank)
+}
+
 /// The DoViewChange messages being merged, and values derived from all of them.
 struct MergeInput<'a> {
     senders: &'a [&'a DoViewChange],
@@ -228,16 +236,33 @@ struct MergeInput<'a> {
 impl<'a> MergeInput<'a> {
     fn new(senders: &'a [&'a DoViewChange], mutations: Mutations) -> Self {
         let rank = |log| mutated_rank(log, mutations).unwrap_or_else(|| rank_log(log));
-        let best = senders.iter().copied().max_by_key(|&log| rank(log));
+        let rule = mutations.written.get(RuleName::Log);
+        let written = rule.and_then(|rule| Some(senders[written_winner(rule, senders)?]));
+        let best = written.or_else(|| senders.iter().copied().max_by_key(|&log| rank(log)));
         let log_view = best.map(|dvc| dvc.log_view).unwrap_or_default();
         let canonical = senders.iter().filter(|dvc| dvc.log_view == log_view);
         let commits = senders.iter().map(|dvc| valid_commit(dvc, log_view));
-        Self {
+        let mut input = Self {
             senders,
             log_view,
             commit_max: commits.max().unwrap_or_default(),
             head_max: canonical.map(|dvc| dvc.head).max().unwrap_or_default(),
             mutations,
+        };
+        if let Some(winner) = written {
+            input.end_with(winner);
+        }
+        input
+    }
+
+    /// Makes the new log end where a written rule's choice does. A longer log of the same view, or a higher commit
+    /// number, would otherwise correct the rule unseen. Logs of one view agree up to there, so the headers are its own.
+    fn end_with(&mut self, winner: &DoViewChange) {
+        self.head_max = winner.head;
+        // Damage can leave even the best log short of a committed op, which is then no choice of the rule.
+        let is_intact = winner.trusted && !winner.uncertain;
+        if is_intact && self.committed_header(self.commit_max).is_some() {
+            self.commit_max = self.commit_max.min(winner.head);
         }
     }
 
@@ -396,7 +421,7 @@ fn valid_commit(dvc: &DoViewChange, canonical: View) -> Op {
 }
 
 /// Returns the view in which the log's last listed entry was prepared.
-fn last_prepared_in(dvc: &DoViewChange) -> View {
+pub(in crate::vsr) fn last_prepared_in(dvc: &DoViewChange) -> View {
     let mut headers = dvc
         .log()
         .iter()

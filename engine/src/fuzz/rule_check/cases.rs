@@ -1,0 +1,271 @@
+//! The runs that a written rule must survive: named scripts, and the settings of its seeds.
+//!
+//! A script must finish under every right rule, so it waits only for what a majority can do.
+
+use std::ops::{Range, RangeInclusive};
+
+use crate::vsr::written::{RuleName, WrittenRules};
+
+/// A name, and the URLs of its variants.
+type Case = (&'static str, fn() -> Vec<String>);
+
+/// A smaller cluster has no minority that could fail.
+pub(super) const CLUSTER_SIZES: RangeInclusive<u8> = 3..=9;
+
+pub(super) fn cases(rule: RuleName) -> &'static [Case] {
+    match rule {
+        RuleName::Commit => &[
+            ("The primary is cut off", primary_cut_off),
+            ("A minority is down", minority_down),
+            ("The primary and one backup are cut off", pair_cut_off),
+            ("Acks arrive out of order", acks_out_of_order),
+        ],
+        RuleName::NewRequest => &[
+            ("A reply is lost, and the client retries", lost_reply),
+            ("An old request arrives late", late_request),
+            ("A client skips numbers", skipped_numbers),
+        ],
+        RuleName::Log => &[
+            ("A longer log from an old view", longer_old_log),
+            ("Two logs of one view", logs_of_one_view),
+            ("An old op, carried into a new view", carried_op),
+        ],
+    }
+}
+
+pub(crate) fn case_names(rule: RuleName) -> Vec<&'static str> {
+    cases(rule).iter().map(|it| it.0).collect()
+}
+
+/// A quiet cluster with a fixed latency. The actions are separated by spaces.
+fn script(replicas: u8, clients: u8, actions: &str) -> String {
+    const SETTINGS: &str =
+        "load=0&retry=100&delay-min=2&delay-mean=2&ordered=yes&heartbeat-wait=200";
+    let actions = Vec::from_iter(actions.split_whitespace()).join("_");
+    format!("v=1&replicas={replicas}&clients={clients}&{SETTINGS}&do={actions}")
+}
+
+/// Repeats `pattern` with each id in place of its `#`.
+fn each(ids: Range<u8>, pattern: &str) -> String {
+    ids.map(|id| pattern.replace('#', &id.to_string()))
+        .collect()
+}
+
+/// C0 registers as op 1, and writes op 2.
+const FIRST_WRITE: &str = "0.send.c0.fig a0.expect-replied-c0-1.200";
+
+// The `commit` rule.
+
+fn primary_cut_off() -> Vec<String> {
+    CLUSTER_SIZES.map(|replicas| cut_off(replicas, 0)).collect()
+}
+
+fn pair_cut_off() -> Vec<String> {
+    (5..=*CLUSTER_SIZES.end())
+        .map(|replicas| cut_off(replicas, 1))
+        .collect()
+}
+
+/// A write reaches only the primary and `backups` others, and the rest start a view.
+fn cut_off(replicas: u8, backups: u8) -> String {
+    let (near, far) = (
+        each(replicas - backups..replicas, "#"),
+        each(1..replicas - backups, "#"),
+    );
+    let actions =
+        format!("{FIRST_WRITE} a10.cut.0{near}c0-{far} a0.send.c0.plum a0.expect-r1-primary-v1");
+    script(replicas, 1, &actions)
+}
+
+fn minority_down() -> Vec<String> {
+    let variant = |replicas: u8| {
+        let crashes = each(replicas / 2 + 1..replicas, " a1.crash.#");
+        script(
+            replicas,
+            1,
+            &format!("{FIRST_WRITE} {crashes} a10.send.c0.plum a0.expect-replied-c0-2.200"),
+        )
+    };
+    CLUSTER_SIZES.map(variant).collect()
+}
+
+/// Op 6 has more acks than it needs by the time that op 5 commits.
+fn acks_out_of_order() -> Vec<String> {
+    let variant = |&(replicas, up): &(u8, u8)| {
+        let (backups, crashes) = (each(1..up, "#"), each(up..replicas, " a0.crash.#"));
+        let actions = format!(
+            "0.warm.1 {crashes} a0.hold.{backups}to0.PrepareOk.op5 a0.send.c0.pear a2.send.c1.plum \
+             a20.release.{backups}to0 a0.expect-replied-c1-2.200"
+        );
+        script(replicas, 2, &actions)
+    };
+    [(3, 3), (4, 4), (5, 4), (5, 5), (9, 9)]
+        .iter()
+        .map(variant)
+        .collect()
+}
+
+// The `new-request` rule.
+
+/// C0 completes this many requests.
+fn earlier_requests(count: u8) -> String {
+    match count {
+        0 => String::new(),
+        _ => format!("a0.warm.{count}"),
+    }
+}
+
+fn lost_reply() -> Vec<String> {
+    let variant = |&earlier: &u8| {
+        let (before, request, op) = (earlier_requests(earlier), earlier + 1, earlier + 2);
+        let actions = format!(
+            "{before} a0.filter.0toc0.Reply.op{op} a0.send.c0.rent a50.heal a0.expect-replied-c0-{request}"
+        );
+        script(3, 1, &actions)
+    };
+    [1, 0, 2, 12].iter().map(variant).collect()
+}
+
+/// The first copy of a request is delayed until its retry and `later` other requests have been executed.
+fn late_request() -> Vec<String> {
+    let variant = |&(earlier, later): &(u8, u8)| {
+        let (before, request) = (earlier_requests(earlier), earlier + 1);
+        let delay = 500 + 15 * u32::from(later);
+        let delayed_send = match earlier {
+            // The registration goes first.
+            0 => format!("a0.send.c0.rent when-r0-head-1.delay.c0to0.{delay}"),
+            _ => format!("a0.delay.c0to0.{delay} a0.send.c0.rent"),
+        };
+        let actions = format!(
+            "{before} {delayed_send} a30.delay.c0to0.0 when-replied-c0-{request}.warm.{later} a{delay}.expect-same-log"
+        );
+        script(3, 1, &actions).replace("&ordered=yes", "")
+    };
+    [(1, 1), (0, 1), (1, 2), (1, 12)]
+        .iter()
+        .map(variant)
+        .collect()
+}
+
+/// A new process starts from a higher number. A request that bypasses the log leaves a gap within a session.
+fn skipped_numbers() -> Vec<String> {
+    let respawn =
+        " a10.respawn.c0 a0.send.c0.plum a0.expect-reply.200 a1.send.c0.pear a0.expect-reply.200";
+    vec![
+        script(3, 1, &format!("{FIRST_WRITE} {}", respawn.repeat(2))),
+        script(3, 1, "0.load.1000000 a0.expect-replies-150") + "&offset-quorum=0",
+    ]
+}
+
+// The `log` rule. A tie goes to the lower replica, so each case has the log that must win on either side.
+
+const IN_VIEW_2: &str = "10.step-down.0 a0.expect-r1-primary a20.step-down.1 a0.expect-r2-primary";
+
+/// The primary is cut off, and prepares ops that never commit. The next view commits “plum”.
+fn longer_old_log() -> Vec<String> {
+    let variant = |start: &str, [old, next, last]: [u8; 3], clients: u8, stale_writes: &str| {
+        let stranded = each(1..clients, "c#");
+        let actions = format!(
+            "{start} a0.warm.1 a0.cut.{old}{stranded}-{next}{last}c0 {stale_writes} when-r{next}-primary.send.c0.plum \
+             when-replied-c0-2.crash.{next} a0.join.{old}-{last} a0.expect-r{last}-primary a0.expect-same-log"
+        );
+        script(3, clients, &actions)
+    };
+    let two = "a0.send.c1.pear a1.send.c2.lime";
+    // A client has one request in flight, but its next process adds a registration.
+    let many = each(1..8, " a0.send.c#.pear") + &each(1..8, " a5.respawn.c# a0.send.c#.lime");
+    vec![
+        variant("", [0, 1, 2], 3, two),
+        variant(IN_VIEW_2, [2, 0, 1], 3, two),
+        variant(IN_VIEW_2, [2, 0, 1], 8, &many) + "&pipeline=16",
+    ]
+}
+
+/// One backup misses the last write, and then the primary crashes.
+fn logs_of_one_view() -> Vec<String> {
+    let failover = "crash.0 a0.expect-r1-primary a0.expect-same-log";
+    let variant = |&(behind, earlier, pause): &(u8, u8, u8)| {
+        let before = earlier_requests(earlier);
+        let actions = format!(
+            "{before} a0.send.c0.fig when-reply.expect-same-log a0.cut.0-{behind} a0.send.c0.plum a0.expect-reply \
+             a{pause}.{failover}"
+        );
+        script(3, 1, &actions)
+    };
+    // During a pause, a heartbeat tells the other backup of the commit.
+    let mut links: Vec<String> = [(1, 0, 0), (2, 0, 0), (1, 1, 0), (1, 0, 100), (1, 110, 0)]
+        .iter()
+        .map(variant)
+        .collect();
+    let both_uncommitted = "0.warm.1 a0.filter.0to1.Prepare.op6 a0.send.c0.fig a1.send.c1.plum";
+    links.push(script(
+        3,
+        2,
+        &format!("{both_uncommitted} when-replied-c1-2.{failover}"),
+    ));
+    links
+}
+
+/// Figure 8 of the Raft paper. One view prepares “plum”, the next starts only on its own primary, and the third
+/// commits “plum”. The second primary then returns, with a last op that is newer.
+fn carried_op() -> Vec<String> {
+    let variant = |start: &str, [first, second, third]: [u8; 3], rival_writes: &str| {
+        let actions = format!(
+            "{start} a0.warm.1 a0.cut.{first}c0-{second}{third}c1c2 a0.cut.c1c2-{third} \
+             a0.filter.{second}to{third}.StartView-Prepare-Commit a0.send.c0.plum a0.expect-r{second}-primary \
+             {rival_writes} a130.crash.{second} a0.join.{first}c0-{third} a0.filter.{third}to{first}.Commit \
+             when-replied-c0-2.crash.{third} a0.join.{first}-{second} a0.filter.{first}to{second}.StartView \
+             a0.restart.{second} a0.expect-r{first}-primary"
+        );
+        script(3, 3, &actions)
+    };
+    let (one, two) = ("a0.send.c1.pear", "a0.send.c1.pear a1.send.c2.lime");
+    vec![
+        variant("", [0, 1, 2], one),
+        variant("", [0, 1, 2], two),
+        variant(IN_VIEW_2, [2, 0, 1], one),
+    ]
+}
+
+// Seeds.
+
+/// The length of a seed's fault phase.
+pub(super) const SEED_TICKS: u64 = 1_000;
+
+/// Short timeouts fit many failovers into a run.
+const SEED_SETTINGS: &str = "plane=producer&delay-mean=2&retry=30&heartbeat=20&heartbeat-wait=45&view-change-wait=60\
+    &vote-resend=10&vote-expiry=60&prepare-resend=20&abdicate=120&probe=20&repair-retry=20&cluster-crash=0.004\
+    &cluster-restart=0.05&crash-primary=yes&crash-stability=30&restart-stability=50&partition=0.0055&unpartition=0.02\
+    &partition-stability=80&load=0.01";
+
+pub(crate) fn default_seeds(rule: RuleName) -> u32 {
+    match rule {
+        RuleName::Log => 500,
+        RuleName::NewRequest => 300,
+        RuleName::Commit => 200,
+    }
+}
+
+/// The URL of a seed, counted from 1. Several rules take turns with their default numbers of seeds. `log` depends
+/// on its seeds most, so it goes first, and gets the same ones as when it is checked alone.
+pub(super) fn seed_link(rules: &WrittenRules, seed: u32) -> String {
+    let round: u32 = rules.iter().map(|it| default_seeds(it.rule)).sum();
+    let mut turn_end = 0;
+    let mut written = RuleName::ALL.into_iter().rev().filter(|&it| rules.has(it));
+    let rule = written.find(|&it| {
+        turn_end += default_seeds(it);
+        (seed - 1) % round < turn_end
+    });
+    let (replicas, own) = match rule {
+        Some(RuleName::Commit) => (3 + seed % 3, "clients=2&partition-mode=uniform-size"),
+        Some(RuleName::NewRequest) => (
+            3,
+            "clients=2&partition-mode=isolate-single&loss=0.02&replay=0.05",
+        ),
+        _ => (
+            3,
+            "clients=4&partition-mode=isolate-single&ordered=yes&pipeline=2",
+        ),
+    };
+    format!("v=1&seed={seed}&replicas={replicas}&{SEED_SETTINGS}&{own}")
+}

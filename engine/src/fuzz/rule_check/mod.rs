@@ -1,0 +1,275 @@
+//! Checks written rules in three stages: the author's own attack, scripted cases, and seeds. The first failure
+//! ends the check. Unstable: this module is not part of the library API.
+//!
+//! A rule is judged only by what the cluster does (`trial`). Once a run has failed, `blame` finds the decision
+//! behind it, and `failure` shrinks and describes it.
+
+mod blame;
+mod cases;
+mod failure;
+mod report;
+#[cfg(all(test, not(target_arch = "wasm32")))]
+mod tests;
+mod trial;
+
+use crate::error::InputError;
+use crate::scenario::{Run, Story, Verb, decode};
+use crate::trace::labels::count;
+use crate::vsr::mutation::Mutations;
+use crate::vsr::quorum::Quorums;
+use crate::vsr::written::{RuleName, WrittenRules};
+pub(crate) use cases::{case_names, default_seeds};
+pub use report::*;
+use trial::{Ending, Trial};
+
+pub const SEEDS_MAX: u32 = 1_000_000;
+
+/// One hour.
+const ATTACK_TICKS_MAX: u64 = 360_000;
+
+/// The runs behind one line of the checklist.
+enum Runs {
+    Attack(Box<Run>),
+    Case(Vec<String>),
+    Seeds,
+}
+
+/// A check in progress. It advances in short steps, so that its caller can show progress and stop it.
+pub struct RuleCheck {
+    rules: WrittenRules,
+    /// One for each of the progress's steps.
+    lines: Vec<Runs>,
+    progress: RuleProgress,
+    line: usize,
+    /// The runs of the current line that have passed.
+    passed: u32,
+    trial: Option<Trial>,
+    notes: Vec<String>,
+    scripts: u64,
+    commits: u64,
+    view_changes: u64,
+}
+
+impl RuleCheck {
+    /// Prepares to check the written rules of `rules`, whose other settings are ignored.
+    ///
+    /// # Errors
+    /// If it has no written rule, there are too many seeds, or the attack is too long or conflicts with a rule.
+    pub fn new(rules: &Run, attack: Option<Run>, seeds: Option<u32>) -> Result<Self, InputError> {
+        let rules = rules.mutations.written;
+        if rules.is_empty() {
+            return Err(InputError::new(
+                "rules",
+                "none",
+                "rule-commit, rule-new-request or rule-log",
+            ));
+        }
+        let seeds = seeds.unwrap_or(rules.iter().map(|it| default_seeds(it.rule)).sum());
+        if seeds > SEEDS_MAX {
+            return Err(InputError::new(
+                "seeds",
+                seeds.to_string(),
+                format!("at most {SEEDS_MAX}"),
+            ));
+        }
+        let (mut lines, mut steps) = (Vec::new(), Vec::new());
+        let mut add = |stage, name: &str, runs| {
+            steps.push(RuleStep {
+                stage,
+                name: name.to_owned(),
+                state: RuleStepState::Waiting,
+            });
+            lines.push(runs);
+        };
+        if let Some(attack) = attack {
+            let run = with_only_rules(attack, &rules)?;
+            add(
+                RuleStage::Attack,
+                "Your own attack",
+                Runs::Attack(Box::new(run)),
+            );
+        }
+        for rule in rules.iter() {
+            for (name, links) in cases::cases(rule.rule) {
+                add(RuleStage::Case, name, Runs::Case(links()));
+            }
+        }
+        if seeds > 0 {
+            add(
+                RuleStage::Seeds,
+                &count(seeds.into(), "random seed"),
+                Runs::Seeds,
+            );
+        }
+        Ok(Self {
+            rules,
+            lines,
+            progress: RuleProgress {
+                steps,
+                seeds_passed: 0,
+                seeds,
+                is_shrinking: false,
+            },
+            line: 0,
+            passed: 0,
+            trial: None,
+            notes: Vec::from_iter(small_quorum_note(&rules)),
+            scripts: 0,
+            commits: 0,
+            view_changes: 0,
+        })
+    }
+
+    #[must_use]
+    pub fn progress(&self) -> &RuleProgress {
+        &self.progress
+    }
+
+    /// Does a few milliseconds of work, or all the shrinking. Returns the outcome once there is one.
+    ///
+    /// # Errors
+    /// If the engine refuses a run.
+    pub fn step(&mut self) -> Result<Option<RuleOutcome>, InputError> {
+        if self.line == self.lines.len() {
+            return Ok(Some(self.pass()));
+        }
+        let Some(trial) = &mut self.trial else {
+            self.begin_trial()?;
+            return Ok(None);
+        };
+        let step = &mut self.progress.steps[self.line];
+        if step.state == RuleStepState::Failed {
+            self.progress.is_shrinking = false;
+            let failure = Box::new(failure::describe(&trial.sim, step)?);
+            return Ok(Some(RuleOutcome::Failed { failure }));
+        }
+        let Some(mut has_passed) = trial.advance() else {
+            return Ok(None);
+        };
+        if let Runs::Attack(attack) = &self.lines[self.line]
+            && !has_passed
+            && defeats_built_in_rules(attack)?
+        {
+            self.notes.push(
+                "Your attack also breaks the built-in rules, so it does not count.".to_owned(),
+            );
+            has_passed = true;
+        }
+        if !has_passed {
+            step.state = RuleStepState::Failed;
+            self.progress.is_shrinking = step.stage != RuleStage::Case;
+            return Ok(None);
+        }
+        let totals = trial.sim.totals();
+        self.commits += totals.commits;
+        self.view_changes += totals.view_changes;
+        self.scripts += u64::from(step.stage == RuleStage::Case);
+        self.progress.seeds_passed += u32::from(step.stage == RuleStage::Seeds);
+        self.passed += 1;
+        self.trial = None;
+        Ok(None)
+    }
+
+    /// Starts the current line's next run, or ends the line.
+    fn begin_trial(&mut self) -> Result<(), InputError> {
+        let (mut run, ending) = match &self.lines[self.line] {
+            Runs::Attack(run) if self.passed == 0 => {
+                (Run::clone(run), Ending::Quiesce(last_tick(run)))
+            }
+            Runs::Case(links) if (self.passed as usize) < links.len() => {
+                (decode(&links[self.passed as usize])?, Ending::Script)
+            }
+            Runs::Seeds if self.passed < self.progress.seeds => {
+                let link = cases::seed_link(&self.rules, self.passed + 1);
+                (decode(&link)?, Ending::Quiesce(cases::SEED_TICKS))
+            }
+            _ => {
+                self.progress.steps[self.line].state = RuleStepState::Passed;
+                (self.line, self.passed) = (self.line + 1, 0);
+                return Ok(());
+            }
+        };
+        run.mutations.written = self.rules;
+        self.progress.steps[self.line].state = RuleStepState::Running;
+        self.trial = Some(Trial::new(run, ending)?);
+        Ok(())
+    }
+
+    fn pass(&self) -> RuleOutcome {
+        let has_attack = matches!(self.lines.first(), Some(Runs::Attack(_)));
+        let summary = format!(
+            "Tried {}{} and {}, with {} and {} in all. That is evidence, not a proof.",
+            if has_attack { "your own attack, " } else { "" },
+            count(self.scripts, "scripted run"),
+            count(self.progress.seeds.into(), "random seed"),
+            count(self.commits, "commit"),
+            count(self.view_changes, "view change"),
+        );
+        RuleOutcome::Passed {
+            summary,
+            notes: self.notes.clone(),
+        }
+    }
+}
+
+/// Where an attack's faults end, unless its story takes longer.
+fn last_tick(attack: &Run) -> u64 {
+    let last_action = attack.acts.last().map_or(0, |it| it.tick.0);
+    match attack.at {
+        Some(at) if at.tick.0 >= last_action.max(1) => at.tick.0,
+        _ => last_action + cases::SEED_TICKS,
+    }
+}
+
+/// Takes the planted bugs out of an attack, and puts `rules` in.
+fn with_only_rules(mut attack: Run, rules: &WrittenRules) -> Result<Run, InputError> {
+    if last_tick(&attack) > ATTACK_TICKS_MAX {
+        let found = count(last_tick(&attack), "tick");
+        return Err(InputError::new(
+            "attack",
+            found,
+            format!("at most {ATTACK_TICKS_MAX} (one hour)"),
+        ));
+    }
+    attack.set_mutations(Mutations::NONE);
+    attack.mutations.written = *rules;
+    attack
+        .acts
+        .retain(|it| !matches!(it.action.verb, Verb::Mutate(..)));
+    let mut story = attack.story.actions().to_vec();
+    for step in &mut story {
+        // The step stays, because later ones count from its trigger.
+        if let Verb::Mutate(_, is_disabled) = &mut step.action.verb {
+            *is_disabled = false;
+        }
+    }
+    // A built-in story's cards would narrate another run.
+    attack.story = Story::custom(story);
+    attack.validate()?;
+    Ok(attack)
+}
+
+/// Some attacks are beyond any rule, such as one that wipes every disk.
+fn defeats_built_in_rules(attack: &Run) -> Result<bool, InputError> {
+    let mut run = attack.clone();
+    run.mutations.written = WrittenRules::NONE;
+    let mut trial = Trial::new(run, Ending::Quiesce(last_tick(attack)))?;
+    loop {
+        if let Some(has_passed) = trial.advance() {
+            return Ok(!has_passed);
+        }
+    }
+}
+
+/// Explains why a `commit` rule can pass with less than a majority.
+fn small_quorum_note(rules: &WrittenRules) -> Option<String> {
+    cases::CLUSTER_SIZES.into_iter().find_map(|replicas| {
+        let acks = rules.acks_needed(1, replicas).filter(|&acks| acks <= replicas / 2)?;
+        let logs = Quorums::of(replicas).view_change;
+        Some(format!(
+            "Your {} rule accepts {acks} of {replicas} acks, which is not a majority. That is safe here: a view \
+             change needs {logs} of the {replicas} logs, so one of them has the op.",
+            RuleName::Commit.name()
+        ))
+    })
+}
