@@ -313,6 +313,7 @@ pub(crate) fn outcome_json(run: &Run, ticks: u32, outcome: &Outcome) -> Value {
         "unfinished_script": outcome.unfinished_script,
         "coverage": outcome.coverage,
         "mutations": outcome.mutations,
+        "written_rules": run.written_rules(),
         "hash": hex(outcome.hash),
         "schedule_hash": hex(outcome.schedule_hash),
         "verdict": verdict_name(outcome.verdict),

@@ -21,6 +21,7 @@ mod outages;
 mod output;
 mod pasted;
 mod released;
+mod rule;
 mod searching;
 #[cfg(unix)]
 mod shells;

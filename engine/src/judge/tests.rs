@@ -126,6 +126,7 @@ fn no_built_in_challenge_is_solved_by_idling_or_cheating() {
             assert!(ruling.reason.contains(what), "{id}: {}", ruling.reason);
         };
         refuses("seed", |run| run.seed += 1);
+        refuses("protocol rules", |run| run.write_rule("log", "0").unwrap());
         refuses("cluster size", |run| run.cluster.replicas += 2);
         refuses("view-change-wait", |run| {
             run.knobs.view_change_wait_ticks += 1

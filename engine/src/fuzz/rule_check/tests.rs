@@ -1,1 +1,354 @@
+//! Tests of written rules in whole runs, and of their check.
 
+use super::*;
+use crate::command::{Flag, RunFlags, real};
+use crate::frame::{diagnosed_frame, view_change_table, violations};
+use crate::fuzz::compare::with_seed;
+use crate::fuzz::rotation::SweepStrategy;
+use crate::fuzz::{Limit, Reaches, ShrinkInput, shrink};
+use crate::ids::{Tick, View};
+use crate::oracle::Invariant;
+use crate::run::Simulation;
+use crate::scenario::ParsedStory;
+use crate::scenario::written::tests::Generator;
+use crate::testing::simulate;
+use crate::trace::{Recorder, Recording};
+
+const RIGHT: &str =
+    "rule-commit=acks.gt.replicas.div.2&rule-new-request=request.gt.last&rule-log=view.then.length";
+
+fn rules(name: &str, expression: &str) -> Run {
+    let mut run = Run::default();
+    run.write_rule(name, expression).unwrap();
+    run
+}
+
+fn check(rules: &Run, attack: Option<&str>, seeds: Option<u32>) -> RuleOutcome {
+    let mut check = RuleCheck::new(rules, attack.map(|it| decode(it).unwrap()), seeds).unwrap();
+    loop {
+        if let Some(outcome) = check.step().unwrap() {
+            return outcome;
+        }
+    }
+}
+
+/// Returns the failure, if any, after checking that it names a decision and that its URL fails with the same hash.
+fn failure(outcome: RuleOutcome) -> Option<RuleFailure> {
+    let RuleOutcome::Failed { failure } = outcome else {
+        return None;
+    };
+    let run = decode(&failure.link).unwrap();
+    let mut sim = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0)).unwrap();
+    sim.advance_to(run.at.unwrap());
+    assert_eq!(Some(sim.hash()), run.expected_hash, "{failure:?}");
+    assert!(
+        sim.verdict().kind.is_failure() && !sim.has_failed(),
+        "{failure:?}"
+    );
+    assert!(
+        failure
+            .decision
+            .as_ref()
+            .is_some_and(|it| it.tick <= failure.tick),
+        "{failure:?}"
+    );
+    Some(*failure)
+}
+
+fn check_table(seeds_of_a_pass: Option<u32>) {
+    let table = include_str!("../../../tests/rules.txt");
+    let lines = Vec::from_iter(
+        table
+            .lines()
+            .filter(|it| !it.is_empty() && !it.starts_with('#')),
+    );
+    assert!(lines.len() > 32);
+    for line in lines {
+        let cells = Vec::from_iter(line.splitn(3, " | "));
+        let (expected, seeds) = match cells[1] {
+            "pass" => (None, seeds_of_a_pass),
+            "case" => (Some(RuleStage::Case), None),
+            _ => (Some(RuleStage::Seeds), None),
+        };
+        let found = failure(check(&rules(cells[0], cells[2]), None, seeds));
+        assert_eq!(
+            found.as_ref().map(|it| it.stage),
+            expected,
+            "{line}: {found:?}"
+        );
+    }
+}
+
+#[test]
+fn wrong_rules_fail_and_right_ones_pass() {
+    check_table(Some(10));
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_right_rules_pass_all_their_seeds() {
+    check_table(None);
+}
+
+#[test]
+fn ci_three_right_rules_pass_a_thousand_seeds_together() {
+    let outcome = check(&decode(&format!("v=1&{RIGHT}")).unwrap(), None, None);
+    assert!(
+        matches!(&outcome, RuleOutcome::Passed { summary, .. } if summary.contains("000 random seeds")),
+        "{outcome:?}"
+    );
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_random_rules_end_in_a_pass_or_a_stated_failure() {
+    let mut outcomes = std::collections::BTreeMap::new();
+    for seed in 0..2_000 {
+        let mut run = Run::default();
+        run.mutations.written.set(Generator::new(seed).rule());
+        let found = failure(check(&run, None, None));
+        *outcomes
+            .entry(found.map_or("passed", |it| it.headline))
+            .or_insert(0) += 1;
+        // Few of them get as far as the seeds, and a URL plays on after the first harm.
+        let mut stormy = decode(&format!("v=1&seed={seed}&faults=swarm-4")).unwrap();
+        stormy.adopt_rules(&run);
+        let mut sim = Simulation::new(stormy, Recorder::new(Recording::Everything, 1_000)).unwrap();
+        sim.advance_ticks(1_000);
+        assert!(!sim.has_failed(), "{}", sim.link());
+        assert_eq!(diagnosed_frame(&sim).frame.tick, Tick(1_000));
+    }
+    assert!(outcomes.len() >= 6, "{outcomes:?}");
+}
+
+#[test]
+fn a_failure_shows_the_logs_and_what_the_rule_gave() {
+    let found = failure(check(&rules("log", "view"), None, None)).unwrap();
+    assert_eq!(found.harm_text, "“plum” was acknowledged, and is lost.");
+    let rows = found.decision.unwrap().rows;
+    let summary = |row: &RuleRow| (row.reads[0].value, row.gives.clone(), row.is_chosen);
+    assert_eq!(
+        [summary(&rows[0]), summary(&rows[1])],
+        [(2, "0".into(), true), (3, "0".into(), false)]
+    );
+    let lost = rows[1].tiles[1].as_ref().unwrap();
+    assert!(rows[0].tiles[1].is_none() && lost.is_lost && lost.text.as_deref() == Some("plum"));
+}
+
+#[test]
+fn the_wrong_one_of_three_rules_is_blamed_with_its_harm() {
+    for (name, expression, harm) in [
+        ("commit", "acks == replicas", RuleHarm::StopsServing),
+        ("commit", "acks > 1", RuleHarm::LostWrite),
+        ("new-request", "request != last", RuleHarm::ExecutedTwice),
+        ("new-request", "request / last > 0", RuleHarm::Arithmetic),
+        ("log", "view, length - commit", RuleHarm::LostWrite),
+    ] {
+        let mut run = decode(&format!("v=1&{RIGHT}")).unwrap();
+        run.write_rule(name, expression).unwrap();
+        let found = failure(check(&run, None, None)).unwrap();
+        assert_eq!(
+            (found.harm, found.decision.unwrap().rule.name()),
+            (harm, name),
+            "{expression}"
+        );
+    }
+}
+
+#[test]
+fn an_attack_is_replayed_without_its_planted_bug_and_shrunk() {
+    let attack = Some(
+        "v=1&mutations=M25&act=5.mutate.M01_50.clog.1to2.5_200.cut.0c0-12_210.send.c0.hi&at=900",
+    );
+    let found = failure(check(&rules("commit", "acks > 0"), attack, None)).unwrap();
+    assert_eq!(
+        (found.stage, found.harm),
+        (RuleStage::Attack, RuleHarm::LostWrite)
+    );
+    assert!(
+        !found.link.contains("clog") && !found.link.contains("mutat"),
+        "{}",
+        found.link
+    );
+    assert!(
+        failure(check(
+            &rules("commit", "2 * acks > replicas"),
+            attack,
+            Some(0)
+        ))
+        .is_none()
+    );
+
+    let story = Some("v=1&story=two-logs&mutations=M06");
+    assert_eq!(
+        failure(check(&rules("log", "len"), story, None))
+            .unwrap()
+            .stage,
+        RuleStage::Attack
+    );
+    assert!(failure(check(&rules("log", "view, len"), story, Some(0))).is_none());
+}
+
+#[test]
+fn a_pass_explains_a_small_quorum_and_an_attack_that_no_rule_survives() {
+    let unsafe_quorums = "v=1&story=m01&replication-quorum=1&view-change-quorum=2";
+    for (run, attack, note) in [
+        (rules("commit", "2 * acks >= replicas"), None, "2 of 4 acks"),
+        (
+            rules("log", "view, len"),
+            Some(unsafe_quorums),
+            "does not count",
+        ),
+    ] {
+        let outcome = check(&run, attack, Some(0));
+        assert!(
+            matches!(&outcome, RuleOutcome::Passed { notes, .. } if notes[0].contains(note)),
+            "{outcome:?}"
+        );
+    }
+}
+
+#[test]
+fn right_rules_decide_as_the_built_in_ones_do() {
+    let mut view_changes = 0;
+    for seed in 0..12 {
+        let url = format!("v=1&seed={seed}&replicas=3&faults=swarm-4");
+        let (built_in, written) = (
+            simulate(&url, 3_000),
+            simulate(&format!("{url}&{RIGHT}"), 3_000),
+        );
+        assert_eq!(built_in.hash(), written.hash(), "{url}");
+        view_changes += written.totals().view_changes;
+    }
+    assert!(view_changes > 12);
+}
+
+#[test]
+fn a_written_rule_replaces_its_planted_bug() {
+    for url in [
+        "story=m01&mutations=M01",
+        "story=retried-payment&mutations=M23",
+        "story=two-logs&mutations=M06",
+    ] {
+        assert!(
+            simulate(&format!("v=1&{url}"), 3_000)
+                .check_invariants()
+                .is_err()
+        );
+        assert_eq!(
+            simulate(&format!("v=1&{url}&{RIGHT}"), 3_000).check_invariants(),
+            Ok(())
+        );
+    }
+}
+
+#[test]
+fn the_commit_rule_decides_retransmission_abdication_and_the_count() {
+    let url =
+        "v=1&load=0&rule-commit=acks.eq.replicas&do=0.warm.1_a0.filter.0to2.Prepare_a0.write.c0";
+    let frame = serde_json::to_value(diagnosed_frame(&simulate(url, 200))).unwrap();
+    assert_eq!(frame["decisions"][0]["compared"]["need"], 3);
+    assert_eq!(frame["decisions"][0]["rule"], "acks == replicas");
+    assert_eq!(frame["written_rules"][0]["key"], "rule-commit");
+    for ending in ["a20.heal_a0.expect-reply.100", "a0.expect-r0-abdicated"] {
+        let sim = simulate(&format!("{url}_{ending}"), 3_000);
+        assert_eq!(
+            sim.story_done(),
+            sim.run().story.actions().len(),
+            "{ending}"
+        );
+    }
+}
+
+#[test]
+fn tables_and_violations_quote_the_rule() {
+    let sim = simulate("v=1&story=two-logs&rule-log=length", 2_000);
+    assert!(
+        violations(&sim)[0]
+            .words
+            .ends_with("Written log rule: “log.length”.")
+    );
+    let table = serde_json::to_value(view_change_table(&sim, View(2))).unwrap();
+    assert_eq!(table["merge"]["basis"], "written-rule");
+    assert_eq!(table["merge"]["winner"], 0);
+    assert_eq!(table["rows"][0]["rank"], "8");
+}
+
+#[test]
+fn shrinking_reseeding_flags_and_sweeps_keep_the_rule() {
+    let link = "v=1&story=m01&rule-commit=true";
+    let run = decode(link).unwrap();
+    let goal = Reaches::violation_of(Invariant::Durability);
+    let input = ShrinkInput {
+        run: &run,
+        goal: &goal,
+        limit: Limit::At(Tick(2_000)),
+        is_over: &|| false,
+    };
+    let mut flags = RunFlags::default();
+    flags.add(Flag::Set, "rule-commit=true");
+    flags.add(Flag::Mutations, "M03");
+    let built = Simulation::builder()
+        .write_rule("commit", "true")
+        .build()
+        .unwrap();
+    let mut runs = vec![
+        shrink(&input, &mut |_| {}).unwrap().run,
+        with_seed(link, &run, 5).unwrap(),
+        built.run().clone(),
+    ];
+    runs.extend((0..100).map(|seed| {
+        flags
+            .to_plan(SweepStrategy::for_seed(seed), seed)
+            .unwrap()
+            .0
+            .run
+    }));
+    for other in runs {
+        assert_eq!(other.written_rules(), run.written_rules());
+    }
+    assert!(
+        flags
+            .identity(crate::scenario::EPOCH)
+            .unwrap()
+            .contains("rule-commit=true")
+    );
+}
+
+#[test]
+fn configured_quorums_and_real_processes_refuse_a_rule() {
+    let error = decode("v=1&rule-commit=true&view-change-quorum=3").unwrap_err();
+    assert_eq!(error.found, "combined with view-change-quorum");
+    let refusal = real::fit(&mut rules("log", "view")).unwrap_err();
+    assert_eq!(
+        refusal,
+        "rule-log: only the simulator supports a written rule"
+    );
+}
+
+#[test]
+fn a_story_can_carry_a_rule_and_ask_for_one() {
+    for (line, start) in [
+        ("Write: log", Some("log.length")),
+        ("**Write:** New request.", Some("true")),
+        (
+            "Write: commit, from `2*acks > replicas*2`",
+            Some("2 * acks > replicas * 2"),
+        ),
+        ("Write: log entries go to disk", None),
+        ("Write: log, from memory", None),
+    ] {
+        let text = format!(
+            "# T\n\nSettings: `rule-log=view.then.length`\n\n## One\n\n    1.warm.1\n\nText.\n\n{line}\n"
+        );
+        let (story, staging) = ParsedStory::read_staged(&text).unwrap();
+        assert_eq!(story.run.written_rules()[0].text, "(log.view, log.length)");
+        let staging = serde_json::to_value(staging).unwrap();
+        assert_eq!(
+            staging["marked"][0]["write"]["start"].as_str(),
+            start,
+            "{line}"
+        );
+        assert_eq!(story.cards[0].text.contains("Write"), start.is_none());
+    }
+}
