@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { axisValues } from "../pure/analysis/axis.js";
 import { columnsOf } from "../pure/analysis/charts.js";
-import { faultPhaseTicks, fuzzedRun, groupFailures, sweepCommand, sweepText } from "../pure/analysis/fuzzing.js";
+import { faultPhaseTicks, fuzzedRun, groupFailures, survivalText, sweepCommand, sweepText } from "../pure/analysis/fuzzing.js";
 import { answerOf } from "../pure/analysis/probability.js";
 import { squaresOf } from "../pure/bugs/field.js";
 
@@ -23,6 +23,11 @@ test("fuzzing keeps the cluster, its disabled rules and the user's actions", () 
 test("the fault phase outlasts the last action", () => {
   const lengths = ["v=1", "v=1&act=9.crash.0", "v=1&act=9.crash.0_5000.heal"].map((run) => faultPhaseTicks(run, 4000));
   assert.deepEqual(lengths, [4000, 4000, 6000]);
+});
+
+test("a seed that passed with lost data is not said to have survived", () => {
+  const text = survivalText({ crashes: 6, view_changes: 0, commits: 9, seeds_with_loss: 1, seeds_stalled: 0 }, 2, 0);
+  assert.match(text, /^2 seeds went through 6 crashes, .* In 1 seed, faults destroyed/);
 });
 
 test("failures are named as failures, and later findings move no row", () => {

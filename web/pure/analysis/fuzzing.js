@@ -124,7 +124,8 @@ export function survivalText(survival, passed, actions) {
     disk_faults > 0 ? counted(disk_faults, "disk fault") : "",
     lost_packets > 0 ? counted(lost_packets, "lost packet") : "",
   ].filter(Boolean);
-  const ordeal = faults.length > 0 ? `survived ${listText(faults)}` : "had no crash, disk fault or lost packet";
+  const verb = seeds_with_loss + seeds_stalled > 0 ? "went through" : "survived";
+  const ordeal = faults.length > 0 ? `${verb} ${listText(faults)}` : "had no crash, disk fault or lost packet";
   const work = `${counted(survival.view_changes, "view change")} and ${counted(survival.commits, "commit")}`;
   const hasSkipped = actions > 0 && skipped_actions > 0;
   const sentences = [

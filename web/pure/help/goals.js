@@ -16,19 +16,19 @@ export const GOALS = [
   {
     id: "new-primary",
     title: "replace the primary",
-    hint: ({ diagnosis }) => `Backups vote for a new view when the heartbeats stop. Crash R${diagnosis.primary}, and wait.`,
+    hint: ({ diagnosis }) => `Backups vote when the heartbeats stop. Crash R${diagnosis.primary}, and wait.`,
     lesson: "That was a view change. The new primary built its log from the logs of a quorum.",
   },
   {
     id: "two-primaries",
     title: "have two primaries at once",
-    hint: ({ diagnosis }) => `R${diagnosis.primary} must stay up, and not hear of the next view. Partition it from the others.`,
+    hint: ({ diagnosis }) => `R${diagnosis.primary} must stay up, and not hear of the next view. Try Partition.`,
     lesson: "They were primaries of different views. A primary commits only with a quorum in its own view.",
   },
   {
     id: "stall",
     title: "stall it without a crash",
-    hint: () => "Keep a request waiting for 10 s with no commit, while every replica is up. What if no side has a quorum?",
+    hint: () => "Stop all commits for 10 s while a request waits. What if no side has a quorum?",
     lesson: "Running is not enough. A commit needs a client, a primary and a quorum that can work together.",
   },
   {
@@ -50,14 +50,14 @@ function truncationHint({ diagnosis, data }) {
   const pending = data.writes.filter(({ state, text }) => state === "pending" && text !== null);
   const stranded = pending.findLast(({ entry }) => entry && diagnosis.stale_primaries.includes(entry.primary));
   if (stranded) return `Your “${stranded.text}” is on a stale primary, which cannot commit it. What if you heal?`;
-  return `Partition R${diagnosis.primary} and your client from the rest, and send a word. Heal once there is a new primary.`;
+  return `Partition R${diagnosis.primary} and your client from the rest, and send a word. Heal after the failover.`;
 }
 
 /** @param {GoalText} goal @param {Frame} frame @returns {string} what pressing the goal shows */
 export function hintOf({ id, hint, lesson }, frame) {
   if (frame.goals.includes(id)) return lesson;
   const { members } = frame.membership;
-  if (id !== "stall" && members.length < 3) return "This cluster cannot spare a replica. Choose at least 3 in Settings.";
+  if (id !== "stall" && members.length < 3) return "This cluster cannot spare a replica. Settings can add more.";
   const down = members.find((member) => !frame.replicas[member].up);
   const needsAllUp = id !== "new-primary" && id !== "state-transfer";
   return needsAllUp && down !== undefined ? `Restart R${down} first. ${hint(frame)}` : hint(frame);

@@ -83,5 +83,5 @@ test("hints follow the run", () => {
     );
   assert.match(hint("truncation", 900, { act: "151.cut.0c0-12_151.send.c0.hi" }), /“hi” is on a stale primary/);
   assert.match(hint("two-primaries", 900, { act: "100.crash.0" }), /^Restart R0 first\. R1 must stay up/);
-  assert.match(hint("two-primaries", 10, { replicas: 2 }), /at least 3/);
+  assert.match(hint("two-primaries", 10, { replicas: 2 }), /cannot spare a replica/);
 });

@@ -1,0 +1,94 @@
+/** “Try this”: every goal is reached through visible controls, and Undo, Reset and rewinding take it back. */
+
+import { after } from "node:test";
+import { freePlayLink } from "../../pure/new-run.js";
+import { FREE_PLAY_SEED } from "../../pure/routes.js";
+import { sized, sweep, test } from "../../test/soak.mjs";
+import { isClean } from "../axe.mjs";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+const site = await openSite();
+after(() => site.close());
+
+const FREE = freePlayLink(FREE_PLAY_SEED);
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
+const WAYS = [
+  ["mouse", {}, (control) => control.click()],
+  ["touch", PHONE, (control) => control.tap()],
+  ["keyboard", {}, (control) => control.press("Enter")],
+];
+
+for (const [way, options, use] of WAYS.slice(0, sized(1, WAYS.length))) {
+  sweep(`by ${way}, every goal is reached, and Undo takes it back`, async () => {
+    const person = await Person.calm(site, options);
+    const { page } = person;
+    const press = async (...controls) => {
+      for (const control of controls) await use(typeof control === "string" ? person.button(control) : control);
+    };
+    const play = async (ticks) => {
+      const { tick } = await person.place();
+      await press("Play");
+      await page.waitForFunction((end) => document.querySelector("vsr-app").tick >= end, tick + ticks);
+      await press("Pause");
+    };
+    const see = async (name) => {
+      if (way === "touch") await press(person.button(/^Try this/));
+      await person.button(name).waitFor();
+      if (way === "touch") await press("Close");
+    };
+    const reachAndUndo = async (title, ticks) => {
+      await see(`Goal: ${title}`);
+      await play(ticks);
+      await see(`Reached: ${title}`);
+      await press(person.button(/^Undo/));
+      await see(`Goal: ${title}`);
+    };
+    await person.open(`${FREE}&at=100`, "?speed=10");
+
+    await press("Crash", person.replica(0));
+    await reachAndUndo("replace the primary", 700);
+
+    await press("Partition", person.replica(0), "Apply partition");
+    await reachAndUndo("have two primaries at once", 800);
+
+    await press("Partition", person.replica(0), "Add side", person.replica(1), "Apply partition");
+    await reachAndUndo("stall it without a crash", 1200);
+
+    await press("Crash", person.replica(2));
+    await play(1500);
+    await press("Heal");
+    await reachAndUndo("make a backup need a snapshot", 300);
+    await press(person.button(/^Undo/));
+    await person.at(100);
+
+    await press("Partition", person.replica(0), person.button(/^Your client/), "Apply partition");
+    await page.getByRole("textbox", { name: "Message", exact: true }).pressSequentially("hi");
+    await press("Send");
+    await play(700);
+    await press("Heal");
+    await reachAndUndo("get your write truncated", 300);
+    await person.close();
+  });
+}
+
+test("goals come with a URL, follow the playhead, give hints, and go with Reset", async () => {
+  const person = await Person.calm(site, PHONE);
+  const { page } = person;
+  await person.open(`${FREE}&act=151.cut.0c0-12_151.send.c0.hi&at=800`);
+  const line = person.button("Try this (2 of 5 done): stall it without a crash");
+  await line.tap();
+  await person.button("Goal: get your write truncated").tap();
+  const hint = page.getByText("Your “hi” is on a stale primary");
+  await hint.waitFor();
+  await isClean(person, "Try this", { part: "vsr-try-this" });
+  await page.keyboard.press("Escape");
+  await hint.waitFor({ state: "hidden" });
+  await person.seconds(-2);
+  await person.button("Try this: replace the primary").waitFor();
+  await person.seconds(2);
+  await line.waitFor();
+  await person.button("Reset").tap();
+  await person.button("Try this: replace the primary").waitFor();
+  await person.close();
+});
