@@ -3,8 +3,8 @@
 //! All streams derive from the run's seed, and an action or a disabled feature never shifts another
 //! consumer's draws. Never draw a `usize` or use `std`'s float functions: both differ between targets.
 
+use rand_xoshiro::Xoshiro256PlusPlus;
 use rand_xoshiro::rand_core::{Rng as _, SeedableRng};
-use rand_xoshiro::{SplitMix64, Xoshiro256PlusPlus};
 
 use crate::digest::mix;
 
@@ -371,25 +371,26 @@ fn stream_seed(child_seed: u64, purpose: Purpose, key: [u64; 2]) -> u64 {
 /// Computes a stream's first output directly. It depends on only two of xoshiro's four state words.
 #[inline]
 fn first_draw(seed: u64) -> u64 {
-    let word = |index: u64| {
-        let before = seed.wrapping_add(index.wrapping_mul(SPLIT_MIX_STEP));
-        SplitMix64::from_seed(before.to_le_bytes()).next_u64()
-    };
-    let (first, last) = (word(0), word(3));
+    let (first, last) = (split_mix(seed, 0), split_mix(seed, 3));
     first.wrapping_add(last).rotate_left(23).wrapping_add(first)
 }
 
-/// The increment of SplitMix64's state per output.
-const SPLIT_MIX_STEP: u64 = 0x9E37_79B9_7F4A_7C15;
+/// Output number `index` of SplitMix64. The library's generator cannot skip ahead, and is not inlined into wasm.
+#[inline]
+fn split_mix(seed: u64, index: u64) -> u64 {
+    let mut word = seed.wrapping_add((index + 1).wrapping_mul(0x9E37_79B9_7F4A_7C15));
+    word = (word ^ (word >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
+    word = (word ^ (word >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
+    word ^ (word >> 31)
+}
 
 /// A faster equivalent of `seed_from_u64` that fills the state word by word. Most streams are used
 /// for a single draw, so seeding dominates their cost.
 fn seeded(seed: u64) -> Xoshiro256PlusPlus {
-    let mut words = SplitMix64::from_seed(seed.to_le_bytes());
     let mut bytes = [0; 32];
     let (pieces, _) = bytes.as_chunks_mut::<8>();
-    for piece in pieces {
-        *piece = words.next_u64().to_le_bytes();
+    for (index, piece) in (0..).zip(pieces) {
+        *piece = split_mix(seed, index).to_le_bytes();
     }
     Xoshiro256PlusPlus::from_seed(bytes)
 }

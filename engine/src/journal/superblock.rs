@@ -40,9 +40,11 @@ pub fn open_superblock(
         .ok_or(SuperblockError::QuorumLost)
 }
 
-fn count_equal_copies(copies: &[Sector<Rc<Superblock>>], superblock: &Superblock) -> usize {
+fn count_equal_copies(copies: &[Sector<Rc<Superblock>>], superblock: &Rc<Superblock>) -> usize {
     let readable = copies.iter().filter_map(|copy| copy.as_ref().block());
-    readable.filter(|copy| copy.as_ref() == superblock).count()
+    readable
+        .filter(|&copy| Rc::ptr_eq(copy, superblock) || copy == superblock)
+        .count()
 }
 
 /// Returns the order in which to overwrite the superblock copies: those that differ from `opened`

@@ -344,6 +344,9 @@ impl Simulator {
                 self.cluster.drain_outbox(replica);
             }
         }
+        if self.clients.outbox.is_empty() {
+            return;
+        }
         for outgoing in self.clients.outbox.drain(..) {
             self.cluster.send(outgoing);
         }

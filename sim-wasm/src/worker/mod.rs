@@ -13,7 +13,7 @@ mod sweep;
 use engine::bindings::job::Report;
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
-use web_sys::{DedicatedWorkerGlobalScope, MessageEvent, WorkerGlobalScope};
+use web_sys::{DedicatedWorkerGlobalScope, MessageEvent, Performance, WorkerGlobalScope};
 
 use protocol::JobRequest;
 
@@ -82,6 +82,8 @@ impl Runner {
         milliseconds: f64,
         emit: &mut dyn FnMut(&Report),
     ) -> Result<bool, JsError> {
+        let clock = clock();
+        let now = || clock.as_ref().map_or(0.0, Performance::now);
         let end = now() + milliseconds;
         loop {
             let is_over = self.job.step(emit)?;
@@ -135,12 +137,16 @@ fn to_js(report: &Report) -> Result<JsValue, serde_wasm_bindgen::Error> {
 
 /// `performance.now()` of the worker or window.
 fn now() -> f64 {
+    clock().map_or(0.0, |clock| clock.now())
+}
+
+/// Slow outside a worker, where the test for one throws an exception.
+fn clock() -> Option<Performance> {
     let global = js_sys::global();
-    let clock = match global.dyn_ref::<WorkerGlobalScope>() {
+    match global.dyn_ref::<WorkerGlobalScope>() {
         Some(scope) => scope.performance(),
         None => global
             .dyn_ref::<web_sys::Window>()
             .and_then(web_sys::Window::performance),
-    };
-    clock.map_or(0.0, |clock| clock.now())
+    }
 }

@@ -175,6 +175,9 @@ impl Handovers {
         (known, sizes, damaged): (&Configurations, Sizes, &DamagedOps),
         report: &mut Report,
     ) {
+        if self.unchecked.is_empty() {
+            return;
+        }
         let Some(disks) = view.logs.synced_disks() else {
             return self.unchecked.clear();
         };

@@ -82,6 +82,9 @@ impl NoGaps {
     /// Checks that each out-of-sequence op of this tick directly follows a loaded checkpoint. Skips
     /// replicas that have since gone down, because their loaded checkpoint is no longer known.
     pub(in crate::oracle) fn check_jumps(&mut self, members: &[MemberView], report: &mut Report) {
+        if self.jumps.is_empty() {
+            return;
+        }
         for jump in self.jumps.drain(..) {
             let member = members
                 .iter()
