@@ -22,7 +22,7 @@ pub(crate) const EPOCHS: &str = "v";
 /// The staging folder in `dist/`, so that a failed build leaves the previous site intact.
 const STAGE: &str = ".stage";
 
-/// The crates that become wasm modules. They are built together, so the engine compiles once.
+/// The crates that become wasm modules. They give the engine's dependencies the same features, so it compiles once.
 const MODULES: [&str; 2] = ["sim-wasm", "story-wasm"];
 
 const JOBS_MIN: usize = 6;
@@ -34,8 +34,8 @@ const JOBS_MIN: usize = 6;
 /// compiler's queue. While workers fill that queue with hot functions, the page would freeze.
 const RELEASE_FLAGS: [&str; 9] = [
     // Inline less than the default: browsers inline hot calls themselves.
-    "-Cllvm-args=-inline-threshold=50",
-    "-Cllvm-args=-inlinehint-threshold=150",
+    "-Cllvm-args=-inline-threshold=110",
+    "-Cllvm-args=-inlinehint-threshold=325",
     "-Cllvm-args=-inlinecold-threshold=0",
     "-Cllvm-args=-inline-cold-callsite-threshold=0",
     // Copy structs with loads and stores, since `memory.copy` is slow for a few bytes.
@@ -200,21 +200,30 @@ fn compile(project: &Project, profile: Profile) -> Result<PathBuf, Failure> {
         Profile::Release => "wasm",
         Profile::Incremental | Profile::Debug => "wasm-incremental",
     };
-    let mut command = cargo::in_workspace(project);
-    command.args(["build", "--locked"]);
-    // With only two jobs, cargo starts the engine last, and its single thread then runs alone.
-    let jobs = thread::available_parallelism().map_or(JOBS_MIN, |cores| cores.get().max(JOBS_MIN));
-    if env::var_os("CARGO_BUILD_JOBS").is_none() {
-        command.arg(format!("--jobs={jobs}"));
+    for module in MODULES {
+        let mut command = cargo::in_workspace(project);
+        // Cargo skips LTO for a crate that is also built as an rlib.
+        command.args([
+            "rustc",
+            "--locked",
+            "--crate-type=cdylib",
+            "--package",
+            module,
+        ]);
+        // With only two jobs, cargo starts the engine last, and its single thread then runs alone.
+        let jobs =
+            thread::available_parallelism().map_or(JOBS_MIN, |cores| cores.get().max(JOBS_MIN));
+        if env::var_os("CARGO_BUILD_JOBS").is_none() {
+            command.arg(format!("--jobs={jobs}"));
+        }
+        command.args(["--target", WASM_TARGET, "--profile", name]);
+        command.arg("--target-dir").arg(project.target());
+        if profile == Profile::Release {
+            let given = env::var("RUSTFLAGS").unwrap_or_default();
+            command.env("RUSTFLAGS", format!("{} {given}", RELEASE_FLAGS.join(" ")));
+        }
+        process::run("compiling the engine", &mut command)?;
     }
-    command.args(MODULES.map(|name| format!("--package={name}")));
-    command.args(["--target", WASM_TARGET, "--profile", name]);
-    command.arg("--target-dir").arg(project.target());
-    if profile == Profile::Release {
-        let given = env::var("RUSTFLAGS").unwrap_or_default();
-        command.env("RUSTFLAGS", format!("{} {given}", RELEASE_FLAGS.join(" ")));
-    }
-    process::run("compiling the engine", &mut command)?;
     Ok(project.target().join(WASM_TARGET).join(name))
 }
 
