@@ -187,7 +187,8 @@ test("a long narration is shown whole, in a box as high as a short one's", async
     for (const [width, height] of [[1280, 720], [900, 700], [844, 390], [360, 640]]) {
       await person.page.setViewportSize({ width, height });
       await person.page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
-      const hidden = await person.page.locator("vsr-narration .text").evaluate((text) => text.scrollHeight - text.clientHeight);
+      const texts = person.page.locator("vsr-narration .text, vsr-narration .line:empty");
+      const hidden = await texts.evaluate((text) => text.scrollHeight - text.clientHeight);
       assert.ok(hidden <= 3, `${width} px: ${hidden} px are hidden`);
       heights.push((await boxOf(person.page.locator("vsr-narration"))).height);
     }

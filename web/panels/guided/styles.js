@@ -375,6 +375,8 @@ export const guidedStyles = css`
     grid-template-columns: 27% 18% minmax(0, 1fr);
     .guided-picture:has(.guided-decision) {
       grid-row-end: status;
+      /* The empty status row would take the presses on the panel's lower end. */
+      z-index: 1;
     }
   }
   .upright .guided-decision {
