@@ -125,7 +125,7 @@ export const stageStyles = css`
       display: none;
     }
   }
-  .own-client[inert] {
+  .own-client[inert] > * {
     opacity: 0.4;
   }
   .own-client [aria-busy="true"] {

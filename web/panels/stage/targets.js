@@ -10,7 +10,7 @@ import { visibleLinks } from "../../pure/stage/draw-network.js";
 import { curveOf, curvePath, placeOf, pointOn, round } from "../../pure/stage/geometry.js";
 import { regionOf } from "../../pure/stage/regions.js";
 import { isClient, nodeLabel, nodeNames, quorumsBySide, sideOf } from "../../pure/stage/sides.js";
-import { TOUCH_SIZE, targetSize } from "../../pure/stage/stage-motion.js";
+import { nodeNear, TOUCH_SIZE, targetSize } from "../../pure/stage/stage-motion.js";
 import { clusterOf } from "../../pure/share/still.js";
 import { markedViolations } from "../../pure/violations.js";
 import { wireOf, wireWords } from "../../pure/wires.js";
@@ -57,9 +57,10 @@ function selectedNodes(selection) {
 /**
  * @param {{ replica: number, label: string, event: number | null, box: { left: number, top: number, right: number, bottom: number } }} decision
  * @param {boolean} isTabStop
+ * @param {boolean} isPhone
  */
-export function decisionTarget({ replica, label, event, box }, isTabStop) {
-  const height = Math.max(24, box.bottom - box.top);
+export function decisionTarget({ replica, label, event, box }, isTabStop, isPhone) {
+  const height = Math.max(isPhone ? TOUCH_SIZE : 24, box.bottom - box.top);
   return svg`<rect class="decision" role="button" tabindex=${isTabStop ? 0 : -1} aria-label="R${replica}: ${label}"
     data-decider=${replica} data-event=${event ?? nothing} rx="12"
     x=${round(box.left)} y=${round((box.top + box.bottom - height) / 2)} width=${round(box.right - box.left)} height=${height}/>`;
@@ -109,10 +110,11 @@ function linkButtons(frame, layout, selection) {
     ({ a, b }) => {
       const curve = curveOf(layout, a, b);
       const middle = pointOn(curve, 0.5);
+      const isClear = isRoomy && nodeNear(layout, middle, 12) === undefined;
       const faults = [wireWords(wireOf(frame, a, b)), wireWords(wireOf(frame, b, a))].filter(Boolean).join("; ");
       return svg`<g class="link" role="button" tabindex="0" data-link="${a}-${b}" aria-label="Link ${nodeLabel(a)}–${nodeLabel(b)}${faults && `: ${faults}`}"
           aria-pressed=${selection.kind === "wire" && selection.a === a && selection.b === b}>
-        <path d=${curvePath(curve)}/><circle cx=${round(middle.x)} cy=${round(middle.y)} r=${isRoomy ? TOUCH_SIZE / 2 : 12} />
+        <path d=${curvePath(curve)}/><circle cx=${round(middle.x)} cy=${round(middle.y)} r=${isClear ? TOUCH_SIZE / 2 : 12} />
       </g>`;
     },
   );

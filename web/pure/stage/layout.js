@@ -45,6 +45,8 @@ const RADIUS = { min: 7, legible: 10, max: 50 };
 const LOG_GAP = 5;
 /** The width of a side from which two replicas stand next to each other. */
 const PAIR_WIDTH = 290;
+/** A narrower side has no room for two logs next to each other. */
+const RING_WIDTH = 165;
 
 /** A strip has room for the label of an op that the reader is told about. @type {(width: number, radius: number) => LogSize} */
 const stripSize = (width, radius) => ({ width: 8 * (width + 2) + 2, height: 18, cell: { width, height: 10 }, gap: 2, radius });
@@ -107,7 +109,7 @@ function search(size, replicaCount, clientCount, split) {
   const [replicas, clients] = [nodeNames(replicaCount), nodeNames(clientCount, "c")];
   const plain = hasStrips && !hasOwnClient ? STRIPS : LOG_SIZES;
   const sizes = isGuided && !hasOwnClient ? TILE_SIZES : plain;
-  layout.keepsShape = sizes === LOG_SIZES;
+  layout.keepsShape = sizes === LOG_SIZES && (size.width > PHONE_WIDTH || replicaCount <= 5);
   if (split) placeSides(layout, area, clients, split, sizes);
   else placeRing(layout, area, replicas, clients, sizes);
   return layout;
@@ -310,7 +312,7 @@ function arrange(box, count, radius, log, layout) {
       );
     }
   }
-  const hasRoomForRing = count === 2 || layout.width > PHONE_WIDTH;
+  const hasRoomForRing = count === 2 || box.width >= RING_WIDTH;
   const isFixed = layout.keepsShape && hasRoomForRing && radius > RADIUS.legible;
   const pairColumns = box.width < PAIR_WIDTH ? 1 : 2;
   // A ring of two is a column.

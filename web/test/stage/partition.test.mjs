@@ -69,6 +69,7 @@ test("sides do not swap when one outgrows the other, or after a rewind", () => {
 test("on a phone, five replicas and their clients have targets of 44 px that do not touch", () => {
   for (const text of ["", "0|1234", "0c0|1234", "04|123", "04c0|123c1"]) {
     const layout = layoutOf({ width: 390, height: 422, ...OWN }, 5, 2, splitFrom(text));
+    assert.ok(layout.radius >= 22, `${text}: a radius of ${layout.radius}`);
     const boxes = [];
     for (const [node, centre] of Object.entries(layout.nodes)) {
       const { x, y } = targetSize(layout, node);
