@@ -436,6 +436,8 @@ export type Decision = {
   is_open: boolean,
   /** Whether it is part of serving generated load, or of any view change. */
   is_routine: boolean,
+  /** The expression, if a written rule decides. */
+  rule?: string,
 };
 
 /** In order of importance. */
@@ -513,6 +515,8 @@ export type DiagnosedFrame = {
   truncated: Array<TruncatedEntry>,
   /** What its replicas are counting or have just decided, the most important first. */
   decisions: Array<Decision>,
+  /** The expressions that decide in place of built-in rules. */
+  written_rules?: Array<WrittenRule>,
   /** The client that sends only what the user types. */
   own_client: ClientId | null,
   /** The goals of free play that the user has reached in the selected group, oldest first. */
@@ -706,6 +710,8 @@ export type EventDetail = {
   source: SourceLine,
   /** The code of that rule itself. For the event of a disabled rule, `source` is the planted bug. */
   rule_source: SourceLine | null,
+  /** The written rule that decided. The built-in rule and its code then did not. */
+  written_rule?: WrittenRule,
 };
 
 export type ExperimentCell = {
@@ -1314,6 +1320,8 @@ export type MarkedCard = {
   marks?: NamedMarks,
   /** The replica that the reader decides for. */
   decider?: number,
+  /** The rule that the reader writes in this card. */
+  write?: WriteStep,
 };
 
 /** The members of one consensus group, and any change of them. */
@@ -1338,7 +1346,8 @@ export type MergeBasis = "latest-view"
   | "surviving-prefix"
   | "longest-log"
   | "last-entry"
-  | "own-log";
+  | "own-log"
+  | "written-rule";
 
 export type MergeFrame = {
   outcome: MergeOutcome,
@@ -1838,6 +1847,24 @@ export type ParsedLink = {
   start: string,
   /** The run without any script. It spells out the settings that a story implies. */
   settings: string,
+  written_rules?: Array<WrittenRule>,
+};
+
+export type ParsedRule = {
+  "kind": "rule",
+  /** The standard spelling. */
+  text: string,
+  /** The value of the rule's URL key. */
+  value: string,
+}
+  | {
+  "kind": "error",
+  message: string,
+  /** In UTF-16 code units. The range is empty where something is missing. */
+  start: number,
+  end: number,
+  /** A replacement for the range. */
+  suggestion: string | null,
 };
 
 /** How the two sides of a random network partition are chosen. */
@@ -2198,6 +2225,15 @@ export type Report = {
   results: Array<CaseResult>,
 }
   | {
+  "kind": "rule-progress",
+  progress: RuleProgress,
+}
+  | {
+  "kind": "rule-checked",
+  progress: RuleProgress,
+  outcome: RuleOutcome,
+}
+  | {
   "kind": "refused",
   text: string,
 }
@@ -2261,10 +2297,145 @@ export type Row = {
   waited_ticks: number | null,
 };
 
+/** The decision that led to a failure. */
+export type RuleDecision = {
+  rule: RuleName,
+  /** The expression. */
+  text: string,
+  tick: Tick,
+  replica: ReplicaId,
+  situation: string,
+  conclusion: string,
+  /** The columns of the tiles. */
+  ops: Array<Op>,
+  /** One for each log, or a single one for the other rules. */
+  rows: Array<RuleRow>,
+};
+
 export type RuleEntry = {
   id: MutationId,
   topic: string,
   name: string,
+};
+
+export type RuleFailure = {
+  stage: RuleStage,
+  seed: number | null,
+  /** Names the run. */
+  title: string,
+  harm: RuleHarm,
+  headline: string,
+  harm_text: string,
+  invariant: string | null,
+  /** The shrunk run with the rules, at the tick of the harm. */
+  link: string,
+  tick: Tick,
+  /** Its actions in words. */
+  steps: Array<string>,
+  decision: RuleDecision | null,
+};
+
+export type RuleHarm = "lost-write"
+  | "executed-twice"
+  | "unsafe"
+  | "stops-serving"
+  | "arithmetic";
+
+/** A rule that can be written. */
+export type RuleInfo = {
+  name: RuleName,
+  /** Its URL key. */
+  key: string,
+  question: string,
+  /** The start of a sentence that the expression completes. */
+  lead: string,
+  note: string,
+  names: Array<RuleInput>,
+  /** The operators and digits that deserve a button. */
+  symbols: Array<string>,
+  /** The wrong expression to start from. */
+  start: string,
+  /** The planted bugs that the rule fixes. */
+  mutations: Array<MutationId>,
+  hints: Array<string>,
+  /** One right expression. No check reads it. */
+  answer: string,
+  /** The names of its scripted cases. */
+  cases: Array<string>,
+  seeds: number,
+  length_max: number,
+};
+
+export type RuleInput = {
+  name: string,
+  meaning: string,
+};
+
+/** A decision that a written rule can make. */
+export type RuleName = "commit"
+  | "new-request"
+  | "log";
+
+export type RuleOutcome = {
+  "kind": "passed",
+  summary: string,
+  notes: Array<string>,
+}
+  | {
+  "kind": "failed",
+  failure: RuleFailure,
+};
+
+export type RuleProgress = {
+  steps: Array<RuleStep>,
+  /** Seeds run in order, from 1. */
+  seeds_passed: number,
+  seeds: number,
+  is_shrinking: boolean,
+};
+
+export type RuleRead = {
+  name: string,
+  value: number,
+  is_used: boolean,
+};
+
+/** One evaluation of a rule. */
+export type RuleRow = {
+  replica: ReplicaId,
+  /** Every name that the rule could read. */
+  reads: Array<RuleRead>,
+  gives: string,
+  is_chosen: boolean,
+  /** One for each column. Null beyond the log's end. */
+  tiles: Array<RuleTile | null>,
+};
+
+export type RuleStage = "attack"
+  | "case"
+  | "seeds";
+
+/** One line of the checklist. */
+export type RuleStep = {
+  stage: RuleStage,
+  name: string,
+  state: RuleStepState,
+};
+
+export type RuleStepState = "waiting"
+  | "running"
+  | "passed"
+  | "failed";
+
+export type RuleTile = {
+  op: Op,
+  /** Null if no DoViewChange lists the entry. */
+  view: View | null,
+  /** The message, if a script wrote it. */
+  text: string | null,
+  /** As far as its replica knows. */
+  is_committed: boolean,
+  is_lost: boolean,
 };
 
 /** The verdict on an attempt. */
@@ -2407,6 +2578,8 @@ export type SenderRow = {
   is_trusted: boolean,
   /** One per column. Empty if no DoViewChange has arrived. */
   cells: Array<SenderCell>,
+  /** What a written rule gives for this log. */
+  rank?: string,
 };
 
 /** Everything in the selected group that overlaps a range of ticks, oldest first. Unstable. */
@@ -2629,7 +2802,7 @@ export type Staging = {
   questions: Array<StoryQuestion>,
   /** The answers that have their own actions and cards. */
   alternatives?: Array<StoryAlternative>,
-  /** The cards that have a `Subject:`, `Marks:` or `Decider:` line, in order. */
+  /** The cards that have a `Subject:`, `Marks:`, `Decider:` or `Write:` line, in order. */
   marked: Array<MarkedCard>,
   /** The story's `Terms:`. Without them, the page takes them from the cards that name no marks. */
   terms?: Array<StoryTerm>,
@@ -2735,7 +2908,7 @@ export type StoryDocument = {
   questions: Array<StoryQuestion>,
   /** The answers that have their own actions and cards. */
   alternatives?: Array<StoryAlternative>,
-  /** The cards that have a `Subject:`, `Marks:` or `Decider:` line, in order. */
+  /** The cards that have a `Subject:`, `Marks:`, `Decider:` or `Write:` line, in order. */
   marked: Array<MarkedCard>,
   /** The story's `Terms:`. Without them, the page takes them from the cards that name no marks. */
   terms?: Array<StoryTerm>,
@@ -3274,6 +3447,8 @@ export type ViewChangeTable = {
   by_rule: MergeFrame | null,
   /** The codes of the disabled rules that make the difference. */
   mutations: Array<string>,
+  /** The expression, if a written rule ranks the logs. */
+  rule?: string,
 };
 
 /** A view number, taken apart. */
@@ -3411,3 +3586,19 @@ export type WriteStage = "queued"
   | "acknowledged"
   | "lost"
   | "unknown";
+
+/** The rule that a card asks for. */
+export type WriteStep = {
+  rule: RuleName,
+  /** The expression that the editor starts with. */
+  start: string,
+};
+
+/** A run's written rule, for display. Unstable. */
+export type WrittenRule = {
+  name: RuleName,
+  key: string,
+  text: string,
+  /** The decision and the expression. */
+  sentence: string,
+};
