@@ -33,6 +33,26 @@ export const takesScreenshots = Boolean(process.env.VSR_SCREENSHOTS);
 
 /** Benchmarks and the golden table use this harness too, but keep Chromium's defaults. */
 const isTest = process.argv[1]?.endsWith(".test.mjs");
+const disabledFeatures = [
+  // Each context would load the address bar's popups, which costs more than loading the page.
+  "WebUIOmniboxPopup",
+  "WebUIOmniboxAimPopup",
+  "PreloadTopChromeWebUI",
+  // Chromium reads only the last list, so this one repeats what the tests need of Playwright's.
+  "AimEnabled",
+  "AvoidCorsURLLoaderRestartOnRedirect",
+  "AvoidUnnecessaryBeforeUnloadCheckSync",
+  "DestroyProfileOnBrowserClose",
+  "HttpsFirstBalancedModeAutoEnable",
+  "HttpsUpgrades",
+  "LensOverlay",
+  "MediaRouter",
+  "NetworkTimeServiceQuerying",
+  "OptimizationHints",
+  "PaintHolding",
+  "PreconnectToSearch",
+  "ThirdPartyStoragePartitioning",
+];
 const testFlags = [
   // Most pages live for a second, which is too short for the optimising wasm compiler to pay off.
   "--js-flags=--wasm-tiering-budget=500000000",
@@ -69,7 +89,8 @@ export async function openSite(options) {
   const server = await serve(options);
   // Chromium refuses to start its sandbox as root.
   const chromiumSandbox = process.getuid?.() !== 0;
-  const launch = () => chromium.launch({ executablePath: findChromium(), args: [...quietFlags, ...(isTest ? testFlags : [])], chromiumSandbox });
+  const args = [...quietFlags, `--disable-features=${disabledFeatures}`, ...(isTest ? testFlags : [])];
+  const launch = () => chromium.launch({ executablePath: findChromium(), args, chromiumSandbox });
   // The only retry in the tests: a browser that failed to start has run nothing of the page.
   const browser = await launch()
     .catch((error) => {
