@@ -177,7 +177,7 @@ fn longer_old_log() -> Vec<String> {
     vec![
         variant("", [0, 1, 2], 3, two),
         variant(IN_VIEW_2, [2, 0, 1], 3, two),
-        variant(IN_VIEW_2, [2, 0, 1], 8, &many) + "&pipeline=16",
+        variant(IN_VIEW_2, [2, 0, 1], 8, &many) + "&pipeline=16&slots=64",
     ]
 }
 
