@@ -103,8 +103,9 @@ export class Address {
     } else if (this.#position.isFirst) {
       this.#position.depth = depth;
     }
-    // An action or a new run must survive a reload or Back that follows at once.
-    const isUrgent = branchOf(state)?.acts !== branchOf(previous)?.acts || state.run.hasActed !== previous.run.hasActed;
+    // An action, a new run or another rule to write must survive a reload or Back that follows at once.
+    const isRunChanged = branchOf(state)?.acts !== branchOf(previous)?.acts || state.run.hasActed !== previous.run.hasActed;
+    const isUrgent = isRunChanged || state.jobs.exercise !== previous.jobs.exercise;
     if (isUrgent) this.#writtenAt = -WRITE_MS;
     if (isUrgent || this.#timer === 0) this.#writeIn(this.#writtenAt + WRITE_MS - performance.now());
   }

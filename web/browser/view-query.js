@@ -1,6 +1,6 @@
 /**
  * How a run is being viewed, as a URL query: `view`, `range`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `idle`, `present`, `card`, `compare` with its two
- * `name`s, and the keys of an experiment or a planted bug. Share adds `panels` and `select`. The fragment holds only the run, so the CLI and older builds read such URLs too.
+ * `name`s, and the keys of an experiment, a planted bug or a rule to write. Share adds `panels` and `select`. The fragment holds only the run, so the CLI and older builds read such URLs too.
  */
 
 import { EXPERIMENT_KEYS, parseExperiment, writeExperiment } from "../pure/analysis/experiment.js";
@@ -9,6 +9,7 @@ import { cursorOf, parseCursor } from "../pure/analysis/poll-cursor.js";
 import { decodeCompared } from "../pure/link.js";
 import { onDemand } from "../pure/on-demand.js";
 import { parseView, timelineView, viewOf } from "../pure/routes.js";
+import { parseExercise, writeExercise } from "../pure/rule/exercise.js";
 import { speedIn, speedParameters } from "../pure/speed.js";
 import { isAboutExecutor } from "../pure/story/playback.js";
 import { parseTable, writeTable } from "../pure/table/choice.js";
@@ -32,6 +33,9 @@ const KEYS = [
   "bug",
   "first",
   "fixed",
+  "rule",
+  "expr",
+  "attack",
   "card",
   "panels",
   "select",
@@ -70,6 +74,7 @@ export function viewQuery(state, view = viewOf(state.route)) {
     if (first !== null) query.set("first", String(first));
     if (isFixed) query.set("fixed", "1");
   }
+  if (view === "rule") writeExercise(state.jobs.exercise, state.jobs.ruleDrafts, query);
   const other = beside && branchOf(beside.app.store.state);
   if (other) {
     // Base64 keeps the parser of pasted URLs from finding two runs in one URL.
@@ -84,6 +89,7 @@ function viewIn(query) {
   const view = parseView(query.get("view"));
   // Earlier URLs of a planted bug have `view=fuzz`.
   if (query.has("bug") && (view ?? "fuzz") === "fuzz") return "bug";
+  if (query.has("rule")) return view ?? "rule";
   return view ?? (query.has("vary") ? "experiment" : null);
 }
 
@@ -103,6 +109,7 @@ export function showRoute({ store, audience }, query, isFromStart) {
     if (isGuided) audience.resume();
     else audience.hide();
     showPlanted(store, query);
+    showExercise(store, query, history.state !== null);
     showExperiment(store, query);
     store.route.showView(viewIn(query) ?? (isFromStart && isAboutExecutor(telling, cluster) ? "executor" : "overview"));
   });
@@ -143,6 +150,18 @@ export function showExperiment(store, query) {
   const branch = branchOf(store.state);
   const experiment = branch && parseExperiment(query, linkOf(branch, null));
   if (experiment && JSON.stringify(experiment) !== JSON.stringify(store.state.jobs.experiment)) store.jobs.requestExperiment(experiment);
+}
+
+/**
+ * @param {import("../state/store.js").Store} store
+ * @param {URLSearchParams} query
+ * @param {boolean} keepsDraft after a reload or Back, the visitor's draft is newer than the URL
+ */
+export function showExercise({ jobs }, query, keepsDraft) {
+  const exercise = parseExercise(query);
+  if (!exercise || JSON.stringify(exercise) === JSON.stringify(jobs.value.exercise)) return;
+  if (exercise.start !== null && !keepsDraft) jobs.draftRule(exercise.id, exercise.start);
+  jobs.openExercise(exercise);
 }
 
 /** An unchanged search keeps its results. @param {import("../state/store.js").Store} store @param {URLSearchParams} query */

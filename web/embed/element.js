@@ -37,6 +37,9 @@ const OPTIONS = [
   "highlight",
   "bug",
   "first",
+  "rule",
+  "expr",
+  "attack",
 ];
 const SWITCHES = ["autoplay", "figure", "loop", "steps"];
 const PROPERTIES = [...KEYS, ...OPTIONS, "link", "theme", "site", "width", "height", "autoplay", "poster"];
@@ -322,7 +325,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         .replace(/^[\d.]+$/, "$&px")
         .replace(/[;{}]/g, "");
     const isFigure = this.#isOn("figure");
-    const height = length("height") || (isFigure ? `${this.#isOn("steps") ? 440 : 320}px` : "");
+    const height = length("height") || (this.matches("[rule]") && "600px") || (isFigure ? `${this.#isOn("steps") ? 440 : 320}px` : "");
     // Reserve space for each extra view, a story's logs and a challenge's card, so that Play does not change the height.
     const extras =
       (this.getAttribute("show")?.match(/\b(?!cl)\w/g)?.length ?? Number(this.matches(":not([show]):is([table],[ops])"))) +

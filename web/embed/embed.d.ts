@@ -43,7 +43,7 @@ export interface PlaygroundOptions {
   epoch: string | number;
   /** `all`, `none`, or some of `crash restart partition clog heal send reset`. A figure with steps also takes `decide`. */
   controls: string | boolean;
-  /** Some of `cluster logs messages charts executor compare experiment bug crashes clients summary`. */
+  /** Some of `cluster logs messages charts executor compare experiment bug rule crashes clients summary`. */
   show: string;
   /** The setting that an experiment varies, with its values, such as `replicas=3,5,7`. */
   vary: string;
@@ -93,6 +93,12 @@ export interface PlaygroundOptions {
   bug: string;
   /** The first seed to run with that bug. */
   first: string | number;
+  /** The rule that the reader writes: `commit`, `new-request` or `log`. */
+  rule: string;
+  /** The expression that the reader starts from, such as `log.length`. */
+  expr: string;
+  /** The share URL of a run that the reader's rule must survive first. */
+  attack: string;
   /** Pixels or a CSS length. */
   width: string | number;
   /** Pixels or a CSS length. Without it the element grows to fit. */

@@ -1,6 +1,7 @@
 /** Chooses the second run of a side-by-side embed, and labels both runs by how they differ. */
 
 import { actsOf, hasRun, mergeLink, pairsOf, runOf, valueIn } from "./link.js";
+import { ruleOfKey } from "./rule/written.js";
 import { splitChallenge, splitStory } from "./story/url.js";
 
 /**
@@ -24,7 +25,8 @@ export function comparisonOf(link, compare, rules) {
 function secondRun(run, compare, rules) {
   if (hasRun(compare)) return runOf(compare);
   if (compare !== "") return mergeLink(run, Object.fromEntries(pairsOf(compare).map(([key, value]) => [key, value || null])));
-  if (valueIn(run, "mutations") !== null) return mergeLink(run, { mutations: null });
+  const changed = pairsOf(run).filter(([key]) => key === "mutations" || ruleOfKey(key));
+  if (changed.length > 0) return mergeLink(run, Object.fromEntries(changed.map(([key]) => [key, null])));
   return mergeLink(run, rules.length > 0 ? { mutations: rules.join("-") } : { act: null });
 }
 
@@ -32,6 +34,7 @@ function secondRun(run, compare, rules) {
 function describe(link, key) {
   const value = valueIn(link, key);
   if (key === "mutations") return value === null ? "All rules enabled" : `${value.replaceAll("-", ", ")} disabled`;
+  if (ruleOfKey(key)) return `${value === null ? "Built-in" : "Written"} ${ruleOfKey(key)} rule`;
   if (key === "act")
     return (
       actsOf(link)

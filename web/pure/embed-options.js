@@ -7,6 +7,9 @@ import { controlName } from "./stage/tools.js";
 /** The default controls. Any tool of the engine can be named too. */
 export const CONTROLS = /** @type {const} */ (["crash", "restart", "partition", "clog", "heal", "send", "reset"]);
 
+/** By the option that implies each. */
+const IMPLIED_VIEWS = { poll: "executor", vary: "experiment", bug: "bug", rule: "rule" };
+
 /**
  * Merges the view options in a share URL's query with the author's options, which take precedence.
  * @param {string} query the author's options
@@ -17,14 +20,31 @@ export function optionsOf(query, run) {
   const options = new URLSearchParams(query);
   for (const [key, value] of new URLSearchParams(/^\s*[^\s#?]*\?([^\s#]*)#/.exec(run)?.[1])) {
     if (
-      ["view", "range", "poll", "group", "compare", "speed", "idle", "table", "ops", "follow", "bug", "first", ...EXPERIMENT_KEYS].includes(key) &&
+      [
+        "view",
+        "range",
+        "poll",
+        "group",
+        "compare",
+        "speed",
+        "idle",
+        "table",
+        "ops",
+        "follow",
+        "bug",
+        "first",
+        "rule",
+        "expr",
+        "attack",
+        ...EXPERIMENT_KEYS,
+      ].includes(key) &&
       !options.has(key)
     )
       options.set(key, value);
   }
   const compared = decodeCompared(options.get("compare") ?? "");
   if (hasRun(compared)) options.set("compare", compared);
-  const view = options.has("poll") ? "executor" : options.has("vary") ? "experiment" : options.has("bug") ? "bug" : options.get("view");
+  const view = Object.entries(IMPLIED_VIEWS).find(([key]) => options.has(key))?.[1] ?? options.get("view");
   const show = options.has("table") || options.has("ops") ? `${view ?? "cluster"} logs` : view;
   if (show && !options.has("show")) options.set("show", show);
   return options;

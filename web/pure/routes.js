@@ -37,6 +37,7 @@ export const VIEW_ROUTES = /** @type {const} */ ({
   topics: { screen: "library", section: "topics" },
   challenges: { screen: "library", section: "challenges" },
   bug: { screen: "bugs", task: "bug" },
+  rule: { screen: "bugs", task: "rule" },
   fuzz: { screen: "bugs", task: "fuzz" },
   search: { screen: "bugs", task: "search" },
   crashes: { screen: "bugs", task: "crashes" },

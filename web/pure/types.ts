@@ -77,6 +77,7 @@ export type Order =
   | { kind: "search"; run: string; goal: string; tools: string; budget?: string; worker: number; workers: number; seconds: number; script?: string }
   | { kind: "compare"; run: string; vary: string; seeds: string; ticks: string; first: number; step: number }
   | { kind: "crash-points"; run: string; from: number; to: number; together: boolean; first: number; step: number }
+  | { kind: "check-rule"; rules: string; attack?: string; seeds?: number }
   | { kind: "odds"; run: string; of: string; end: number; futures: number };
 
 /** The methods of `ExperimentResults` in `sim-wasm`. */

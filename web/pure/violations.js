@@ -37,7 +37,8 @@ export function violatedProperties(violations) {
  * The verdict keeps every violation. The marks on replicas and ops go once the disabled rules that had an effect are all enabled again.
  * @param {import("./types.js").Frame} frame
  */
-export function markedViolations({ violations, mutations }) {
+export function markedViolations({ violations, mutations, written_rules }) {
+  if (written_rules) return violations;
   const isFixed = violations.length > 0 && mutations.some(({ hits }) => hits > 0) && !mutations.some(({ on }) => on);
   return isFixed ? [] : violations;
 }

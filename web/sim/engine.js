@@ -31,6 +31,8 @@ import { sumsOf } from "./sums.js";
  * @property {(link: string) => string} real_refusal
  * @property {(link: string) => import("../pure/engine-types.js").SettingRefusal | null} link_refusal
  * @property {() => string} default_link
+ * @property {() => import("../pure/types.js").RuleInfo[]} rule_catalog
+ * @property {(name: string, text: string) => import("../pure/types.js").ParsedRule} parse_rule
  * @property {new (link: string, subject: string, group: number) => { advance: (until: number) => import("../pure/types.js").History | null }} HistoryReplay
  * @property {new (order: import("../pure/types.js").Order) => { go_on: (ms: number, heard: (report: import("../pure/types.js").Report) => void) => boolean }} Errand
  */

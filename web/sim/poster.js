@@ -8,6 +8,9 @@ import { crashJob, drawCrashGrid, NO_CRASHES, withReport } from "../pure/figure/
 import { drawDistribution } from "../pure/figure/distribution.js";
 import { valueIn } from "../pure/link.js";
 import { focusOf } from "../pure/logs/brief.js";
+import { drawExercise } from "../pure/rule/draw.js";
+import { parseExercise } from "../pure/rule/exercise.js";
+import { writtenLabel } from "../pure/rule/written.js";
 import { figureViews } from "../pure/share/embed-views.js";
 import { figureOf, sentencesOf } from "../pure/share/figure.js";
 import { POSTER_SIZE, posterOf, STEPS, seedsPosterOf } from "../pure/share/figure-poster.js";
@@ -37,6 +40,8 @@ const TICKS_MAX = 1_000_000;
 const STORY_TICKS_MAX = 100_000;
 /** The live crash grid keeps this much room for the result of a pressed cell. */
 const CRASH_RESULT_HEIGHT = 60;
+/** That of an element with the attribute `rule`. */
+const EDITOR_HEIGHT = 600;
 const LOOKAHEAD_EVENTS = 10_000;
 
 /** @type {Partial<Record<import("../pure/share/embed-views.js").ViewName, (subject: Subject) => Pane[]>>} */
@@ -55,6 +60,8 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   const size = { width: sizeIn(options, "width", POSTER_SIZE.width), height: sizeIn(options, "height", figure.hasSteps ? STEPS.height : POSTER_SIZE.height) };
   const form = { ...size, theme: options.get("theme"), faces, isFluid: !options.has("width") };
   if (options.has("bug")) return seedsPosterOf(failedSeeds(glue, options), form);
+  const exercise = parseExercise(options);
+  if (exercise) return posterOf([editor(glue, exercise)], null, { ...form, height: sizeIn(options, "height", EDITOR_HEIGHT) });
   const [theirs, ours] = [link, glue.default_link()].map((it) => valueIn(it, "epoch"));
   if (theirs !== null && theirs !== ours)
     throw new Error(`the URL is from epoch ${theirs}, and this engine is epoch ${ours}. Save an image from Share instead`);
@@ -69,8 +76,16 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   return posterOf(
     drawn.flatMap((panes) => panes(subject)),
     moment.step ?? null,
-    form,
+    { ...form, rules: writtenLabel(glue.read_link(link)) },
   );
+}
+
+/** @param {Glue} glue @param {import("../pure/rule/exercise.js").Exercise} exercise @returns {Pane} */
+function editor(glue, { rule, start }) {
+  const catalog = glue.rule_catalog();
+  const info = catalog.find(({ name }) => name === rule);
+  if (!info) throw new Error(`there is no rule "${rule}". Use one of ${catalog.map(({ name }) => name).join(", ")}`);
+  return { draw: (form) => drawExercise(info, start ?? info.start, form) };
 }
 
 /** @param {URLSearchParams} options @param {string} key @param {number} usual */

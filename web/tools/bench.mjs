@@ -17,6 +17,7 @@ import { measureArticles, printArticles } from "./figures/bench.mjs";
 import { measureLoading, printLoading } from "./figures/loading.mjs";
 import { measureFrames } from "./frames.mjs";
 import { measureMainThread } from "./main-thread.mjs";
+import { measureRules, printRules } from "./rule/bench.mjs";
 import { measureSeeks } from "./seeks.mjs";
 import { dist } from "./server.mjs";
 import { readLines } from "./table.mjs";
@@ -57,6 +58,7 @@ const causes = await measureCauses(site);
 const cards = await measureCards(site);
 const timeline = await measureTimeline(site);
 const searches = await measureSearch(site);
+const rules = await measureRules(site);
 const visits = await measureVisit(site);
 await site.close();
 const articles = await measureArticles();
@@ -64,7 +66,7 @@ const loading = await measureLoading();
 const sizes = await weigh(dist);
 
 if (isJson) {
-  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...cards, ...Object.values(timeline).flat(), ...searches, ...visits, ...articles, ...loading, ...sizes]) console.log(JSON.stringify(entry));
+  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...cards, ...Object.values(timeline).flat(), ...searches, ...rules, ...visits, ...articles, ...loading, ...sizes]) console.log(JSON.stringify(entry));
 } else {
   console.log(`${"case".padEnd(24)} ${"where".padEnd(9)} ${"ticks/s".padStart(12)} ${"messages/s".padStart(12)}`);
   for (const entry of speeds) {
@@ -87,6 +89,7 @@ if (isJson) {
   }
   printCards(cards);
   printTimeline(timeline);
+  printRules(rules);
   console.log(`\n${"planted bugs".padEnd(28)} ${"seeds".padStart(12)} ${"failed".padStart(10)} ${"seconds".padStart(10)}`);
   for (const { search, seeds, failed, seconds } of searches) {
     console.log(`${search.padEnd(28)} ${grouped(seeds).padStart(12)} ${grouped(failed).padStart(10)} ${seconds.toFixed(1).padStart(10)}`);

@@ -23,6 +23,7 @@ const EMBED_CHUNKS = {
   focus: /focus\/drawing\.js$/,
   card: /story\/card-picture\.js$/,
   story: /(challenge\/open|figure-answers|stage\/(quorums|pair)|data\/send|logs\/logs|story\/[\w-]+)\.js$/,
+  rule: /write-rule\.js$/,
   figures: /figure-views\.js$/,
   messages: /timeline\/messages\.js$/,
   tasks: /timeline\/tasks\.js$/,

@@ -8,6 +8,7 @@ import { wrapText } from "../../pure/share/wrap.js";
 import { languageOf } from "../../pure/story/language.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { at, tag } from "../../pure/draw/svg.js";
+import { writtenLabel } from "../../pure/rule/written.js";
 import { verdictOf } from "../../pure/verdict.js";
 import { paintSvg } from "./paint.js";
 
@@ -25,6 +26,8 @@ const MARGIN = 20;
 /** The cluster drawing has a margin of its own. */
 const INSET = 6;
 const FOOTER = 28;
+/** The line above the footer, in a run with written rules. */
+const RULES_LINE = 18;
 /** The most of the height that a picture under another may take. */
 const LOWER_SHARE = 0.52;
 const SANS = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans-serif";
@@ -77,6 +80,7 @@ export class Camera {
     // A bare "partition 1" would read as a network partition.
     const group = frame.group === "meta" ? groupText(frame.group) : frame.groups.length > 2 ? `topic ${groupText(frame.group)}` : "";
     const footer = [`tick ${frame.tick}`, group, state === "holds" ? "" : label].filter(Boolean).join(" · ");
+    this.#write(writtenLabel(frame), `600 14px ${SANS}`, ink, { y: HEIGHT - 11 - RULES_LINE, side: "left" });
     this.#write(footer, `400 14px ${SANS}`, isBad ? bad : soft, { y: HEIGHT - 11, side: "left", share: 0.5 });
     this.#write(`VSR Playground${address && ` · ${address}`}`, `400 14px ${SANS}`, soft, { y: HEIGHT - 11, side: "right", share: 0.48 });
   }
@@ -85,7 +89,7 @@ export class Camera {
   #pictures({ frame, packets, now, caption, logs, hidesCluster, timeline, decision, picture }) {
     const { look } = this.#style;
     const form = { width: this.#width - 2 * INSET, look, colours: PALETTES[look] };
-    const room = HEIGHT - FOOTER - this.#top;
+    const room = HEIGHT - FOOTER - this.#top - (frame.written_rules ? RULES_LINE : 0);
     const most = Math.floor(room * LOWER_SHARE);
     let lower = { height: 0, markup: "" };
     if (timeline) {

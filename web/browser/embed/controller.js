@@ -14,7 +14,7 @@ import { setModuleLoader } from "../../sim/compile.js";
 import { preparsed } from "../../sim/stories.js";
 import { branchOf, challengeOf } from "../../state/store.js";
 import { cardFollow } from "../../state/story/cued-history.js";
-import { showExperiment, showPlanted } from "../view-query.js";
+import { showExercise, showExperiment, showPlanted } from "../view-query.js";
 import { actForHost } from "./act.js";
 import { ArchivedEmbed, FIRST_EMBED_EPOCH } from "./archived.js";
 import { openComparison } from "./comparison.js";
@@ -245,6 +245,7 @@ export class EmbedController {
     this.#app.store.selection.showHistory(parseFollow(this.options) ?? cardFollow(this.#app.store.state));
     showExperiment(this.#app.store, this.options);
     showPlanted(this.#app.store, this.options);
+    showExercise(this.#app.store, this.options, false);
   }
 
   /** @param {{ run: string, settings: string }} source @param {boolean} isRestored */

@@ -28,6 +28,7 @@ const SHOWN = {
   compare: ["vsr-pair", /diverge/],
   experiment: ["vsr-experiment", /Finished: 2 runs/, { vary: "replicas=3,5", seeds: "1", ticks: "100" }],
   bug: ["vsr-plant", /lost an acknowledged write/, { bug: "early-reply", first: "1" }],
+  rule: ["vsr-write-rule", /Which log/, { rule: "log" }],
 };
 
 sweep("each view shows the same run, and its link opens that view on the page", async () => {
@@ -59,7 +60,12 @@ sweep("each view shows the same run, and its link opens that view on the page", 
 
 test("a poster's link has its view and its experiment", async () => {
   const { page, close } = await host.site.open();
-  for (const query of ["show=crashes", "show=bug&bug=early-reply&first=1", "show=experiment&vary=replicas%3D3%2C5&seeds=2"]) {
+  for (const query of [
+    "show=crashes",
+    "show=rule&rule=log&expr=log.view",
+    "show=bug&bug=early-reply&first=1",
+    "show=experiment&vary=replicas%3D3%2C5&seeds=2",
+  ]) {
     await page.goto(`${host.site.url}embed.html?${query}#v=1`);
     const { search } = new URL(await page.getByRole("link", LEAVE).getAttribute("href"));
     assert.equal(search, `?${query.replace("show", "view")}`);

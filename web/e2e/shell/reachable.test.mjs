@@ -36,7 +36,7 @@ const ABILITIES = {
     ["open a URL and switch branches", ["Menu", "Runs and branches"], ["URL or command line", "crash R2 at 1.00 s"]],
     ["present, get help and choose a theme", ["Menu"], ["Present", "Help", "Dark", "Docs", "Article", "Make a story"]],
     ["share", ["Share"], ["Copy URL", "Picture", "Embed"]],
-    ["plant a bug, search and compare", ["Find bugs"], ["Reply too early", "Search from here", "Crash at every step", "Compare settings"]],
+    ["plant a bug, search and compare", ["Find bugs"], ["Reply too early", "Write a rule", "Search from here", "Crash at every step", "Compare settings"]],
     ["fuzz", ["Find bugs", "Fuzz this run"], ["Fuzz$", "Seeds", "Your actions"]],
   ],
   "v=1&mutations=M25&load=1&act=100.cut.0c0-12_900.heal&at=1000": [["estimate a failure probability", ["Find bugs", "Fuzz this run"], ["Failure probability"]]],

@@ -3,6 +3,7 @@
 import { css, html } from "lit";
 import { tabList, tabStyles } from "../controls/tab-list.js";
 import { Panel, shared } from "../panel.js";
+import { RENDER } from "../shell/views.js";
 import "./crash-points.js";
 import "./experiment.js";
 import "./fuzz.js";
@@ -15,6 +16,7 @@ import "./search.js";
 /** @type {Record<BugTask, { label: string, render: (app: App) => unknown }>} */
 const TASKS = {
   bug: { label: "Plant a bug", render: (app) => html`<vsr-plant .app=${app}></vsr-plant>` },
+  rule: { label: "Write a rule", render: (app) => RENDER.rule(app, null) },
   fuzz: { label: "Fuzz this run", render: (app) => html`<vsr-fuzz .app=${app}></vsr-fuzz>` },
   search: { label: "Search from here", render: (app) => html`<vsr-search .app=${app}></vsr-search>` },
   crashes: { label: "Crash at every step", render: (app) => html`<vsr-crash-points .app=${app}></vsr-crash-points>` },

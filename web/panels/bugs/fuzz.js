@@ -4,6 +4,7 @@ import { css, html, nothing } from "lit";
 import { FAULT_MODES, groupFailures, keptActions, survivalText, sweepCommand, sweepText } from "../../pure/analysis/fuzzing.js";
 import { counted } from "../../pure/format.js";
 import { actsOf, valueIn } from "../../pure/link.js";
+import { ruleOfKey, writtenKeys } from "../../pure/rule/written.js";
 import { hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { Fuzzer } from "../../state/analysis/fuzzer.js";
 import { linkOf } from "../../state/branches.js";
@@ -84,7 +85,7 @@ export class Fuzz extends Task {
   }
 
   #keptText() {
-    if (this.#isAnyCluster) return "Keeps only its disabled rules. Each seed picks a cluster and its faults.";
+    if (this.#isAnyCluster) return "Keeps only its disabled and written rules. Each seed picks a cluster and its faults.";
     const kept = valueIn(linkShown(this.state), "story") === null ? "cluster and settings" : "cluster size";
     const actions = this.#hasActions && this.#form.values.actions === "keep" ? ", and repeats your actions" : "";
     return `Keeps its ${kept}${actions}, with other seeds and random faults.`;
@@ -116,7 +117,7 @@ export class Fuzz extends Task {
   #results(sweep) {
     const selected = this.state.jobs.selected.fuzz?.number;
     const kinds = groupFailures(sweep?.found ?? []);
-    const command = sweep?.isAll && sweepCommand(sweep.mutations, sweep.first, sweep.seeds);
+    const command = sweep?.isAll && sweepCommand(sweep.mutations, sweep.first, sweep.seeds, sweep.run);
     return html`${sweep ? seedField(sweep, selected, (seed) => this.#fuzzer.choose(seed)) : emptyField(Number(DEFAULTS.seeds))}
       <div class="row failures" role="group" aria-label="Failures">${kinds.map((kind) => this.#failures(kind, selected))}</div>
       ${command ? html`<p class="note">On the command line: <code class="mono">${command}</code></p>` : nothing}`;
@@ -142,6 +143,7 @@ function expectation(frame, rule) {
     return `Expect failures: with ${frame.membership.members.length} replicas, ${quorums} need not intersect.`;
   }
   const disabled = rule || disabledRules(frame);
+  if (!disabled && frame.written_rules) return "With a written rule, some seeds may fail.";
   return disabled ? `With ${disabled} disabled, some seeds may fail.` : "With all rules enabled, every seed should pass.";
 }
 
@@ -153,7 +155,9 @@ function headline({ found, done, isRunning }) {
 
 /** @param {Sweep} sweep */
 function explanation({ seeds, done, elapsed, found, mutations, isAll, isRunning, survival, run }) {
-  const rules = mutations.length === 0 ? "All rules enabled." : `${mutations.join(", ")} disabled.`;
+  const disabled = mutations.length === 0 ? [] : [`${mutations.join(", ")} disabled.`];
+  const written = Object.keys(writtenKeys(run)).map((key) => `With the written ${ruleOfKey(key)} rule.`);
+  const rules = [...disabled, ...written].join(" ") || "All rules enabled.";
   if (isRunning) {
     const perSecond = done / elapsed;
     const speed = done === 0 ? "" : `${Number(perSecond.toPrecision(2))} seeds/s, ${Math.ceil((seeds - done) / perSecond)} s left.`;

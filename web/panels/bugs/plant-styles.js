@@ -56,6 +56,27 @@ export const plantStyles = css`
     float: right;
     font: 600 12px/15px var(--sans);
   }
+  ins:has(.write) {
+    position: relative;
+    container-type: inline-size;
+  }
+  ins:has(.write) small {
+    margin-right: 78px;
+    @container (width < 320px) {
+      display: none;
+    }
+  }
+  .ladder button.write {
+    position: absolute;
+    inset: 0 0 auto auto;
+    width: 82px;
+    min-height: 24px;
+    padding: 0;
+    justify-content: center;
+    border-color: var(--ink);
+    border-radius: 5px;
+    font: 600 13px var(--sans);
+  }
   .planted {
     background: var(--mark);
   }

@@ -6,6 +6,7 @@ import { isEmbed } from "../../browser/host.js";
 import { BUGS, hasHarm, TICKS } from "../../pure/bugs/ladder.js";
 import { counted, TICK_MS } from "../../pure/format.js";
 import { ruleUrl } from "../../pure/help/manual.js";
+import { exerciseOf } from "../../pure/rule/exercise.js";
 import { Planter } from "../../state/analysis/planter.js";
 import { emptyField, seedField } from "./field.js";
 import { plantStyles } from "./plant-styles.js";
@@ -84,9 +85,24 @@ export class Plant extends Task {
           <b>Break any rule…</b> <span class="soft small">${other?.id ?? counted(this.state.run.frame?.mutations.length ?? 0, "rule")}</span>
         </button>
       </div>
-      <div class="diff" ?inert=${this.#isPicking}>${preset && diffOf(preset, isFixed)}${other && ruleText(other, isFixed)}</div>
+      <div class="diff" ?inert=${this.#isPicking}>${preset && diffOf(preset, isFixed, this.#writeButton(preset))}${other && ruleText(other, isFixed)}</div>
       ${this.#isPicking ? html`<vsr-rule-picker .app=${this.app} @pick=${this.#pick}></vsr-rule-picker>` : nothing}
     </div>`;
+  }
+
+  /** The selected failure becomes the first stage of the rule's check. @param {Bug} bug */
+  #writeButton({ writable }) {
+    if (!writable || isEmbed) return nothing;
+    const write = () => {
+      const { jobs, route } = this.app.store;
+      const { number, shrunk } = jobs.value.selected.bug ?? {};
+      const found = this.#planter.sweep?.found ?? [];
+      const failure = shrunk ?? found.find(({ seed }) => seed === number) ?? found[0];
+      this.#planter.stop();
+      jobs.openExercise(exerciseOf(writable, null, failure?.link));
+      route.showView("rule");
+    };
+    return html`<button class="write" @click=${write}>Write the fix</button>`;
   }
 
   #openPicker() {
@@ -168,14 +184,14 @@ function ruleText({ id, rule, instead }, isFixed) {
     <p class="soft small"><a href=${ruleUrl(id)} target="_blank">The rule</a>${isFixed ? nothing : `: ${rule}`}</p>`;
 }
 
-/** @param {Bug} bug @param {boolean} isFixed */
-function diffOf({ id, text, diff, rule }, isFixed) {
+/** @param {Bug} bug @param {boolean} isFixed @param {unknown} writeButton */
+function diffOf({ id, text, diff, rule }, isFixed, writeButton) {
   const [removed, added] = isFixed ? diff.toReversed() : diff;
   const { path, line } = BUG_LINES[id];
   const place = `${path.split("/").slice(-2).join("/")}:${line}`;
   return html`<p class="soft">${text}</p>
     <del class="mono">- ${removed}</del>
-    <ins class="mono ${isFixed ? "" : "planted"}">+ ${added}<small>${isFixed ? "fix" : "bug"}</small></ins>
+    <ins class="mono ${isFixed ? "" : "planted"}">+ ${added}<small>${isFixed ? "fix" : "bug"}</small>${isFixed ? nothing : writeButton}</ins>
     <p class="soft small">
       Simplified from ${sourceUrl === "" ? html`<span title=${path}>${place}</span>` : html`<a href="${sourceUrl}${path}#L${line}" target="_blank" rel="noopener noreferrer">${place}</a>`}.
       <a href=${ruleUrl(rule)} target="_blank">The rule</a>

@@ -164,7 +164,7 @@ function attemptField(attempts) {
 }
 
 /** @param {Frame} frame @returns {boolean} whether ordinary faults can violate an invariant */
-const isUnsafe = (frame) => frame.mutations.some(({ on }) => on) || hasUnsafeQuorums(frame);
+const isUnsafe = (frame) => frame.mutations.some(({ on }) => on) || Boolean(frame.written_rules) || hasUnsafeQuorums(frame);
 
 /** @param {SearchState} search */
 function headline({ phase, goal, from, result }) {

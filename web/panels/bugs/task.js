@@ -68,6 +68,7 @@ export function thisRun({ store }, job) {
     `seed ${frame.seed}`,
     branch.acts.length > 0 && counted(branch.acts.length, "action"),
     disabled.length > 0 && `${disabled.join(" and ")} disabled`,
+    ...(frame.written_rules ?? []).map(({ name }) => `a written ${name} rule`),
     shown.tick === 0 ? "at the start" : `paused at ${durationText(shown.tick)}`,
   ];
   return html`<div class="this-run">

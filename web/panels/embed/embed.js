@@ -22,16 +22,18 @@ import { preferredHeight, report, runInUrl } from "../../browser/embed/parent.js
 import { failureOf } from "../../browser/embed/reports.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options.js";
+import { writtenLabel } from "../../pure/rule/written.js";
 import { VIEWS } from "../../pure/share/embed-views.js";
 import { pictureText } from "../../pure/share/picture.js";
 import { clusterOf } from "../../pure/share/still.js";
 import { embedControls, outlineOf } from "../../pure/share/story-embed.js";
 import { languageOf } from "../../pure/story/language.js";
 import { branchOf, openCard, showsCardPicture, showsTable } from "../../state/store.js";
-import { guidedScreen, guidedStyles, hasDecision, scrubber } from "../guided/screen.js";
+import { cardExercise } from "../../state/story/exercise.js";
+import { cardEditor, guidedScreen, guidedStyles, hasDecision, scrubber } from "../guided/screen.js";
 import { cardSheet } from "../details/sheet.js";
 import { insetClass, insetStyles, isInset } from "../details/inset.js";
-import { cardPicture, experiment, plant, timeline } from "../shell/secondary.js";
+import { cardPicture, experiment, plant, timeline, writeRule } from "../shell/secondary.js";
 import { RENDER } from "../shell/views.js";
 import { lazy } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
@@ -45,7 +47,7 @@ import { embedStyles } from "./styles.js";
 const PICTURE_VIEWS = ["clients", "charts", "messages", "executor", "logs"];
 const figureView = lazy("the figure", () => import("./figure-views.js"));
 /** @type {Record<string, typeof figureView | undefined>} */
-const LAZY_VIEWS = { messages: timeline, charts: timeline, executor: timeline, clients: timeline, experiment, bug: plant };
+const LAZY_VIEWS = { messages: timeline, charts: timeline, executor: timeline, clients: timeline, experiment, bug: plant, rule: writeRule };
 
 export class Embed extends Panel {
   /** @override */
@@ -92,6 +94,8 @@ export class Embed extends Panel {
       branchOf(state)?.telling,
       state.playback.figure,
       hasDecision(state),
+      cardExercise(state)?.id,
+      writtenLabel(frame),
       state.notices.broken,
       state.playback.figure && figureButton(state),
     ];
@@ -155,10 +159,15 @@ export class Embed extends Panel {
       ${exactReplay ? olderVersionNote(exactReplay) : nothing}
       ${controller.isEmpty ? html`<p class="note" role="note">This embed is empty: it has no link, story or settings, so it shows the built-in introduction.</p>` : nothing}
       ${unknown.length > 0 ? html`<p class="note" role="note">This embed has no control named ${unknown.join(" or ")}. Use a tool such as crash, kill, partition or send.</p>` : nothing}
-      ${screen}
+      ${this.#writtenRules()}${screen}
       ${caption ? html`<p class="caption" lang=${lang} dir=${dir}>${caption}</p>` : nothing}
       <vsr-notices .app=${app}></vsr-notices>
     `;
+  }
+
+  #writtenRules() {
+    const label = writtenLabel(this.state.run.frame);
+    return label ? html`<p class="note written" role="note">${label}</p>` : nothing;
   }
 
   /** The poster stays until the run stands at its first tick, unless there is something to report. */
@@ -197,13 +206,16 @@ export class Embed extends Panel {
     const hasSteps = Boolean(state.playback.figure?.hasSteps && (state.story.caption || state.playback.figure.decides));
     const isPlayed = !options.has("poll") && !controller.hidesRun && state.playback.figure?.from !== state.playback.figure?.to;
     const label = figureButton(state);
+    const editor = cardEditor(app);
+    const pictures = this.#views().map((view) => view.render(app, controls, views.includes("logs")));
     // A picture takes no press, key or swipe from its host.
-    const isPicture = !controller.hidesRun && controls.length === 0;
+    const isPicture = !controller.hidesRun && !editor && controls.length === 0;
     const description = options.get("caption") || (state.run.frame ? pictureText(clusterOf(state.run.frame)) : "");
     return html`<vsr-banners .app=${app}></vsr-banners>
       ${state.playback.figure?.error ? html`<p class="note" role="alert">${failureOf(state)}</p>` : nothing}
       <p class="unseen">${isPicture ? description : nothing}</p>
-      <main class="views" ?inert=${isPicture}>${this.#views().map((view) => view.render(app, controls, views.includes("logs")))}</main>
+      <main class="views" ?inert=${isPicture}>${editor ?? pictures}</main>
+      ${controller.hidesRun ? nothing : this.#writtenRules()}
       ${this.#details(controls)}
       <button class="toggle" ?hidden=${!isPlayed || hasSteps} aria-label=${label} title=${label} @click=${() => controller.enqueue({ type: state.playback.isPlaying ? "pause" : "play" })}>
         <svg viewBox="0 0 16 16" aria-hidden="true"><path d=${FIGURE_ICONS[label]} /></svg>
@@ -245,10 +257,11 @@ export class Embed extends Panel {
 
   /** Reports the minimum height to the host. Within one run it never shrinks, so the host's text does not jump with each card. */
   #reportHeight() {
-    const grid = this.renderRoot.querySelector(".views");
+    const grid = this.renderRoot.querySelector(".views, .guided-editor");
     if (!grid || innerWidth === 0 || this.#hasCard || this.#controller?.isFigure) return;
     const rows = new Set([...grid.querySelectorAll(":scope > :not(.inset)")].map((view) => view.getBoundingClientRect().top)).size;
-    const rowHeight = Math.max(...this.#views().map(({ height }) => height?.(this.state.run.frame?.replica_count ?? 0, innerWidth) ?? 0));
+    const views = cardExercise(this.state) ? [VIEWS.rule] : this.#views();
+    const rowHeight = Math.max(...views.map(({ height }) => height?.(this.state.run.frame?.replica_count ?? 0, innerWidth) ?? 0));
     const table = this.renderRoot.querySelector(".rows:not([hidden])");
     const heightOf = (/** @type {Element | null} */ element) => element?.getBoundingClientRect().height ?? 0;
     const whole = [...this.renderRoot.children].reduce((sum, child) => sum + (child.matches("vsr-notices") ? 0 : heightOf(child)), 0);

@@ -129,6 +129,10 @@ export const embedStyles = css`
     padding-top: 5px;
     background: var(--mark);
   }
+  .note.written {
+    padding-block: 1px;
+    font-size: 13px;
+  }
   a {
     color: inherit;
   }

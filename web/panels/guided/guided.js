@@ -5,6 +5,7 @@ import { LEVELS, timelineView } from "../../pure/routes.js";
 import { isPictureCue } from "../../pure/story/picture-cue.js";
 import { branchOf, challengeOf, openCard, showsCardPicture, showsGroups, showsTable } from "../../state/store.js";
 import { isCued } from "../../state/story/cued-history.js";
+import { cardExercise } from "../../state/story/exercise.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
 import "../data/requests.js";
 import { insetClass, insetStyles, isInset } from "../details/inset.js";
@@ -147,6 +148,7 @@ export class Guided extends Screen {
       branchOf(state)?.telling,
       story.caption?.step,
       hasDecision(state),
+      cardExercise(state)?.id,
       run.beside,
       timelineView(route),
     ];

@@ -4,7 +4,8 @@ import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { decisionAt } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
-import { freePlay, timeline } from "../shell/secondary.js";
+import { cardExercise } from "../../state/story/exercise.js";
+import { freePlay, timeline, writeRule } from "../shell/secondary.js";
 import "../story/card.js";
 import "./steps.js";
 
@@ -45,19 +46,27 @@ export function guidedScreen(app, size, { picture, words, tabs, table, details, 
   const panel = html`<div class="guided-decision">${freePlay(html`<vsr-decision .app=${app} size=${size}></vsr-decision>`)}</div>`;
   const decision = hasDecision(app.store.state) ? panel : nothing;
   const decides = isOnSteps(caption) && branchOf(app.store.state)?.telling?.alternatives?.length ? "decides" : "";
+  const editor = details ? null : cardEditor(app);
+  const pictures = html`${picture}${table ?? nothing}${hasTimeline ? lanes : nothing}${details ?? decision}`;
   // The card comes first, so that its buttons are early tab stops.
   return html`<div class="guided-screen ${size} ${kind} ${decides} ${isStacked ? "stacked" : ""} ${details ? "with-details" : ""}">
     ${caption ? html`<vsr-card .app=${app} size=${size}></vsr-card>` : html`<div class="guided-words">${words}</div>`}
     <div class="guided-tools">${tools ?? nothing}</div>
     ${tabs ? html`<div class="guided-tabs">${tabs}</div>` : nothing}
-    <div class="guided-picture ${hasTimeline ? "with-timeline" : ""}">
-      ${picture}${table ?? nothing}${hasTimeline ? lanes : nothing}${details ?? decision}
+    <div class="guided-picture ${hasTimeline && !editor ? "with-timeline" : ""}">
+      ${editor ? html`<div class="guided-editor">${editor}</div>` : pictures}
     </div>
     ${sheet ?? nothing}
     <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
     <div class="guided-status">${status ?? nothing}</div>
     <section class="guided-steps" aria-label="Time">${steps ?? nothing}</section>
   </div>`;
+}
+
+/** @param {import("../panel.js").App} app @returns the editor that takes the picture's place at a `Write:` card */
+export function cardEditor(app) {
+  const exercise = cardExercise(app.store.state);
+  return exercise && writeRule(html`<vsr-write-rule .app=${app} .exercise=${exercise}></vsr-write-rule>`);
 }
 
 /** A slider of the story's steps, or the whole-run bar once the run has left them. @param {import("../panel.js").App} app */

@@ -353,6 +353,16 @@ export const guidedStyles = css`
       width: auto;
     }
   }
+  /* Without the cluster, the tools have no target. */
+  .guided-screen:has(.guided-editor) :is(vsr-fault-tools, vsr-send, .guided-tabs, .guided-status) {
+    display: none;
+  }
+  .short .guided-picture:has(.guided-editor) {
+    grid-row-end: status;
+  }
+  .embed .guided-picture > .guided-editor {
+    min-height: 260px;
+  }
   .guided-decision {
     grid-area: card;
     flex: none;

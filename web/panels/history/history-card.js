@@ -3,6 +3,7 @@
 import { css, html, nothing } from "lit";
 import { groupNameOf, groupText } from "../../pure/groups.js";
 import { ruleUrl } from "../../pure/help/manual.js";
+import { writtenLabel } from "../../pure/rule/written.js";
 import { keepHistoryCurrent } from "../../state/analysis/history-replay.js";
 import { cardFollow } from "../../state/story/cued-history.js";
 import { DetailsCard } from "../details/card.js";
@@ -132,10 +133,12 @@ export class HistoryCard extends DetailsCard {
     const shown = canFold && this.#unfolded !== follow ? lines.slice(earlier) : lines;
     const steps = shown.map((line) => this.#step(line, line === firstWrong));
     const isUnexplained = violation !== null && !firstWrong;
+    const written = writtenLabel(this.state.run.frame);
+    const suspect = written || "No disabled rule or fault outside the model explains this violation.";
     return html`${canFold ? this.#fold(earlier, follow) : nothing}
       ${momentList(this.app, steps, () => this.#showGroup(group))}
       ${omitted > 0 ? html`<p class="soft small">${omitted} more ${omitted === 1 ? "step is" : "steps are"} in Events.</p>` : nothing}
-      ${isUnexplained ? html`<p class="soft small">No disabled rule or fault outside the model explains this violation.</p>` : nothing}`;
+      ${isUnexplained ? html`<p class="soft small">${suspect}</p>` : nothing}`;
   }
 
   /** @param {number} count @param {string} follow */

@@ -94,10 +94,11 @@ export class Rule extends Panel {
     if (this.event === null) return nothing;
     if (this.#detail === undefined) return html`<p class="soft" aria-busy="true">Finding the event…</p>`;
     if (this.#detail === null) return html`<p class="soft">This event is no longer recorded.</p>`;
-    const { causes, rule, mutation, manual, source } = this.#detail;
+    const { causes, rule, mutation, manual, source, written_rule: written } = this.#detail;
     const ruleLink = mutation ? manualLink(ruleUrl(mutation), mutation) : nothing;
-    return html`${rule === null ? nothing : html`<dl><dt>Rule</dt><dd>${rule} ${ruleLink}</dd></dl>`}
-      ${code(html`<vsr-code .path=${source.path} .line=${source.line}></vsr-code>`)}
+    const builtIn = html`${rule === null ? nothing : html`<dl><dt>Rule</dt><dd>${rule} ${ruleLink}</dd></dl>`}
+      ${code(html`<vsr-code .path=${source.path} .line=${source.line}></vsr-code>`)}`;
+    return html`${written ? html`<dl><dt>Written rule</dt><dd>${written.sentence}</dd></dl>` : builtIn}
       <dl class="references">
         ${causes.length === 0 ? nothing : html`<dt>${causes.length === 1 ? "Cause" : "One of"}</dt>`}
         ${causes.map(causeRow)}

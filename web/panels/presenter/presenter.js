@@ -6,6 +6,7 @@ import { comparePositions } from "../../pure/link.js";
 import { findStep } from "../../state/milestone-steps.js";
 import { hasChosenCard } from "../../state/navigation/layers.js";
 import { showsTable } from "../../state/store.js";
+import { cardExercise } from "../../state/story/exercise.js";
 import { RENDER } from "../shell/views.js";
 import { cardSheet } from "../details/sheet.js";
 import { guidedScreen, guidedStyles, isOnSteps, scrubber } from "../guided/screen.js";
@@ -61,7 +62,7 @@ export class Presenter extends Panel {
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
     const { beside, group, frame } = state.run;
-    return [state.story.caption, state.route.level, beside, group, frame?.replica_count, this.#milestone, this.#hasTable, hasChosenCard(state)];
+    return [state.story.caption, state.route.level, beside, group, frame?.replica_count, this.#milestone, this.#hasTable, hasChosenCard(state), cardExercise(state)?.id];
   }
 
   get #hasTable() {
@@ -131,7 +132,7 @@ export class Presenter extends Panel {
     if (event.key === "PageDown" || event.key === "PageUp") {
       event.preventDefault();
       if (!event.repeat) this.#press(event.key === "PageDown" ? 1 : -1);
-    } else if (event.key === "f" && this.state.preferences.hasKeys) {
+    } else if (event.key === "f" && this.state.preferences.hasKeys && !cardExercise(this.state)) {
       enterFullScreen();
     } else if (event.key === "Escape" && !tool && !hasChosenCard(this.state)) {
       const isInPopover = event.composedPath().some((node) => node instanceof ShadowRoot && node.querySelector(":popover-open"));

@@ -16,6 +16,7 @@ import { CatalogPanel, catalogStyles } from "./catalog-panel.js";
 import { deploymentFields, deploymentStyles } from "./deployment-fields.js";
 import { ruleCount, ruleRow, ruleStyles, rulesOf } from "./rule-row.js";
 import { fullHint, settingRow, settingStyles } from "./setting-row.js";
+import { writtenRuleRow } from "./written-rules.js";
 
 /** @import { Row } from "../../pure/settings/rows.js" */
 /** @import { State } from "../panel.js" */
@@ -114,8 +115,15 @@ export class Settings extends CatalogPanel {
     };
     const content = this.query
       ? this.#results("Matching settings", rows, rules)
-      : html`${tabList("Settings", TABS, this.tab, showTab)}${this.#tabContent(rows, rules)}`;
+      : html`${tabList("Settings", TABS, this.tab, showTab)}${this.#writtenRules()}${this.#tabContent(rows, rules)}`;
     return html`${this.filterBox("Search settings and rules", rows.length + rules.length > 0)} ${content} ${this.#startBar()}`;
+  }
+
+  #writtenRules() {
+    const rules = this.state.run.frame?.written_rules;
+    if (!rules || (this.tab !== "rules" && this.tab !== "changed")) return nothing;
+    const rows = rules.map((rule) => writtenRuleRow(this.app, rule));
+    return html`<section aria-label="Written rules"><ul>${rows}</ul></section>`;
   }
 
   /** The label of a disabled rule opens this panel, which then shows that rule. @override */

@@ -112,6 +112,7 @@ export class ShareLink extends Panel {
     if (route.screen === "library") return "opens the course, without your progress.";
     if (route.screen === "bugs") {
       if (route.task === "experiment" && jobs.experiment) return "runs the same experiment, with the same results.";
+      if (route.task === "rule") return "opens your rule in the editor, ready to be checked.";
       if (route.task === "bug") return jobs.planted ? "plants the same bug and searches for it." : "opens Plant a bug.";
       return "opens this tab of Find bugs on the same run, without your results.";
     }

@@ -3,6 +3,7 @@
 import { css, html, nothing } from "lit";
 import { facesInline } from "../../browser/fonts.js";
 import { pngOf, save, svgFile } from "../../browser/picture-files.js";
+import { writtenLabel } from "../../pure/rule/written.js";
 import { captionedStill, detailedPictureOf } from "../../pure/share/picture.js";
 import { SLIDE_SIZES, slideOf } from "../../pure/share/slide.js";
 import { PALETTES } from "../../pure/stage/palette.js";
@@ -125,7 +126,8 @@ export class ImageExport extends Panel {
     const draw = this.#painter();
     if (!draw) return null;
     const language = caption && isStoryText(caption) ? branchOf(this.state)?.telling?.language : undefined;
-    return slideOf({ ...words, language, look: this.#theme, size: this.#size, verdict: verdictOf(frame), faces: this.#fontFaces, draw });
+    const rules = writtenLabel(frame);
+    return slideOf({ ...words, language, rules, look: this.#theme, size: this.#size, verdict: verdictOf(frame), faces: this.#fontFaces, draw });
   }
 
   /** @param {string} svg */

@@ -14,12 +14,15 @@ import { comparisonOf } from "../../pure/comparison.js";
 import { CONTROLS, controlsIn, isFreeRun } from "../../pure/embed-options.js";
 import { EMBEDDABLE, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
 import { mergeLink, runOf, valueIn } from "../../pure/link.js";
+import { drawExercise } from "../../pure/rule/draw.js";
+import { writeExercise } from "../../pure/rule/exercise.js";
 import { isPicture } from "../../pure/share/pictures.js";
 import { experimentCode, pictureCoder, posterCode, SKETCH_LENGTH_MAX } from "../../pure/share/poster-code.js";
 import { codeFor, FILE_KINDS, frameName } from "../../pure/share/snippets.js";
 import { captionedStill } from "../../pure/share/picture.js";
 import { codeOf } from "../../pure/share/still-code.js";
 import { PictureReader } from "../../state/analysis/picture-reader.js";
+import { RuleChecker } from "../../state/analysis/rule-checker.js";
 import { linkOf } from "../../state/branches.js";
 import { messageOf } from "../../state/errors.js";
 import { stillAt } from "../../state/preview-still.js";
@@ -233,8 +236,8 @@ export class Post extends Panel {
     const link = this.app.now.link();
     const show = this.#views.join(" ");
     const { crashes } = this.state.jobs;
-    // A planted bug has its own runs, so the reader need not wait for a replay of this one.
-    if (show === "bug") return mergeLink("v=1", { epoch: valueIn(link, "epoch") });
+    // A planted bug or a rule has its own runs, so the reader need not wait for a replay of this one.
+    if (show === "bug" || show === "rule") return mergeLink("v=1", { epoch: valueIn(link, "epoch") });
     // An embed tries the crashes from its tick on.
     const hasCrashes = show === "crashes" && crashes?.branch === this.state.run.branch;
     return hasCrashes ? mergeLink(link, { at: crashes.range.from, hash: null }) : link;
@@ -256,9 +259,10 @@ export class Post extends Panel {
       const planted = new URLSearchParams(viewQuery(this.state, "bug"));
       for (const [key, value] of planted) if (key === "bug" || key === "first") query.set(key, value);
     }
+    if (this.#views.includes("rule")) writeExercise(this.state.jobs.exercise, this.state.jobs.ruleDrafts, query);
     const cluster = captionedStill(frame, packets, now.ticks, { marks: shownMarks(this.state), cue: shownCue(this.state), forecast });
     const compare = this.#views.includes("compare") ? this.#second.still : "";
-    const others = { compare, experiment: experimentCode(experiment), ...this.#sketches() };
+    const others = { compare, experiment: experimentCode(experiment), rule: this.#ruleSketch(), ...this.#sketches() };
     query.set("still", posterCode(codeOf(cluster), others));
     if (this.#theme !== "auto") query.set("theme", this.#theme);
     query.set("caption", this.#caption);
@@ -284,6 +288,17 @@ export class Post extends Panel {
       return [view, paint ? pictureCoder(view, paint)(SKETCH_LENGTH_MAX / views.length) : ""];
     });
     return Object.fromEntries(codes);
+  }
+
+  #ruleSketch() {
+    const { exercise } = this.state.jobs;
+    const checker = this.app.jobs.get(RuleChecker);
+    const info = this.#views.includes("rule") && checker.infoOf(exercise);
+    if (!info) return "";
+    const draft = checker.draftOf(exercise);
+    // The code separates its views with asterisks, and its marks with underscores.
+    const coder = pictureCoder("rule", (form) => drawExercise(info, draft, form).replaceAll("_", "ˍ").replaceAll("*", "×"));
+    return coder(SKETCH_LENGTH_MAX);
   }
 
   async #loadSecondRun() {

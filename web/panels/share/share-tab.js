@@ -53,7 +53,7 @@ export const PARTS = {
     tab: "embed",
     label: "Playground",
     hint: "Live, with controls for your readers.",
-    tasks: ["bug", "crashes", "experiment"],
+    tasks: ["bug", "rule", "crashes", "experiment"],
     render: (app) => html`<vsr-post .app=${app}></vsr-post>`,
   },
   figure: {

@@ -6,6 +6,7 @@ export const timeline = lazy("the timeline", () => import("../timeline/timeline.
 export const experiment = lazy("the experiment", () => import("../bugs/experiment.js"));
 export const freePlay = lazy("the panel", () => import("../free-play/index.js"));
 export const plant = lazy("the search", () => import("../bugs/plant.js"));
+export const writeRule = lazy("the editor", () => import("../rule/write-rule.js"));
 export const probability = lazy("the failure probability", () => import("../bugs/probability-strip.js"));
 export const logTable = lazy("the logs", () => import("../logs/logs.js"));
 export const pair = lazy("the side-by-side view", () => import("../stage/pair.js"));

@@ -4,7 +4,7 @@ import { html } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { showsCardPicture } from "../../state/store.js";
 import "../stage/stage.js";
-import { cardPicture, experiment, freePlay, plant, timeline } from "./secondary.js";
+import { cardPicture, experiment, freePlay, plant, timeline, writeRule } from "./secondary.js";
 
 /** @typedef {import("../panel.js").App} App */
 
@@ -28,6 +28,7 @@ export const RENDER = {
   executor: (app) => fixedTimeline(app, "executor"),
   experiment: (app) => experiment(html`<vsr-experiment .app=${app}></vsr-experiment>`),
   bug: (app) => plant(html`<vsr-plant .app=${app}></vsr-plant>`),
+  rule: (app) => writeRule(html`<vsr-write-rule .app=${app}></vsr-write-rule>`),
   crashes: (app) => html`<vsr-crashes .app=${app}></vsr-crashes>`,
   clients: (app) =>
     timeline(html`<vsr-timeline .app=${app} level="overview" .charts=${false}>

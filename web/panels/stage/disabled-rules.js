@@ -1,6 +1,7 @@
-/** A label that names the run's disabled rules, and opens them in Settings. */
+/** A label that names the run's written and disabled rules, and opens them in Settings. */
 
 import { css, html, nothing } from "lit";
+import { writtenLabel } from "../../pure/rule/written.js";
 import { plantedBugOf } from "../../pure/story/library.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
@@ -14,7 +15,7 @@ const styles = css`
   button {
     flex: none;
     align-self: start;
-    max-width: 230px;
+    max-width: clamp(230px, 26vw, 380px);
     min-height: 26px;
     margin-block: 3px;
     padding: 0 10px;
@@ -44,6 +45,11 @@ export class DisabledRules extends Panel {
 
 /** @param {Readonly<State>} state */
 function labelOf(state) {
+  return [writtenLabel(state.run.frame), disabledLabel(state)].filter(Boolean).join(" · ");
+}
+
+/** @param {Readonly<State>} state */
+function disabledLabel(state) {
   const rules = state.run.frame?.mutations.filter(({ on }) => on).map(({ id }) => id) ?? [];
   const story = branchOf(state)?.telling;
   if (rules.length === 0) return "";

@@ -11,6 +11,7 @@ import { isPrediction, isWalkthrough, questionAt } from "../../pure/story/outcom
 import { cardsOf, decisionAt, lingeringCard } from "../../pure/story/playback.js";
 import { parseSources } from "../../pure/story/sources.js";
 import { branchOf } from "../../state/store.js";
+import { cardExercise } from "../../state/story/exercise.js";
 import { explain } from "../controls/term.js";
 import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
 import { isLesson, kicker, lessonExits, placeButtons } from "./lesson.js";
@@ -27,7 +28,13 @@ export class StoryContent extends CardSource {
 
   /** @override */
   watched() {
-    return [this.state.run.beside];
+    return [this.state.run.beside, this.#awaitsRule];
+  }
+
+  /** Whether the card asks for a rule, and none has passed yet. Its editor then has the main button. */
+  get #awaitsRule() {
+    const exercise = cardExercise(this.state);
+    return exercise !== null && this.state.jobs.ruleChecks.get(exercise.id)?.outcome?.kind !== "passed";
   }
 
   /** @override @param {Telling} story @param {Caption} caption @returns {CardContent} */
@@ -188,7 +195,7 @@ export class StoryContent extends CardSource {
       without: ahead === "nothing" ? [mend] : [{ label: "Skip ahead", work: () => audience.skip(), isOff: ahead === "sought" }, mend],
       broke,
     };
-    return buttons[step];
+    return this.#awaitsRule ? buttons[step].map((button) => ({ ...button, isMain: false })) : buttons[step];
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { counted, countText, listText } from "../format.js";
 import { actsOf, clusterOf, mergeLink, tickOf, valueIn } from "../link.js";
+import { writtenKeys } from "../rule/written.js";
 
 /** @typedef {import("../types.js").Finding} Finding */
 /** @typedef {import("../engine-types.js").Survival} Survival */
@@ -40,7 +41,7 @@ export function faultPhaseTicks(run, ticks) {
  * @returns {string} the link of the run to repeat with each seed
  */
 export function fuzzedRun(link, { replicas, clients, mutations }, faultMode) {
-  const rules = { mutations: mutations.join("-") || null };
+  const rules = { mutations: mutations.join("-") || null, ...writtenKeys(link) };
   if (faultMode === "all") return mergeLink("v=1", rules);
   if (faultMode === "swarm") return mergeLink("v=1", { faults: "swarm-4", ...rules });
   // A story's link implies its settings through the story id, so start from the defaults instead.
@@ -54,11 +55,13 @@ export function fuzzedRun(link, { replicas, clients, mutations }, faultMode) {
  * @param {string[]} mutations the disabled rules
  * @param {number} first
  * @param {number} seeds
+ * @param {string} run the link that has the written rules
  * @returns {string} the command that runs the same seeds with every strategy
  */
-export function sweepCommand(mutations, first, seeds) {
+export function sweepCommand(mutations, first, seeds, run = "") {
+  const written = Object.entries(writtenKeys(run)).map(([key, value]) => ` --set ${key}=${value}`);
   const rules = mutations.length > 0 ? ` --mutations ${mutations.join("-")}` : "";
-  return `workload-fuzz sweep --all --seeds ${first}..=${first + seeds - 1}${rules}`;
+  return `workload-fuzz sweep --all --seeds ${first}..=${first + seeds - 1}${rules}${written.join("")}`;
 }
 
 /**

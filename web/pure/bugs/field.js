@@ -16,8 +16,7 @@ export function fieldSize(seeds) {
 }
 
 /** @param {number} index @param {number} seeds */
-export function cellCentre(index, seeds) {
-  const { columns } = fieldSize(seeds);
+export function cellCentre(index, seeds, columns = fieldSize(seeds).columns) {
   return { x: ((index % columns) + 0.5) * CELL, y: (Math.floor(index / columns) + 0.5) * CELL };
 }
 
@@ -27,11 +26,11 @@ export function cellCentre(index, seeds) {
  * @param {number} selected an index, or -1
  * @returns {string} SVG markup
  */
-export function drawField(outcomes, { bad, on, ink, rule, ok }, selected = -1) {
+export function drawField(outcomes, { bad, on, ink, rule, ok }, selected = -1, columns = fieldSize(outcomes.length).columns) {
   const path = (/** @type {Outcome} */ wanted, /** @type {(x: number, y: number) => string} */ draw) =>
     outcomes
       .map((outcome, index) => {
-        const { x, y } = cellCentre(index, outcomes.length);
+        const { x, y } = cellCentre(index, outcomes.length, columns);
         return outcome === wanted ? draw(x, y) : "";
       })
       .join("");
@@ -53,7 +52,7 @@ export function drawField(outcomes, { bad, on, ink, rule, ok }, selected = -1) {
     squares("failed", bad, 1) +
     squares("fixed", ok, 1) +
     line(crosses + checks, on, 2) +
-    (selected < 0 ? "" : at(cellCentre(selected, outcomes.length), ring))
+    (selected < 0 ? "" : at(cellCentre(selected, outcomes.length, columns), ring))
   );
 }
 

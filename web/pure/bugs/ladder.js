@@ -11,6 +11,7 @@ import { mergeLink } from "../link.js";
  * @property {string} text what the code is doing at the changed line
  * @property {[correct: string, planted: string]} diff simplified
  * @property {[file: string, text: string]} source the real line, in `engine/src/vsr/`
+ * @property {import("../types.js").RuleName} [writable] the rule with which a visitor can fix it
  * @property {string[]} invariants those whose violation is the bug's harm
  * @property {string} harm completes “3 of 1,000 clusters”
  * @property {string} lesson why the rule prevents the harm
@@ -28,6 +29,7 @@ export const BUGS = [
   {
     id: "early-reply",
     rule: "M25",
+    writable: "commit",
     name: "Reply too early",
     note: "easy to find",
     text: "The primary tells a client that its write is safe.",
@@ -40,6 +42,7 @@ export const BUGS = [
   {
     id: "retry",
     rule: "M23",
+    writable: "new-request",
     name: "Forget past requests",
     note: "easy to find",
     text: "The primary gets a request, which may be a retry.",
@@ -67,6 +70,7 @@ export const BUGS = [
   {
     id: "own-log",
     rule: "M08",
+    writable: "log",
     name: "Trust your own log",
     note: "harder",
     text: "A new primary has collected the logs of a majority.",
@@ -79,6 +83,7 @@ export const BUGS = [
   {
     id: "longest-log",
     rule: "M06",
+    writable: "log",
     name: "The longest log wins",
     note: "rare",
     text: "A new primary chooses among the logs that it collected.",

@@ -24,6 +24,7 @@ const CUES = [
   { label: "Subject", detail: "what the picture is about: R2, ops 7 to 8, DoViewChange" },
   { label: "Marks", detail: "what the picture shows, whatever the card's words: R0, “hi”, acks, quorum" },
   { label: "Decider", detail: "the replica that the reader decides for: R2" },
+  { label: "Write", detail: "the rule that the reader writes and checks at this card: log" },
 ];
 
 const NO_MARKS = { label: "none", detail: "the picture has no marks" };
@@ -39,6 +40,13 @@ const LANGUAGES = Object.entries({
   zh: "Chinese",
 }).map(([label, detail]) => ({ label, detail }));
 const DECIDERS = Array.from({ length: REPLICAS_MAX }, (_, id) => ({ label: `R${id}`, detail: "" }));
+
+/** @type {(Term & { label: import("../types.js").RuleName })[]} */
+const WRITABLE_RULES = [
+  { label: "commit", detail: "when the primary commits an op" },
+  { label: "new-request", detail: "when a request is new" },
+  { label: "log", detail: "which log a new primary takes" },
+];
 
 const READER = { label: "reader", detail: "wait for the reader to act; the cards below have Outcome: lines" };
 
@@ -92,6 +100,7 @@ export function completionsFor(before, place, vocabulary) {
   if (field === "marks" && !/\{\w*$/.test(value)) {
     return inList(value, [...vocabulary.marks, NO_MARKS, ...RANGES, ...vocabulary.messages]);
   }
+  if (field === "write" && /^[\w-]*$/.test(value)) return inList(value, WRITABLE_RULES);
   if (field === "decider") return inList(value, DECIDERS);
   if (field === "outcome" && /^([\w.-]+, *)*[\w-]*$/.test(value)) return inCondition(value.split(/, */).at(-1) ?? "", vocabulary, vocabulary.outcomes);
   const placeholder = /\{(\w*)$/.exec(before)?.[1];

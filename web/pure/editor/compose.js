@@ -1,6 +1,7 @@
 /** Writes the Markdown of a story from the recorded samples of a run. */
 
 import { valueIn } from "../link.js";
+import { ruleOfKey, writtenKeys } from "../rule/written.js";
 import { marksAt } from "../story/card-marks.js";
 import { mergeMarks } from "../story/marks.js";
 import { subjectAt } from "../story/playback.js";
@@ -69,10 +70,11 @@ function header(settings, start, samples) {
     ).title ||
       "A cluster at work");
   const count = actions.length === 1 ? "one action" : `${actions.length || "no"} actions`;
+  const written = Object.keys(writtenKeys(settings)).map((key) => ` It has a written ${ruleOfKey(key)} rule.`);
   const rules = valueIn(settings, "mutations")?.replaceAll("-", ", ");
   return [
     `# ${escapeMarkdown(title)}`,
-    `${tick / 100} s of Viewstamped Replication, with ${count}${rules ? ` and ${rules} disabled` : ""}.`,
+    `${tick / 100} s of Viewstamped Replication, with ${count}${rules ? ` and ${rules} disabled` : ""}.${written.join("")}`,
     `Settings: \`${settings}\``,
   ];
 }

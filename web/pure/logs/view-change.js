@@ -49,7 +49,7 @@ export function viewChangeGrid(data, width) {
   if (by_rule) {
     const name = mutations.length === 1 ? `With ${mutations[0]} enabled` : "With all rules";
     // The senders' votes belong to the merge that happened.
-    rows.push(resultRow(name, { ...table, rows: [] }, by_rule));
+    rows.push(resultRow(table.rule ? "Built-in rules" : name, { ...table, rows: [] }, by_rule));
   }
   const [reason = "", ...verdicts] = explanationOf(table, width < NARROW);
   const last = ops.at(-1) ?? 0;

@@ -22,6 +22,7 @@ const TABLE = /** @satisfies {Record<string, View>} */ (
     executor: { label: "Tasks", height: () => 400 },
     experiment: { label: "Compare results", height: () => 420, hidesRun: true },
     bug: { label: "Plant a bug", height: () => 460, hidesRun: true },
+    rule: { label: "Write a rule", height: () => 520, hidesRun: true },
     crashes: { label: "A crash at every step", height: () => 420, hidesRun: true },
     clients: { label: "Overview", height: (/** @type {number} */ replicas) => 130 + 14 * replicas },
     summary: { label: "Summary", height: () => 120 },
@@ -35,7 +36,7 @@ const TABLE = /** @satisfies {Record<string, View>} */ (
 export const VIEWS = TABLE;
 
 /** In the order of an embed's layout. It is not read from the table, which an unstarted embed does not download. */
-export const EMBEDDABLE = /** @type {ViewName[]} */ ("cluster compare messages charts executor experiment bug crashes clients summary logs".split(" "));
+export const EMBEDDABLE = /** @type {ViewName[]} */ ("cluster compare messages charts executor experiment bug rule crashes clients summary logs".split(" "));
 
 /**
  * Unknown names are ignored, as in HTML's own token lists.

@@ -2,7 +2,7 @@
 
 import { drawField, fieldSize } from "../bugs/field.js";
 import { PALETTES } from "../stage/palette.js";
-import { at, BOLD, escaped, tag, text } from "../draw/svg.js";
+import { at, BOLD, escaped, fitted, tag, text } from "../draw/svg.js";
 import { languageOf } from "../story/language.js";
 import { FONTS } from "./picture.js";
 import { wrapText } from "./wrap.js";
@@ -22,6 +22,7 @@ import { wrapText } from "./wrap.js";
  * @property {number} height
  * @property {string | null} theme `light` or `dark` to have only that
  * @property {string} faces CSS that embeds the fonts, since an image cannot load any
+ * @property {string} [rules] the label of the run's written rules
  * @property {boolean} isFluid whether it also has layouts for other widths
  */
 
@@ -36,6 +37,7 @@ const ANSWERS = { height: 56, width: 560, gap: 8, button: 44, line: 18 };
 const LINES_MAX = 4;
 const SEEDS = { margin: 17, top: 48 };
 const HEADING = 24;
+const RULES_LINE = 20;
 /** Up to this width, two runs stand under each other. */
 const STACKED_WIDTH = 560;
 const THEMES = "@media (prefers-color-scheme:dark){.light{display:none}.dark{display:inline}}";
@@ -47,13 +49,18 @@ const THEMES = "@media (prefers-color-scheme:dark){.light{display:none}.dark{dis
  */
 export function posterOf(panes, step, form) {
   return themed(form, (look, width) => {
-    if (!step) return drawPanes(panes, width, form.height, look);
+    const pictures = (/** @type {number} */ height) => {
+      if (!form.rules) return drawPanes(panes, width, height, look);
+      const label = fitted(-RULES_LINE / 2, form.rules, 13, width, PALETTES[look].ink);
+      return drawPanes(panes, width, height - RULES_LINE, look) + at({ x: width / 2, y: height }, label);
+    };
+    if (!step) return pictures(form.height);
     const tallest = Math.max(...step.all.map((words) => drawWords(words, width, look).height));
     const bottom = form.height - STEPS.bar - (step.answers ? ANSWERS.height : 0);
     const top = Math.max(form.height / 2, Math.round(bottom - tallest));
     const words = at({ x: width / 2, y: top }, drawWords(step.shown, width, look).markup);
     const narration = words + drawAnswers(step.answers ?? [], width, bottom, look);
-    return drawPanes(panes, width, top - STEPS.gap, look) + inLanguage(step, narration);
+    return pictures(top - STEPS.gap) + inLanguage(step, narration);
   });
 }
 

@@ -1,5 +1,6 @@
 /** A self-contained SVG slide: title, drawing and caption. User text is escaped. */
 
+import { at, fitted } from "../draw/svg.js";
 import { PALETTES } from "../stage/palette.js";
 import { languageOf } from "../story/language.js";
 import { VERDICT_ICONS } from "../verdict.js";
@@ -27,19 +28,20 @@ export const SLIDE_SIZES = { post: { name: "a post, 1200 × 675", scale: 1.25 },
  * @param {import("../stage/palette.js").Look} slide.look
  * @param {SlideSize} slide.size
  * @param {import("../verdict.js").PageVerdict} [slide.verdict] shown in a corner, unless the invariants hold
+ * @param {string} [slide.rules] the label of the run's written rules, shown in the other corner
  * @param {string} slide.faces `@font-face` rules that embed the fonts
  * @param {(form: { width: number, height: number, look: import("../stage/palette.js").Look }) => string} slide.draw returns the drawing as
  *   SVG markup of the given size
  * @returns {{ svg: string, width: number, height: number }}
  */
-export function slideOf({ title, text, language, look, size, verdict, faces, draw }) {
+export function slideOf({ title, text, language, look, size, verdict, rules = "", faces, draw }) {
   const { stage, ink, soft, bad } = PALETTES[look];
   const { scale } = SLIDE_SIZES[size];
   const titles = wrapText(title, (WIDTH - 2 * MARGIN) / (TITLE.size * BOLD_SERIF), TITLE.linesMax);
   const lines = wrapText(text, (WIDTH - 2 * MARGIN) / TEXT.size, TEXT.linesMax);
   const top = titles.length === 0 ? MARGIN / 2 : MARGIN + titles.length * TITLE.line;
   const hasVerdict = verdict !== undefined && verdict.state !== "holds";
-  const bottom = lines.length === 0 && !hasVerdict ? MARGIN / 2 : MARGIN + lines.length * TEXT.line;
+  const bottom = lines.length === 0 && !hasVerdict && !rules ? MARGIN / 2 : MARGIN + lines.length * TEXT.line;
   const form = { width: WIDTH - 2 * MARGIN, height: HEIGHT - top - bottom, look };
   /** @param {string} line @param {string} whole its paragraph @param {number} y @param {string} style */
   const write = (line, whole, y, style) => {
@@ -61,6 +63,7 @@ export function slideOf({ title, text, language, look, size, verdict, faces, dra
     `<g transform="translate(${MARGIN} ${top})">${draw(form)}</g>`,
     ...lines.map((line, index) => write(line, text, HEIGHT - bottom + TEXT.line * (index + 1) - 4, `font-size="${TEXT.size}" fill="${soft}"`)),
     hasVerdict ? verdictMarkup(verdict, verdict.state === "suspended" ? soft : bad) : "",
+    rules && at({ x: WIDTH - MARGIN, y: HEIGHT - 18 }, fitted(0, rules, 15, WIDTH / 2, ink, { "text-anchor": "end" })),
   ];
   const [width, height] = [WIDTH * scale, HEIGHT * scale];
   const type = "'Source Sans 3','Segoe UI','Helvetica Neue',system-ui,sans-serif";

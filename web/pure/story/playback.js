@@ -76,7 +76,7 @@ export function playbackSetting({ playback }, kind, card) {
 /**
  * @param {Telling | null | undefined} story
  * @param {number} card
- * @returns {Omit<import("../engine-types.js").MarkedCard, "card">} its `Subject:`, `Marks:` and `Decider:` lines
+ * @returns {Omit<import("../engine-types.js").MarkedCard, "card">} its `Subject:`, `Marks:`, `Decider:` and `Write:` lines
  */
 export function markedAt(story, card) {
   // An answer's first card also has the lines below its "If chosen:" heading.
@@ -109,10 +109,11 @@ export function decisionAt(story, card) {
 /**
  * @param {Telling} telling
  * @param {number} card
- * @returns {boolean} whether it says `Pause: no`; a quiz always pauses, and so does the last card unless it waits for the reader
+ * @returns {boolean} whether it says `Pause: no`; a quiz or a rule to write always pauses, and so does the last card unless it waits for the reader
  */
 export function playsThrough(telling, card) {
   const { playback, cards } = telling;
+  if (markedAt(telling, card).write) return false;
   const cue = playback.findLast((each) => each.setting.kind === "pause" && each.card === card);
   return cue?.setting.value === false && (card < cards.length || questionAt(telling, card) !== undefined) && cards[card - 1]?.answers.length === 0;
 }

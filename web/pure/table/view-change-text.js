@@ -99,10 +99,11 @@ export function explanationOf(table, isBrief) {
  * @param {Table} table
  * @returns {string} how the merge would have ended with all rules enabled; empty if the same
  */
-export function byRuleText({ by_rule, mutations, ops }) {
+export function byRuleText({ by_rule, mutations, ops, rule }) {
   if (!by_rule) return "";
   const { outcome, winner } = by_rule;
-  const rules = mutations.length > 0 ? `With ${mutations.length === 1 ? "rule" : "rules"} ${mutations.join(" and ")} enabled` : "With all rules";
+  const all = rule ? "With the built-in rules" : "With all rules";
+  const rules = mutations.length > 0 && !rule ? `With ${mutations.length === 1 ? "rule" : "rules"} ${mutations.join(" and ")} enabled` : all;
   if ("head" in outcome) return `${rules}, R${winner}’s log wins and the new log ends at op ${outcome.head}.`;
   if (outcome.is === "awaiting-votes") return `${rules}, the merge waits: ${outcome.have} of ${outcome.need} DoViewChanges.`;
   if (outcome.is === "awaiting-trust") return `${rules}, the merge waits: only ${outcome.trusted} of ${outcome.need} senders can vouch for their acks.`;
@@ -115,9 +116,13 @@ export function byRuleText({ by_rule, mutations, ops }) {
  * @param {Merge} merge
  * @param {number} winner
  */
-function winnerText({ rows }, { basis }, winner) {
+function winnerText({ rows, rule }, { basis }, winner) {
   const { log_view = 0, head = 0 } = rows[winner] ?? {};
   const wins = `R${winner}’s log wins`;
+  if (basis === "written-rule") {
+    const ranks = rows.flatMap(({ rank }, id) => (rank ? `${rank} for R${id}` : []));
+    return `${wins} by the written rule ${rule}, which gives ${ranks.join(", ")}.`;
+  }
   if (basis === "own-log") return `R${winner} kept its own log and ignored the others.`;
   if (basis === "longest-log") return `${wins} because it is the longest, whatever its log_view.`;
   if (basis === "last-entry") return `${wins} because its last entry is the newest, whatever its log_view.`;

@@ -16,7 +16,7 @@ import { Examiner } from "./examiner.js";
  * @typedef {object} SweepPlan
  * @property {string} run a link without a seed
  * @property {string[]} mutations the rules that it disables
- * @property {boolean} isAll whether to use every strategy, and keep only the run's disabled rules
+ * @property {boolean} isAll whether to use every strategy, and keep only the run's disabled and written rules
  * @property {number} first
  * @property {number} seeds
  * @property {number} ticks of the fault phase
@@ -50,7 +50,11 @@ export function seedResult(sweep, seed) {
   if (finding) return { ...result, link: finding.link, invariant: finding.property?.[0], text: finding.words };
   if (!isAll) return { ...result, link: `${run}&seed=${seed}&at=${ticks}` };
   const verdict = result.isUnchecked ? "The search has not reached it." : "It passed.";
-  return { ...result, link: "", text: `${verdict} With every strategy, only a failing seed has a URL. To run this one: ${sweepCommand(mutations, seed, 1)}` };
+  return {
+    ...result,
+    link: "",
+    text: `${verdict} With every strategy, only a failing seed has a URL. To run this one: ${sweepCommand(mutations, seed, 1, run)}`,
+  };
 }
 
 export class Fuzzer {

@@ -1,14 +1,17 @@
 /** The requests, progress and results of work on many runs. They outlive the screen that shows them. The jobs are in `state/analysis/`. */
 
+import { FIRST_EXERCISE } from "../../pure/rule/exercise.js";
 import { Slice } from "./slice.js";
 
 /** @import { ExperimentRequest } from "../../pure/analysis/experiment.js" */
 /** @import { BugTask } from "../../pure/routes.js" */
+/** @import { Exercise } from "../../pure/rule/exercise.js" */
 /** @import { CrashTest } from "../analysis/crash-tester.js" */
 /** @import { Selected } from "../analysis/examiner.js" */
 /** @import { ExperimentState } from "../analysis/experimenter.js" */
 /** @import { Estimate } from "../analysis/failure-estimator.js" */
 /** @import { Sweep } from "../analysis/fuzzer.js" */
+/** @import { RuleCheck } from "../analysis/rule-checker.js" */
 /** @import { SearchState } from "../analysis/search.js" */
 
 /**
@@ -22,6 +25,9 @@ import { Slice } from "./slice.js";
  * @typedef {object} JobsState
  * @property {Planted | null} planted what “Plant a bug” is asked to run
  * @property {Sweep | null} plantedSweep
+ * @property {Exercise} exercise what “Write a rule” shows
+ * @property {Map<string, string>} ruleDrafts by exercise, also of a story's cards
+ * @property {Map<string, RuleCheck>} ruleChecks the latest of each exercise
  * @property {Sweep | null} sweep of “Fuzz this run”
  * @property {SearchState | null} search
  * @property {CrashTest | null} crashes
@@ -37,6 +43,9 @@ import { Slice } from "./slice.js";
 const initial = () => ({
   planted: null,
   plantedSweep: null,
+  exercise: FIRST_EXERCISE,
+  ruleDrafts: new Map(),
+  ruleChecks: new Map(),
   sweep: null,
   search: null,
   crashes: null,
@@ -63,6 +72,16 @@ export class JobsSlice extends Slice {
     const old = this.value.planted?.bug === bug ? this.value.planted : null;
     const first = given === undefined ? (old?.first ?? null) : given;
     if (old?.first !== first || old.isFixed !== isFixed) this.set({ planted: { bug, first, isFixed } });
+  }
+
+  /** @param {Exercise} exercise */
+  openExercise(exercise) {
+    this.set({ exercise });
+  }
+
+  /** @param {string} id of an exercise @param {string} text */
+  draftRule(id, text) {
+    this.set({ ruleDrafts: new Map(this.value.ruleDrafts).set(id, text) });
   }
 
   /** Runs it again even if it is unchanged. @param {ExperimentRequest} request */

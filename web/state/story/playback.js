@@ -7,7 +7,7 @@ import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { speedIn } from "../../pure/speed.js";
 import { violationMentions } from "../../pure/stage/status-subject.js";
 import { isLoss, isWalkthrough, questionAt, shownOutcome } from "../../pure/story/outcomes.js";
-import { cardsAt, cardsOf, decisionAt, isWithoutRules, paceBetween, playbackSetting, playsThrough, readingMs } from "../../pure/story/playback.js";
+import { cardsAt, cardsOf, decisionAt, isWithoutRules, markedAt, paceBetween, playbackSetting, playsThrough, readingMs } from "../../pure/story/playback.js";
 import { tableCues } from "../../pure/table/choice.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { linkOf } from "../branches.js";
@@ -263,7 +263,8 @@ export class StoryPlayback {
     this.#visit = NO_VISIT;
     this.#prediction = NO_PREDICTION;
     const staysOpen = this.#waitsAt(card) ? this.nextAct === undefined : this.#isLast(card);
-    const awaitsAnswer = this.#decidesAt(card) && (!figure || figure.decides);
+    const asksReader = this.#decidesAt(card) || Boolean(markedAt(this.#story?.telling, card).write);
+    const awaitsAnswer = asksReader && (!figure || figure.decides);
     this.#autoAdvanceMs = isCalm || !isPlaying || staysOpen || awaitsAnswer ? null : readingMs(content);
     this.#store.playback.pause();
     this.#show(this.#pausedCaption(card, content));

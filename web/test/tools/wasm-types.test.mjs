@@ -13,7 +13,7 @@ import { packetsOf } from "../../sim/packets.js";
 import { dist } from "../../tools/server.mjs";
 
 const web = fileURLToPath(new URL("../../", import.meta.url));
-const { Errand, Playground } = await engine("wasm-types");
+const { Errand, Playground, parse_rule, rule_catalog } = await engine("wasm-types");
 const RUN = "v=1&load=0.1&act=100.crash.0";
 
 /** One request for each kind of job, with every field. */
@@ -23,6 +23,7 @@ const ORDERS = {
   compare: { kind: "compare", run: RUN, vary: "replicas=3,5", seeds: "2", ticks: "", first: 0, step: 1 },
   search: { kind: "search", run: "v=1&at=50", goal: "new-view", tools: "crash", budget: "2", worker: 0, workers: 1, seconds: 1, script: "" },
   "crash-points": { kind: "crash-points", run: RUN, from: 1, to: 20, together: false, first: 0, step: 1 },
+  "check-rule": { kind: "check-rule", rules: "v=1&rule-log=view", attack: RUN, seeds: 1 },
   odds: { kind: "odds", run: RUN, of: "new-view", end: 200, futures: 2 },
 };
 
@@ -78,6 +79,8 @@ test("the declared signatures, results and job requests are those of the module"
     declare const arities: Arities<typeof wasm>;
     arities satisfies Arities<Omit<Glue, "default">>;
     (${JSON.stringify(ORDERS)}) satisfies { [K in Order["kind"]]: Required<Extract<Order, { kind: K }>> };
+    (${JSON.stringify(rule_catalog())}) satisfies ReturnType<Glue["rule_catalog"]>;
+    (${JSON.stringify(["view", "veiw"].map((text) => parse_rule("log", text)))}) satisfies ReturnType<Glue["parse_rule"]>[];
     ${resultChecks().join("\n")}`;
   writeFileSync(join(folder, "check.ts"), source);
   writeFileSync(

@@ -20,7 +20,7 @@ export function posterOfUrl({ engine, readStory, site }, url) {
   const [, query = "", fragment = url] = /^[^#?]*(?=[#?])(\?[^#]*)?#?(.*)/s.exec(url.replaceAll("&amp;", "&")) ?? [];
   const options = new URLSearchParams(query);
   const faces = SANS.map((face) => faceRule(face, readFileSync(new URL(`fonts/${face.file}`, site), "base64"))).join("");
-  if (options.has("bug")) return renderPoster(engine, { link: "", at: null, story: null }, options, faces);
+  if (options.has("bug") || options.has("rule")) return renderPoster(engine, { link: "", at: null, story: null }, options, faces);
   if (splitChallenge(fragment).id !== null && valueIn(fragment, "epoch") === null) throw new Error("a challenge needs the full URL that Share gives");
   const { rest, packed } = splitStory(splitChallenge(fragment).rest);
   const text = rest.startsWith("%") ? decodeURIComponent(rest) : rest;

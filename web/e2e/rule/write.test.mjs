@@ -1,0 +1,151 @@
+/** “Write a rule” in Find bugs, in a story and in an embed, and the runs that have a written rule. */
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { isClean } from "../axe.mjs";
+import { openHost, pressPlay } from "../host-page.mjs";
+import { Person } from "../person.mjs";
+import { editorIn } from "./editor.mjs";
+
+const host = await openHost({ site: { "Access-Control-Allow-Origin": "*" } });
+after(() => host.close());
+
+const STORY = `# Fix the commit rule
+
+Settings: \`load=0&mutations=M01\`
+
+## R0 is cut off
+
+    0.warm.1 a0.cut.0c0-12 a0.send.c0.pear
+
+## Your turn
+
+Write: commit, from \`acks > 0\`
+
+Pause: no
+
+## Done
+
+Wait: 20 ticks`;
+
+test("a rule is typed, corrected, checked, watched, shared and removed", async () => {
+  const person = await Person.calm(host.site);
+  const { page } = person;
+  const { root, field, button, result, check, states } = editorIn(page);
+  await person.open("", "?view=bug");
+  assert.equal(await page.evaluate(() => Boolean(customElements.get("vsr-write-rule"))), false, "it loads on demand");
+  await person.findBugs("Write a rule");
+  await root.getByRole("tab", { name: "Log" }).click();
+  await field.fill("(log.view, ");
+  await page.reload();
+  assert.equal(await field.inputValue(), "(log.view, ");
+
+  await field.fill("1 + log.veiw");
+  await field.press("Enter");
+  assert.deepEqual(await field.evaluate((input) => [input.selectionStart, input.ariaInvalid]), [4, "true"]);
+  await button("Use log.view").click();
+  assert.equal(await field.inputValue(), "1 + log.view");
+
+  await field.fill("view, len");
+  await field.press("Enter");
+  await button("Stop").click();
+  await root.getByText("You stopped the check").waitFor();
+  assert.equal((await states()).at(-1), "waiting");
+
+  assert.match(await check("len"), /loses/);
+  const chosen = await result.getByRole("listitem").filter({ hasText: "chosen" }).textContent();
+  assert.match(chosen, /log\.length = (\d+)\b.*gives \1\b/s);
+  await isClean(person, "a failed rule");
+
+  const harm = await result.locator(".harm").innerText();
+  await button("Watch it happen").click();
+  await button("Skip ahead").click();
+  await result.getByRole("slider").press("End");
+  await result.getByRole("slider").press("ArrowLeft");
+  await button("Play").click();
+  await button("Replay").waitFor();
+  await result.getByText(harm).waitFor();
+  await button("Open this run").click();
+  await person.button("Written log rule: log.length").waitFor();
+  await page.goBack();
+  await result.getByText(harm).waitFor();
+
+  const dialog = await person.share();
+  const url = new URL(await dialog.getByRole("textbox").first().inputValue());
+  assert.deepEqual([url.searchParams.get("rule"), url.searchParams.get("expr")], ["log", "len"]);
+  await person.share("Playground");
+  assert.match(await dialog.getByLabel("Code", { exact: true }).inputValue(), /rule=log&amp;expr=len&.*show=rule/);
+  await dialog
+    .locator("iframe")
+    .contentFrame()
+    .getByText(/Which log/)
+    .waitFor();
+  await page.keyboard.press("Escape");
+
+  await button("Watch it happen").click();
+  await button("Open this run").click();
+  await person.button("Written log rule: log.length").click();
+  await person.button("Remove the log rule").click();
+  await person.button("Written log rule: log.length").waitFor({ state: "hidden" });
+  assert.doesNotMatch((await person.place()).link, /rule-log/);
+  await person.close();
+});
+
+test("a planted bug leads to its rule, which a phone writes without a keyboard", async () => {
+  const person = await Person.calm(host.site, { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+  const { page } = person;
+  const { field, button, stages, states, check } = editorIn(page);
+  await person.open("", "?bug=early-reply&first=1");
+  await page.getByText(/lost an acknowledged write/).waitFor();
+  await person.button("Write the fix").tap();
+  await check();
+  assert.equal((await states())[0], "failed", "the bug's own run breaks the first draft");
+  await button("Edit the rule").tap();
+
+  const place = await button("Clear").boundingBox();
+  for (const name of ["Clear", /^acks/, ">", "Delete", "==", /^replicas/]) {
+    await button(name).tap();
+    assert.deepEqual(await button("Clear").boundingBox(), place, "no button moves");
+  }
+  assert.deepEqual(await field.evaluate((input) => [input.value, input.inputMode]), ["acks == replicas", "none"]);
+  assert.match(await check(), /stops/);
+  await page.reload();
+  assert.match(await stages.first().innerText(), /The run that exposed the bug/);
+  await person.close();
+});
+
+test("a story waits at a card that asks for a rule", async () => {
+  const { page, embed, close } = await host.post(`<vsr-playground id="v"><pre>${STORY}</pre></vsr-playground>`);
+  const { root, field, states, check } = editorIn(embed);
+  await pressPlay(embed);
+  const next = embed.getByRole("button", { name: "Next", exact: true });
+  await page.evaluate("v.step(1)");
+  await embed.getByRole("heading", { name: "R0 is cut off" }).waitFor();
+  await page.evaluate("v.play()");
+  assert.equal(await field.inputValue(), "acks > 0");
+  assert.equal(await next.locator("i").count(), 0, "no countdown");
+  await check();
+  assert.equal((await states())[0], "failed", "the story's run breaks it");
+  await next.click();
+  await root.waitFor({ state: "hidden" });
+  await close();
+});
+
+test("a figure checks a rule in a sandbox, without workers or storage", async () => {
+  const source = `${host.site.url}embed.html?figure&rule=new-request&expr=true#v=1`;
+  const { embed, close } = await host.post(`<iframe sandbox="allow-scripts" width="720" height="420" src="${source}"></iframe>`);
+  const { field, result } = editorIn(embed);
+  await field.press("Enter");
+  await result.getByText(/^last = \d/).waitFor();
+  await close();
+});
+
+test("an embed says that its run has a written rule, and reports an unknown one", async () => {
+  const { page, embed, close } = await host.post('<vsr-playground id="v" rule-log="view"></vsr-playground>');
+  await embed.locator("#picture[data-written]").waitFor();
+  await pressPlay(embed);
+  await embed.getByText("Written log rule: log.view").waitFor();
+  await page.evaluate('v.rule = "vote"');
+  await embed.getByText("There is no rule named “vote”").waitFor();
+  await close();
+});

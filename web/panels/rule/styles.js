@@ -1,0 +1,366 @@
+/** The layout of “Write a rule”: two cards side by side, or in a narrow box, one above the other. */
+
+import { css } from "lit";
+
+const frame = css`
+  :host {
+    container-type: size;
+    min-width: 0;
+  }
+  section {
+    --gap: clamp(8px, min(2.4cqw, 3cqh), 32px);
+    --inset: clamp(8px, min(2.6cqw, 2.4cqh), 24px);
+    position: relative;
+    display: flex;
+    flex-direction: column;
+    height: 100cqh;
+    background: var(--stage);
+  }
+  header {
+    padding: clamp(4px, 4cqh - 14px, 24px) var(--gap);
+    text-align: center;
+  }
+  h2 {
+    margin: 0;
+    font-size: clamp(18px, min(4.5cqh, 5cqw), 38px);
+  }
+  header p {
+    font-size: clamp(15px, 2.3cqh, 19px);
+  }
+  h3 {
+    margin: 0;
+    font-size: clamp(16px, 2.7cqh, 22px);
+  }
+  code {
+    font-family: var(--mono);
+    font-size: 0.9em;
+    font-variant-ligatures: none;
+  }
+  a {
+    color: inherit;
+    white-space: nowrap;
+  }
+  .cards {
+    position: relative;
+    flex: 1;
+    display: grid;
+    grid-template: minmax(0, 1fr) / minmax(0, 5fr) minmax(0, 6fr);
+    gap: var(--gap);
+    min-height: 0;
+    padding: 0 max(var(--gap), 50% - 700px) calc(var(--gap) * 0.7);
+  }
+  .card {
+    padding: var(--inset);
+    border: 1px solid var(--rule);
+    border-radius: 14px;
+    background: var(--sheet);
+    overflow-wrap: anywhere;
+  }
+  .editor,
+  .body {
+    position: relative;
+    overflow: hidden auto;
+  }
+  .top {
+    display: flex;
+    gap: 8px;
+    align-items: center;
+    justify-content: space-between;
+    margin-bottom: 4px;
+  }
+  footer {
+    position: relative;
+    display: flex;
+    gap: 0 8px;
+    align-items: end;
+    padding: clamp(4px, 1.3cqh, 14px) var(--gap);
+    border-top: 1px solid var(--rule);
+    background: var(--paper);
+  }
+  footer p {
+    flex: 1;
+    align-self: center;
+    line-height: 1.2;
+  }
+  :is(footer, .actions) button {
+    min-width: 96px;
+    min-height: clamp(30px, 6cqh, 44px);
+    border-color: var(--edge);
+    font-weight: 600;
+  }
+  footer .check {
+    flex: 0 0 clamp(140px, 18cqw, 230px);
+  }
+  progress {
+    position: absolute;
+    inset: -2px 0 auto;
+    width: 100%;
+    height: 4px;
+    border: 0;
+    appearance: none;
+    background: var(--rule);
+  }
+  progress::-webkit-progress-bar {
+    background: none;
+  }
+  progress::-webkit-progress-value {
+    background: var(--accent);
+  }
+  progress::-moz-progress-bar {
+    background: var(--accent);
+  }
+`;
+
+const stages = css`
+  .stages {
+    display: grid;
+    gap: clamp(4px, 1cqh, 10px) 10px;
+    margin: var(--inset) 0 0;
+    padding: var(--inset) 0 0;
+    border-top: 1px solid var(--rule);
+    line-height: 18px;
+  }
+  .stages li {
+    display: flex;
+    gap: 8px;
+  }
+  .stages svg {
+    flex: none;
+    width: 18px;
+    height: 18px;
+    fill: none;
+    stroke: var(--edge);
+  }
+  .stages path {
+    fill: none;
+    stroke: var(--on);
+    stroke-width: 1.7;
+  }
+  .running :is(svg, path) {
+    stroke: var(--ink);
+  }
+  .passed svg {
+    fill: var(--quorum);
+    stroke: var(--quorum);
+  }
+  .failed svg {
+    fill: var(--bad);
+    stroke: var(--bad);
+  }
+  .failed,
+  .harm {
+    color: var(--bad);
+    font-weight: 600;
+  }
+  .seeds {
+    display: block;
+    margin-top: 10px;
+  }
+`;
+
+const result = css`
+  .result,
+  .body {
+    display: flex;
+    flex-direction: column;
+  }
+  .result.empty {
+    justify-content: center;
+    background: none;
+    text-align: center;
+  }
+  .body {
+    flex: 1;
+    gap: clamp(3px, 0.9cqh, 8px);
+    line-height: 1.3;
+  }
+  vsr-rule-replay {
+    flex: 1;
+  }
+  .quoted {
+    padding-right: 12px;
+    text-align: end;
+  }
+  .quoted code {
+    margin-right: 4px;
+    color: var(--ink);
+  }
+  .rows {
+    display: grid;
+    gap: inherit;
+    margin: 0;
+    padding: 0;
+  }
+  .rows li {
+    display: grid;
+    grid-template: "name tiles gives" "name reads reads" / 28px minmax(0, 1fr) fit-content(40%);
+    gap: 0 8px;
+    align-items: center;
+    padding: clamp(2px, 1cqh, 10px) 10px;
+    border: 2px solid transparent;
+    border-radius: 10px;
+    background: var(--wash);
+  }
+  .rows li:not(:has(vsr-picture)) {
+    grid-template-areas: "name reads gives";
+  }
+  .rows .chosen {
+    border-color: var(--ink);
+  }
+  .rows li > b {
+    grid-area: name;
+    font-size: 17px;
+  }
+  vsr-picture {
+    grid-area: tiles;
+  }
+  .reads {
+    grid-area: reads;
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 14px;
+    padding: 2px 3px;
+    color: var(--soft);
+    font-size: 14px;
+  }
+  .used {
+    color: var(--ink);
+    font-weight: 600;
+  }
+  .gives {
+    grid-area: gives;
+    display: grid;
+    justify-items: end;
+    min-width: 52px;
+  }
+  .gives code,
+  .accepted,
+  .harm {
+    font-size: clamp(15px, min(2.6cqh, 2cqw), 20px);
+  }
+  .gives b {
+    font-size: 13px;
+  }
+  .harm {
+    margin-top: 1cqh;
+  }
+  .conclusion {
+    font-size: clamp(15px, min(2.2cqh, 2cqw), 17px);
+  }
+  .accepted {
+    margin-block: 1cqh;
+    padding: 10px 14px;
+    border: 2px solid var(--quorum);
+    border-radius: 9px;
+  }
+  details {
+    color: var(--soft);
+  }
+  summary {
+    padding-block: 3px;
+    cursor: pointer;
+    outline-offset: -2px;
+  }
+  details ol {
+    margin: 0;
+  }
+  .actions {
+    display: flex;
+    gap: 8px;
+    margin-top: 6px;
+  }
+  .actions button {
+    flex: 1;
+  }
+  .back {
+    display: none;
+  }
+`;
+
+const small = css`
+  @container (height < 740px) {
+    .stages {
+      display: block;
+      columns: 230px;
+    }
+    .stages li {
+      padding-bottom: 6px;
+      break-inside: avoid;
+    }
+  }
+  @container (width < 660px) or (height < 480px) {
+    header p {
+      display: none;
+    }
+  }
+  @container (width < 1000px) {
+    .rows li:has(vsr-picture) {
+      grid-template: "name gives" "tiles tiles" "reads reads" / auto minmax(0, 1fr);
+      padding-inline: 6px;
+    }
+    .gives {
+      display: flex;
+      flex-direction: row-reverse;
+      gap: 8px;
+      align-items: baseline;
+    }
+  }
+  @container (height < 480px) {
+    .harm {
+      order: -1;
+      margin: 0;
+    }
+  }
+  /* A short box has its headline beside the buttons, where an open hint takes its place. */
+  @container (width >= 660px) and (height < 480px) {
+    header {
+      position: absolute;
+      bottom: 4px;
+      z-index: 1;
+      pointer-events: none;
+    }
+    header:has(~ .hinting) {
+      opacity: 0;
+    }
+    .cards {
+      padding-top: 6px;
+    }
+  }
+  @container (width < 660px) {
+    header {
+      padding: 8px 4px;
+    }
+    /* The longest headline fits on one line, so that a result moves no button. */
+    h2 {
+      font-size: min(20px, 4.8cqw);
+    }
+    .cards {
+      grid-template: max-content max-content / minmax(0, 1fr);
+      overflow: hidden auto;
+    }
+    .result:not(.empty) {
+      min-height: calc(100cqh - 115px);
+    }
+    .unseen + .cards .result:not(.empty) {
+      min-height: calc(100cqh - 66px);
+    }
+    .body {
+      flex: auto;
+    }
+    .back {
+      display: block;
+    }
+    footer {
+      flex-wrap: wrap;
+    }
+    footer p {
+      flex: 100%;
+      translate: 0 -3px;
+    }
+    footer .check {
+      flex: 1;
+    }
+  }
+`;
+
+export const writeRuleStyles = [frame, stages, result, small];

@@ -1,0 +1,260 @@
+/**
+ * “Write a rule”: the editor, the stages of its check, and the result. It fills its box, and leaves the shown run alone,
+ * so that Find bugs, an embed and a story's card can all hold it.
+ */
+
+import { html, nothing } from "lit";
+import { keyed } from "lit/directives/keyed.js";
+import { isEmbed } from "../../browser/host.js";
+import { openInNewTab } from "../../browser/new-tab.js";
+import { FRONT_PAGE, isEmbedsOnly } from "../../browser/site.js";
+import { exerciseOf } from "../../pure/rule/exercise.js";
+import { checkStatus } from "../../pure/rule/status.js";
+import { RuleChecker } from "../../state/analysis/rule-checker.js";
+import { messageOf } from "../../state/errors.js";
+import { segmentStyles, tabList } from "../controls/tab-list.js";
+import { Panel, shared } from "../panel.js";
+import { wrongDecision } from "./decision.js";
+import { ReplayView } from "./replay.js";
+import "./rule-input.js";
+import { stageList } from "./stages.js";
+import { writeRuleStyles } from "./styles.js";
+
+/** @import { Exercise } from "../../pure/rule/exercise.js" */
+/** @import { RuleFailure, RuleInfo, RuleName, RuleOutcome } from "../../pure/types.js" */
+/** @import { RuleCheck } from "../../state/analysis/rule-checker.js" */
+/** @import { State } from "../panel.js" */
+/** @import { RuleInput } from "./rule-input.js" */
+
+/** @type {Record<RuleName, { label: string }>} */
+const RULE_TABS = { commit: { label: "Commit" }, "new-request": { label: "New request" }, log: { label: "Log" } };
+const INVITATION = "Write the rule. The real replicas run it, and the simulator tries to break it.";
+const REDRAW_MS = 150;
+
+export class WriteRule extends Panel {
+  /** @override */
+  static properties = { ...Panel.properties, exercise: { attribute: false } };
+
+  /** @override */
+  static styles = [shared, segmentStyles, writeRuleStyles];
+
+  #id = "";
+  #loadError = "";
+  /** How many hints are open. The answer follows the last. */
+  #hints = 0;
+  /** @type {ReplayView | null} */
+  #replay = null;
+  #wasRunning = false;
+
+  constructor() {
+    super();
+    /** From a screen that has its own headline. Null for the one that the URL names. @type {Exercise | null} */
+    this.exercise = null;
+  }
+
+  get #exercise() {
+    return this.exercise ?? this.state.jobs.exercise;
+  }
+
+  get #checker() {
+    return this.app.jobs.get(RuleChecker);
+  }
+
+  get #isRunning() {
+    return this.#checker.checkOf(this.#exercise)?.isRunning ?? false;
+  }
+
+  get #input() {
+    return /** @type {RuleInput} */ (this.renderRoot.querySelector("vsr-rule-input"));
+  }
+
+  /** @override */
+  connectedCallback() {
+    super.connectedCallback();
+    this.#checker
+      .load(!isEmbed)
+      .catch((error) => (this.#loadError = messageOf(error)))
+      .then(() => this.requestUpdate());
+  }
+
+  /** @override @param {Readonly<State>} state */
+  watched({ jobs }) {
+    return [jobs.exercise, jobs.ruleDrafts, jobs.ruleChecks];
+  }
+
+  /** Drawing the seeds for every report would take the CPU from the check. @override */
+  async scheduleUpdate() {
+    if (this.#wasRunning && this.#isRunning) await new Promise((resolve) => setTimeout(resolve, REDRAW_MS));
+    super.scheduleUpdate();
+  }
+
+  /** @override */
+  willUpdate() {
+    const exercise = this.#exercise;
+    if (exercise.id === this.#id || !this.#checker.infoOf(exercise)) return;
+    [this.#id, this.#hints, this.#replay, this.#wasRunning] = [exercise.id, 0, null, false];
+    // The draft came from either the URL or storage, and the other needs it too.
+    this.#checker.setDraft(exercise, this.#checker.draftOf(exercise));
+  }
+
+  /** @override */
+  updated() {
+    const hasEnded = this.#wasRunning && !this.#isRunning;
+    const { outcome, error } = this.#checker.checkOf(this.#exercise) ?? {};
+    if (hasEnded && (outcome || error)) this.#scrollTo(".result");
+    this.#wasRunning = this.#isRunning;
+  }
+
+  /** @override */
+  render() {
+    const [checker, exercise] = [this.#checker, this.#exercise];
+    const [info, parsed, check] = [checker.infoOf(exercise), checker.parse(exercise), checker.checkOf(exercise)];
+    if (!info || !parsed) return this.#placeholder();
+    const current = parsed.kind === "rule" && parsed.text === check?.text ? check : undefined;
+    const { headline, sentence } = current ? checkStatus(current) : { headline: info.question, sentence: INVITATION };
+    const input = html`<vsr-rule-input .info=${info} .text=${checker.draftOf(exercise)}
+      .error=${parsed.kind === "error" ? parsed : null} @edit=${this.#edit} @check=${this.#check}></vsr-rule-input>`;
+    const hasTabs = !this.exercise && !isEmbed;
+    return html`<section aria-label="Write a rule">
+      <header class=${this.exercise ? "unseen" : ""} role="status" aria-busy=${this.#isRunning}>
+        <h2>${headline}</h2>
+        <p class="soft num">${sentence}</p>
+      </header>
+      <div class="cards">
+        <div class="card editor">
+          <div class="top" ?hidden=${!hasTabs}><h3>Your rule</h3>${hasTabs ? this.#tabs(info) : nothing}</div>
+          ${keyed(exercise.id, input)} ${stageList(info, exercise, current)}
+        </div>
+        <div class="card result ${check?.outcome ? "" : "empty"}" role="group" aria-label="Result">
+          ${check?.outcome ? this.#outcome(check.outcome, check.text, !current) : pending(current)}
+        </div>
+      </div>
+      ${this.#footer(info, current)}
+    </section>`;
+  }
+
+  #placeholder() {
+    const { catalog } = this.#checker;
+    if (this.#loadError) return html`<p class="lazy" role="alert">${this.#loadError}</p>`;
+    if (catalog.length === 0) return html`<p class="lazy" aria-busy="true">Loading the editor…</p>`;
+    return html`<p class="lazy" role="alert">
+      There is no rule named “${this.#exercise.rule}”. Choose one:
+      ${catalog.map(({ name }) => html`<button @click=${() => this.#choose(name)}>${name}</button> `)}
+    </p>`;
+  }
+
+  /** @param {RuleInfo} info */
+  #tabs(info) {
+    return tabList("Rule", RULE_TABS, info.name, (name) => name !== info.name && this.#choose(name));
+  }
+
+  /** @param {RuleName} name */
+  #choose(name) {
+    this.app.store.jobs.openExercise(exerciseOf(name));
+  }
+
+  /** It stays while the rule is corrected. @param {RuleOutcome} outcome @param {string} text @param {boolean} isStale */
+  #outcome(outcome, text, isStale) {
+    const stale = isStale ? html`<span class="tag soft">Before your edit</span>` : nothing;
+    const back = html`<button class="back" @click=${this.#backToRule}>Edit the rule</button>`;
+    if (outcome.kind === "passed") {
+      return html`<div class="top"><h3>No run broke it</h3>${stale}</div>
+        <div class="body" tabindex="0">
+          <p class="accepted"><code translate="no">${text}</code></p>
+          ${[outcome.summary, ...outcome.notes].map((note) => html`<p class="conclusion">${note}</p>`)}
+        </div>
+        <div class="actions">${back}${this.#nextRule()}</div>`;
+    }
+    const { failure } = outcome;
+    const run = failure.stage === "attack" ? this.#exercise.attack?.name : failure.title;
+    const title = this.exercise ? `${failure.headline} · ${run}` : run;
+    const watch = this.#replay ? "Back to the decision" : "Watch it happen";
+    return html`<div class="top"><h3>${title}</h3>${stale}${this.#replay ? this.#openButton(failure) : nothing}</div>
+      <div class="body" tabindex="0">${this.#replay ?? wrongDecision(failure)}</div>
+      <div class="actions">${back}<button @click=${() => this.#toggleReplay(failure)}>${watch}</button></div>`;
+  }
+
+  #nextRule() {
+    const { catalog } = this.#checker;
+    const next = catalog[catalog.findIndex(({ name }) => name === this.#exercise.rule) + 1];
+    if (!next || this.exercise || isEmbed) return nothing;
+    const open = async () => {
+      this.#choose(next.name);
+      await this.updateComplete;
+      await this.#input.updateComplete;
+      this.#backToRule();
+    };
+    return html`<button @click=${open}>Write the next rule</button>`;
+  }
+
+  /** @param {RuleFailure} failure */
+  #openButton({ link }) {
+    if (isEmbedsOnly) return nothing;
+    if (isEmbed || this.exercise) {
+      return html`<a href="${FRONT_PAGE}#${link}" target="_blank" rel="noopener" @click=${openInNewTab}>Open this run</a>`;
+    }
+    const open = () => this.app.opener.open(link, { isCalm: true, isGiven: true });
+    return html`<button class="link" @click=${open}>Open this run</button>`;
+  }
+
+  /** @param {RuleInfo} info @param {RuleCheck | undefined} check */
+  #footer({ hints, answer }, check) {
+    const texts = [nothing, ...hints, html`One rule that passes: <code translate="no">${answer}</code>`];
+    const labels = [...hints.map((_, index) => (index === 0 ? "Hint" : "Next hint")), "Show me", "Hide hint"];
+    const nextHint = () => {
+      this.#hints = (this.#hints + 1) % texts.length;
+      this.requestUpdate();
+    };
+    const { seeds = 1, seeds_passed: passed = 0 } = check?.progress ?? {};
+    const [label, work] = this.#isRunning ? ["Stop", () => this.#checker.stop()] : ["Check my rule", this.#check];
+    return html`<footer class=${this.#hints > 0 ? "hinting" : ""}>
+      <progress aria-label="Progress" value=${passed / seeds} ?hidden=${!this.#isRunning}></progress>
+      <p aria-live="polite">${texts[this.#hints]}</p>
+      <button @click=${nextHint}>${labels[this.#hints]}</button>
+      <button class="check ${check?.outcome?.kind === "passed" ? "" : "main"}" @click=${work}>${label}</button>
+    </footer>`;
+  }
+
+  /** @param {CustomEvent<string>} event */
+  #edit({ detail: text }) {
+    this.#checker.stop();
+    this.#checker.setDraft(this.#exercise, text);
+  }
+
+  #check() {
+    if (this.#checker.start(this.#exercise)) {
+      this.#replay = null;
+      return;
+    }
+    this.#scrollTo(".editor");
+    this.#input.selectError();
+  }
+
+  /** @param {RuleFailure} failure */
+  async #toggleReplay(failure) {
+    this.#replay = this.#replay ? null : new ReplayView(failure, this.state.preferences.isCalm);
+    this.requestUpdate();
+    await this.updateComplete;
+    this.#scrollTo(".result");
+  }
+
+  #backToRule() {
+    this.#scrollTo(".editor");
+    this.#input.focus();
+  }
+
+  /** `scrollIntoView` would scroll an embed's host too. @param {".editor" | ".result"} selector */
+  #scrollTo(selector) {
+    const card = /** @type {HTMLElement} */ (this.renderRoot.querySelector(selector));
+    (card.querySelector(".body") ?? card).scrollTo(0, 0);
+    card.parentElement?.scrollTo(0, card.offsetTop);
+  }
+}
+
+/** @param {RuleCheck | undefined} check one without an outcome */
+function pending(check) {
+  const idle = "Check your rule. If a run breaks it, the decision that went wrong appears here.";
+  return html`<p class="soft num">${check ? checkStatus(check).sentence : idle}</p>`;
+}
+
+customElements.define("vsr-write-rule", WriteRule);

@@ -1,0 +1,35 @@
+/** What a visitor is asked to write, and its keys in a URL's query or an embed's options. */
+
+import { decodeCompared } from "../link.js";
+
+/**
+ * @typedef {object} Exercise
+ * @property {string} id under which its draft and its result are kept
+ * @property {string} rule its name, which a URL may have misspelled
+ * @property {string | null} start the first expression in the editor; null for the rule's usual bug
+ * @property {{ link: string, name: string } | null} attack a run that the rule must survive first
+ */
+
+/** @param {string} rule @param {string | null} start @param {string | null} attack a link @returns {Exercise} */
+export function exerciseOf(rule, start = null, attack = null) {
+  return { id: rule, rule, start, attack: attack ? { link: attack, name: "The run that exposed the bug" } : null };
+}
+
+export const FIRST_EXERCISE = exerciseOf("commit");
+
+/** @param {URLSearchParams} query @returns {Exercise | null} */
+export function parseExercise(query) {
+  const rule = query.get("rule")?.trim().toLowerCase();
+  return rule ? exerciseOf(rule, query.get("expr"), decodeCompared(query.get("attack") ?? "")) : null;
+}
+
+/** @param {Exercise} exercise @param {Map<string, string>} drafts by id @param {URLSearchParams} query */
+export function writeExercise({ id, rule, start, attack }, drafts, query) {
+  const text = drafts.get(id) ?? start;
+  query.set("rule", rule);
+  if (text !== null) query.set("expr", text);
+  if (!attack) return;
+  // Base64 keeps the parser of pasted URLs from finding two runs in one URL.
+  const ascii = attack.link.replace(/[^ -~]/gu, encodeURIComponent);
+  query.set("attack", btoa(ascii).replaceAll("=", ""));
+}

@@ -1,0 +1,33 @@
+/** The headline of a rule's check, and the sentence below it. */
+
+import { countText } from "../format.js";
+
+/** @import { RuleFailure, RuleOutcome, RuleProgress } from "../types.js" */
+
+/**
+ * @param {{ progress: RuleProgress | null, outcome: RuleOutcome | null, isRunning: boolean, error: string }} check
+ * @returns {{ headline: string, sentence: string }}
+ */
+export function checkStatus({ progress, outcome, isRunning, error }) {
+  if (error) return { headline: "The check could not run", sentence: error };
+  if (outcome?.kind === "passed") return { headline: "Your rule passed", sentence: "The simulator could not break it." };
+  if (outcome) return { headline: outcome.failure.headline, sentence: whatBrokeIt(outcome.failure, progress) };
+  if (isRunning) return { headline: "Checking your rule…", sentence: activity(progress) };
+  const found = progress?.is_shrinking ? "A run broke your rule. Check again to see it." : "There is no verdict yet.";
+  return { headline: "You stopped the check", sentence: found };
+}
+
+/** @param {RuleProgress | null} progress */
+function activity(progress) {
+  if (progress?.is_shrinking) return "A run broke it. Shrinking that run to the faults that matter.";
+  if (!progress?.seeds_passed) return "Running the scripted cases.";
+  return `${countText(progress.seeds_passed)} of ${countText(progress.seeds)} seeds have passed.`;
+}
+
+/** @param {RuleFailure} failure @param {RuleProgress | null} progress */
+function whatBrokeIt({ stage, seed }, progress) {
+  if (stage === "seeds") return `It passes every scripted case. Seed ${seed} breaks it.`;
+  if (stage === "attack") return "It does not survive the first run.";
+  const hasAttack = progress?.steps[0].stage === "attack";
+  return hasAttack ? "It survives the first run, but another gets past it." : "A scripted case breaks it.";
+}

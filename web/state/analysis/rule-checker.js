@@ -1,0 +1,122 @@
+/** “Write a rule”: keeps the drafts, has the engine parse them, and checks one in a worker. */
+
+import { mergeLink } from "../../pure/link.js";
+import { Engine } from "../../sim/engine.js";
+import { WorkerPool } from "../../sim/jobs.js";
+
+/** @import { Exercise } from "../../pure/rule/exercise.js" */
+/** @import { RuleInfo, RuleOutcome, RuleProgress } from "../../pure/types.js" */
+/** @import { Store } from "../store.js" */
+
+/**
+ * @typedef {object} RuleCheck
+ * @property {string} text the expression, as the engine prints it
+ * @property {string | undefined} attack the link of its first stage
+ * @property {RuleProgress | null} progress null until the worker has started
+ * @property {RuleOutcome | null} outcome
+ * @property {boolean} isRunning
+ * @property {string} error
+ */
+
+const STORAGE_PREFIX = "vsr-rule-1 ";
+
+export class RuleChecker {
+  /** Empty until `load` has finished. @type {RuleInfo[]} */
+  catalog = [];
+
+  #store;
+  #pool = new WorkerPool();
+  /** @type {Engine | null} */
+  #engine = null;
+  /** The exercise that was checked last. */
+  #id = "";
+  #storesDrafts = false;
+
+  /** @param {Store} store */
+  constructor(store) {
+    this.#store = store;
+  }
+
+  /** @param {boolean} storesDrafts so that they survive a reload. An embed stores nothing */
+  async load(storesDrafts) {
+    this.#storesDrafts = storesDrafts;
+    this.#engine ??= await Engine.make();
+    this.catalog = this.#engine.use((glue) => glue.rule_catalog());
+  }
+
+  /** @param {Exercise} exercise */
+  infoOf({ rule }) {
+    return this.catalog.find(({ name }) => name === rule);
+  }
+
+  /** @param {Exercise} exercise @returns {string} what its editor holds */
+  draftOf(exercise) {
+    const { id, start } = exercise;
+    const kept = this.#store.state.jobs.ruleDrafts.get(id) ?? this.#stored((all) => all.getItem(STORAGE_PREFIX + id));
+    return kept ?? start ?? this.infoOf(exercise)?.start ?? "";
+  }
+
+  /** @param {Exercise} exercise @param {string} text */
+  setDraft({ id }, text) {
+    this.#stored((all) => all.setItem(STORAGE_PREFIX + id, text));
+    this.#store.jobs.draftRule(id, text);
+  }
+
+  /** @template T @param {(storage: Storage) => T} use @returns {T | null} null if storage is blocked or full */
+  #stored(use) {
+    try {
+      return this.#storesDrafts ? use(sessionStorage) : null;
+    } catch {
+      return null;
+    }
+  }
+
+  /** @param {Exercise} exercise @returns its draft as the engine reads it; undefined if the rule is unknown */
+  parse(exercise) {
+    const info = this.infoOf(exercise);
+    return info && this.#engine?.use((glue) => glue.parse_rule(info.name, this.draftOf(exercise)));
+  }
+
+  /** @param {Exercise} exercise @returns its latest check, which may be of an earlier draft */
+  checkOf({ id, attack }) {
+    const check = this.#store.state.jobs.ruleChecks.get(id);
+    return check?.attack === attack?.link ? check : undefined;
+  }
+
+  /** @param {Exercise} exercise @returns {boolean} false if its draft is not a rule */
+  start(exercise) {
+    const [info, parsed] = [this.infoOf(exercise), this.parse(exercise)];
+    if (!info || parsed?.kind !== "rule") return false;
+    this.stop();
+    this.#id = exercise.id;
+    const attack = exercise.attack?.link;
+    this.#set({ text: parsed.text, attack, progress: null, outcome: null, isRunning: true, error: "" });
+    const rules = mergeLink("v=1", { [info.key]: parsed.value });
+    this.#pool.start({ kind: "check-rule", rules, ...(attack && { attack }) }, (report) => {
+      if (report.kind === "refused") this.stop(report.text);
+      if (report.kind === "trapped") this.stop("The engine crashed. This is a bug in the playground.");
+      if (report.kind === "rule-progress") this.#update({ progress: report.progress });
+      if (report.kind !== "rule-checked") return;
+      this.#update({ progress: report.progress, outcome: report.outcome, isRunning: false });
+    });
+    return true;
+  }
+
+  /** Keeps the progress so far. */
+  stop(error = "") {
+    this.#pool.cancel();
+    this.#update({ isRunning: false, error });
+  }
+
+  /** @param {Partial<RuleCheck>} change to the running check, if any */
+  #update(change) {
+    const check = this.#store.state.jobs.ruleChecks.get(this.#id);
+    if (check?.isRunning) this.#set({ ...check, ...change });
+  }
+
+  /** @param {RuleCheck} check */
+  #set(check) {
+    const { jobs } = this.#store;
+    jobs.set({ ruleChecks: new Map(jobs.value.ruleChecks).set(this.#id, check) });
+  }
+}
