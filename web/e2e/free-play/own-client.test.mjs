@@ -74,9 +74,11 @@ test("the word opens its card, which reads it back, and the client's card has ea
   await person.button(/^Your client, /).click();
   await person.button("“one”").click();
   await page.getByRole("heading", { name: "“one”" }).waitFor();
+  const before = await person.place();
   await person.button("Show its messages").click();
   await page.getByRole("tab", { name: "Messages", selected: true }).waitFor();
-  assert.ok((await person.place()).tick < 100);
+  await page.waitForURL(/range=\d\d?-/);
+  assert.deepEqual(await person.place(), before);
   await person.close();
 });
 

@@ -14,6 +14,8 @@ import { label } from "../strip/marks.js";
 
 /** Between two labels in a row. */
 const SPACING = 6;
+/** Between two labels above each other. */
+const LEADING = 2.5;
 
 /** @param {Box} one @param {Box} other */
 function overlap(one, other) {
@@ -76,7 +78,7 @@ export class Labels {
       const clear = free.find((box) => !this.lines.some((line) => crosses(line, box)));
       const box = clear ?? (mayCross ? free[0] : undefined);
       if (!box) continue;
-      this.taken.push(box);
+      this.taken.push({ ...box, top: box.top - LEADING, bottom: box.bottom + LEADING });
       return { box, text, markup: this.write(text, style, box) };
     }
     return null;
