@@ -39,13 +39,13 @@ for (const viewport of sized(SIZES.slice(-1), SIZES)) {
     async () => {
       const person = await Person.calm(site, { viewport, hasTouch: true });
       const { page } = person;
-      await person.open("v=1&seed=7&clients=2&load=0.2&at=300&act=200.crash.1");
-      await page.keyboard.press("Shift+ArrowLeft");
-      await person.at(200);
-      await page.keyboard.press("1");
-      await person.acts(person.button("Crash replica 0"));
-      await person.seconds(1);
       for (const [way, press] of Object.entries(WAYS).slice(sized(1, 0))) {
+        await person.open("v=1&seed=7&clients=2&load=0.2&at=300&act=200.crash.1");
+        await page.keyboard.press("Shift+ArrowLeft");
+        await person.at(200);
+        await page.keyboard.press("1");
+        await person.acts(person.button("Crash replica 0"));
+        await person.seconds(1);
         const see = (/** @type {Locator} */ found) => found.describe(`${found}, by ${way}`).waitFor();
         const view = async (/** @type {string} */ name, list = "Timeline level") => {
           const tabs = page.getByRole("tablist", { name: list });
@@ -73,8 +73,9 @@ for (const viewport of sized(SIZES.slice(-1), SIZES)) {
         await see(person.replica(0));
 
         await menu("Runs and branches");
-        await press(person.button(/^Side by side with seed/));
+        await press(person.card.getByRole("button", { name: /^Side by side with/ }).last());
         await see(person.button("Close the side-by-side view"));
+        if (await person.button("Close the panel").isVisible()) await press(person.button("Close the panel"));
         await press(person.button("Close the side-by-side view"));
         await person.button("Close the side-by-side view").waitFor({ state: "detached" });
         await page.keyboard.press("Escape");

@@ -145,7 +145,7 @@ test("Charts and the status line show the outage that Compare measured", async (
   await person.button("Worst outages").click();
   await page
     .getByRole("group", { name: "Worst outages" })
-    .getByRole("button", { name: `${outage}: C0` })
+    .getByText(`${outage}: C0`)
     .waitFor();
   await person.close();
 });
