@@ -51,6 +51,7 @@ for (const viewport of sized(SIZES.slice(-1), SIZES)) {
           const tabs = page.getByRole("tablist", { name: list });
           if (way !== "keys") return press(tabs.getByRole("tab", { name }));
           const selected = tabs.getByRole("tab", { selected: true });
+          await selected.waitFor();
           for (let left = await tabs.getByRole("tab").count(); left > 0 && (await selected.innerText()) !== name; left -= 1) await selected.press("ArrowRight");
         };
         const menu = async (/** @type {string} */ name) => {
