@@ -17,6 +17,10 @@ export function exerciseOf(rule, start = null, attack = null) {
 
 export const FIRST_EXERCISE = exerciseOf("commit");
 
+/** In place of a name, all rules together. The draft then has a line for each of `RULE_NAMES`. */
+export const ALL_RULES = "all";
+export const RULE_NAMES = /** @type {const} */ (["commit", "new-request", "log"]);
+
 /** @param {URLSearchParams} query @returns {Exercise | null} */
 export function parseExercise(query) {
   const rule = query.get("rule")?.trim().toLowerCase();

@@ -1,0 +1,41 @@
+/** What the course needs to know of a “Break it, fix it, check it” lesson and of the finale. Their code loads on demand. */
+
+import { ALL_RULES, exerciseOf, RULE_NAMES } from "../../pure/rule/exercise.js";
+import { branchOf, challengeOf } from "../store.js";
+
+/** @import { State, Store } from "../store.js" */
+
+/**
+ * @param {Readonly<State>} state
+ * @returns {{ id: string, isDone: boolean, rule: { name: string, text: string } | null } | null} for the one on screen
+ */
+export function lessonResult(state) {
+  const { route, jobs, run } = state;
+  if (route.screen === "bugs" && route.task === "rule" && jobs.exercise.rule === ALL_RULES) {
+    return { id: "finale", isDone: jobs.ruleChecks.get(ALL_RULES)?.outcome?.kind === "passed", rule: null };
+  }
+  const story = branchOf(state)?.telling;
+  if (route.screen !== "guided" || !story?.lesson) return null;
+  const isDone = hasSurvived(state) && Boolean(story.challenge?.fix?.isRight);
+  const written = isDone ? run.frame?.written_rules?.[0] : undefined;
+  return { id: story.name ?? "", isDone, rule: written ? { name: written.name, text: written.text } : null };
+}
+
+/** @param {Readonly<State>} state @returns {boolean} whether the attack has been replayed on a fix, and has failed */
+export function hasSurvived(state) {
+  const { ruling, isJudging } = state.story;
+  const fix = challengeOf(state)?.fix;
+  const hasFailed = ruling?.outcome === "not-reached" || ruling?.outcome === "out-of-time";
+  return Boolean(fix && !isJudging && hasFailed && state.run.shown.tick >= fix.until);
+}
+
+/** @param {Store} store @param {Record<string, string | undefined>} rules the visitor's, by name */
+export function openFinale(store, rules) {
+  const text = RULE_NAMES.map((name) => rules[name] ?? "").join("\n");
+  store.batch(() => {
+    // Edits in the finale stay, until a lesson gives another rule.
+    if (store.state.jobs.exercise.start !== text) store.jobs.draftRule(ALL_RULES, text);
+    store.jobs.openExercise(exerciseOf(ALL_RULES, text));
+    store.route.showView("rule");
+  });
+}
