@@ -84,10 +84,28 @@ test("a rule is typed, corrected, checked, watched, shared and removed", async (
 
   await button("Watch it happen").click();
   await button("Open this run").click();
+  await page.getByRole("tab", { name: "Logs" }).click();
+  await person.button("View change").click();
+  await page
+    .locator("vsr-logs")
+    .getByText(/by the written rule log\.length/)
+    .first()
+    .waitFor({ state: "attached" });
   await person.button("Written log rule: log.length").click();
   await person.button("Remove the log rule").click();
   await person.button("Written log rule: log.length").waitFor({ state: "hidden" });
   assert.doesNotMatch((await person.place()).link, /rule-log/);
+  await person.close();
+});
+
+test("a decision quotes the written rule in place of the built-in code", async () => {
+  const person = await Person.calm(host.site);
+  await person.open("v=1&load=0&rule-commit=acks.gt.2&do=0.warm.1_a0.crash.2_a0.send.c0.hi&at=150");
+  const decision = person.page.getByRole("button", { name: /^R0: 2 of 3 acks/ });
+  assert.equal(await decision.textContent(), "Written rule: acks > 2");
+  await decision.click();
+  await person.page.locator("vsr-rule").getByText("acks > 2").waitFor();
+  assert.equal(await person.page.locator("vsr-code").count(), 0);
   await person.close();
 });
 
@@ -96,8 +114,9 @@ test("a planted bug leads to its rule, which a phone writes without a keyboard",
   const { page } = person;
   const { field, button, stages, states, check } = editorIn(page);
   await person.open("", "?bug=early-reply&first=1");
-  await page.getByText(/lost an acknowledged write/).waitFor();
+  await person.button("Watch it happen").tap({ trial: true });
   await person.button("Write the fix").tap();
+  assert.match(await stages.first().innerText(), /The run that exposed the bug/);
   await check();
   assert.equal((await states())[0], "failed", "the bug's own run breaks the first draft");
   await button("Edit the rule").tap();

@@ -95,9 +95,9 @@ export class Plant extends Task {
     if (!writable || isEmbed) return nothing;
     const write = () => {
       const { jobs, route } = this.app.store;
-      const { number, shrunk } = jobs.value.selected.bug ?? {};
+      const { number } = jobs.value.selected.bug ?? {};
       const found = this.#planter.sweep?.found ?? [];
-      const failure = shrunk ?? found.find(({ seed }) => seed === number) ?? found[0];
+      const failure = found.find(({ seed }) => seed === number) ?? found[0];
       this.#planter.stop();
       jobs.openExercise(exerciseOf(writable, null, failure?.link));
       route.showView("rule");

@@ -73,7 +73,7 @@ export const inputStyles = css`
   .names button {
     display: grid;
     grid-template-columns: max-content minmax(0, 1fr);
-    gap: 0 8px;
+    gap: 0 12px;
     align-items: center;
     min-height: 28px;
     padding: 1px 9px;
@@ -97,19 +97,22 @@ export const inputStyles = css`
     margin-top: 6px;
   }
   .symbols button {
-    flex: 1 0 max(32px, 10%);
+    flex: 1 0 max(26px, 9%);
     padding: 0;
     border-color: var(--edge);
     font: 14px var(--mono);
     font-variant-ligatures: none;
   }
   .symbols .word {
-    flex-basis: 50px;
+    flex-basis: 46px;
     font-family: var(--sans);
   }
   @container (width < 660px) {
     .message {
       height: 52px;
+    }
+    .symbols button {
+      min-width: 34px;
     }
     :is(.names, .symbols) button {
       min-height: 40px;

@@ -34,8 +34,7 @@ const styles = css`
     flex: 1;
     width: 40px;
   }
-  button,
-  .num {
+  button {
     min-width: 4.4em;
   }
   .row {
@@ -46,6 +45,14 @@ const styles = css`
   }
   [aria-disabled="true"] {
     opacity: 0.5;
+  }
+  @container (width >= 660px) and (height < 480px) {
+    :host {
+      grid-template: 1fr auto / 280px minmax(0, 1fr);
+    }
+    vsr-stage {
+      grid-area: 1 / 2 / 3;
+    }
   }
 `;
 

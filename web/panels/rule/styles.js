@@ -154,7 +154,8 @@ const stages = css`
   }
   .seeds {
     display: block;
-    margin-top: 10px;
+    max-height: max(56px, 100cqh - 570px);
+    margin: 8px 0 0;
   }
 `;
 
@@ -193,7 +194,7 @@ const result = css`
   }
   .rows li {
     display: grid;
-    grid-template: "name tiles gives" "name reads reads" / 28px minmax(0, 1fr) fit-content(40%);
+    grid-template: "name tiles gives" "name reads reads" / 28px minmax(0, 1fr) 23%;
     gap: 0 8px;
     align-items: center;
     padding: clamp(2px, 1cqh, 10px) 10px;
@@ -306,7 +307,8 @@ const small = css`
     }
   }
   @container (height < 480px) {
-    .harm {
+    .harm,
+    .harm + .conclusion {
       order: -1;
       margin: 0;
     }
@@ -324,6 +326,23 @@ const small = css`
     }
     .cards {
       padding-top: 6px;
+    }
+    .cards:has(vsr-rule-replay) {
+      grid-template-columns: minmax(0, 1fr);
+      .editor {
+        display: none;
+      }
+      .result {
+        display: grid;
+        grid-template: "top actions" auto "body body" minmax(0, 1fr) / minmax(0, 1fr) auto;
+        gap: 4px 12px;
+      }
+      .body {
+        grid-area: body;
+      }
+      .actions {
+        margin: 0;
+      }
     }
   }
   @container (width < 660px) {

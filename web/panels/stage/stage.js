@@ -268,7 +268,7 @@ export class Stage extends FaultPanel {
         @keydown=${key}
       >
         ${isReady ? [nodeTargets(app, frame, cluster, layout), linkTargets(app, frame, layout), logTargets(cluster, layout, lit)] : nothing}
-        ${layers?.decision && !tool ? decisionTarget(layers.decision, !isStoryOnly(this.state), this.#size.width <= PHONE_WIDTH) : nothing}
+        ${layers?.decision && !tool ? decisionTarget(layers.decision, !isStoryOnly(this.state), this.#size.width <= PHONE_WIDTH, frame) : nothing}
         ${stroke ? ["stroke", "stroke stripes"].map((kind) => svg`<path class=${kind} d="M${stroke.from.x} ${stroke.from.y}L${stroke.to.x} ${stroke.to.y}"/>`) : nothing}
       </svg>
       ${this.isHalf || this.state.playback.figure || tool || this.controls?.length === 0 || (!isEmbed && isStoryOnly(this.state)) ? nothing : this.#legend()}

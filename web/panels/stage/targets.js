@@ -58,12 +58,15 @@ function selectedNodes(selection) {
  * @param {{ replica: number, label: string, event: number | null, box: { left: number, top: number, right: number, bottom: number } }} decision
  * @param {boolean} isTabStop
  * @param {boolean} isPhone
+ * @param {Frame | null} frame
  */
-export function decisionTarget({ replica, label, event, box }, isTabStop, isPhone) {
+export function decisionTarget({ replica, label, event, box }, isTabStop, isPhone, frame) {
+  const rule = event === null ? null : frame?.decisions.find((each) => each.event === event)?.rule;
+  const title = rule ? svg`<title>Written rule: ${rule}</title>` : nothing;
   const height = Math.max(isPhone ? TOUCH_SIZE : 24, box.bottom - box.top);
   return svg`<rect class="decision" role="button" tabindex=${isTabStop ? 0 : -1} aria-label="R${replica}: ${label}"
     data-decider=${replica} data-event=${event ?? nothing} rx="12"
-    x=${round(box.left)} y=${round((box.top + box.bottom - height) / 2)} width=${round(box.right - box.left)} height=${height}/>`;
+    x=${round(box.left)} y=${round((box.top + box.bottom - height) / 2)} width=${round(box.right - box.left)} height=${height}>${title}</rect>`;
 }
 
 /** @param {Frame} frame @param {string} node */
