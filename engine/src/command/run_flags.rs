@@ -341,6 +341,9 @@ impl RunFlags {
         run.validate().map_err(|error| InputError {
             what: match Setting::from_name(&error.what) {
                 Some(setting) => self.flag_text(setting),
+                None if RuleName::from_key(&error.what).is_some() => {
+                    format!("--set {}", error.what)
+                }
                 None => format!("--{}", error.what),
             },
             ..error

@@ -91,7 +91,7 @@ fn minority_down() -> Vec<String> {
 
 /// Op 6 has more acks than it needs by the time that op 5 commits.
 fn acks_out_of_order() -> Vec<String> {
-    let variant = |&(replicas, up): &(u8, u8)| {
+    let variant = |replicas: u8, up: u8| {
         let (backups, crashes) = (each(1..up, "#"), each(up..replicas, " a0.crash.#"));
         let actions = format!(
             "0.warm.1 {crashes} a0.hold.{backups}to0.PrepareOk.op5 a0.send.c0.pear a2.send.c1.plum \
@@ -99,10 +99,11 @@ fn acks_out_of_order() -> Vec<String> {
         );
         script(replicas, 2, &actions)
     };
-    [(3, 3), (4, 4), (5, 4), (5, 5), (9, 9)]
-        .iter()
-        .map(variant)
-        .collect()
+    let mut links = Vec::new();
+    for replicas in CLUSTER_SIZES {
+        links.extend((replicas / 2 + 2..=replicas).map(|up| variant(replicas, up)));
+    }
+    links
 }
 
 // The `new-request` rule.
@@ -141,7 +142,7 @@ fn late_request() -> Vec<String> {
         );
         script(3, 1, &actions).replace("&ordered=yes", "")
     };
-    [(1, 1), (0, 1), (1, 2), (1, 12)]
+    [(1, 1), (0, 1), (1, 2), (1, 3), (1, 12), (1, 110)]
         .iter()
         .map(variant)
         .collect()
@@ -152,14 +153,28 @@ fn skipped_numbers() -> Vec<String> {
     let respawn =
         " a10.respawn.c0 a0.send.c0.plum a0.expect-reply.200 a1.send.c0.pear a0.expect-reply.200";
     vec![
-        script(3, 1, &format!("{FIRST_WRITE} {}", respawn.repeat(2))),
+        script(
+            3,
+            1,
+            &format!("{FIRST_WRITE} {} a0.warm.50", respawn.repeat(2)),
+        ),
         script(3, 1, "0.load.1000000 a0.expect-replies-150") + "&offset-quorum=0",
     ]
 }
 
 // The `log` rule. A tie goes to the lower replica, so each case has the log that must win on either side.
 
-const IN_VIEW_2: &str = "10.step-down.0 a0.expect-r1-primary a20.step-down.1 a0.expect-r2-primary";
+/// The primaries of three replicas step down in turn, until this view has started.
+fn in_view(view: u8) -> String {
+    let step_down = |view: u8| {
+        format!(
+            "a20.step-down.{} a0.expect-r{}-primary",
+            view % 3,
+            (view + 1) % 3
+        )
+    };
+    Vec::from_iter((0..view).map(step_down)).join(" ")
+}
 
 /// The primary is cut off, and prepares ops that never commit. The next view commits “plum”.
 fn longer_old_log() -> Vec<String> {
@@ -176,8 +191,9 @@ fn longer_old_log() -> Vec<String> {
     let many = each(1..8, " a0.send.c#.pear") + &each(1..8, " a5.respawn.c# a0.send.c#.lime");
     vec![
         variant("", [0, 1, 2], 3, two),
-        variant(IN_VIEW_2, [2, 0, 1], 3, two),
-        variant(IN_VIEW_2, [2, 0, 1], 8, &many) + "&pipeline=16&slots=64",
+        variant(&in_view(2), [2, 0, 1], 3, two),
+        variant(&in_view(11), [2, 0, 1], 3, two),
+        variant(&in_view(2), [2, 0, 1], 8, &many) + "&pipeline=16&slots=64",
     ]
 }
 
@@ -214,16 +230,20 @@ fn carried_op() -> Vec<String> {
             "{start} a0.warm.1 a0.cut.{first}c0-{second}{third}c1c2 a0.cut.c1c2-{third} \
              a0.filter.{second}to{third}.StartView-Prepare-Commit a0.send.c0.plum a0.expect-r{second}-primary \
              {rival_writes} a130.crash.{second} a0.join.{first}c0-{third} a0.filter.{third}to{first}.Commit \
-             when-replied-c0-2.crash.{third} a0.join.{first}-{second} a0.filter.{first}to{second}.StartView \
-             a0.restart.{second} a0.expect-r{first}-primary"
+             a0.expect-replied-c0-2.9000 a0.crash.{third} a0.join.{first}-{second} \
+             a0.filter.{first}to{second}.StartView a0.restart.{second} a0.expect-r{first}-primary"
         );
         script(3, 3, &actions)
     };
+    // No other view can start, so the turn comes back to R1.
+    let views_later = "a0.filter.1to2.StartView-Prepare-Commit-DoViewChange a0.send.c1.pear \
+                       a0.expect-r1-primary-v4.9000 a0.send.c2.lime";
     let (one, two) = ("a0.send.c1.pear", "a0.send.c1.pear a1.send.c2.lime");
     vec![
         variant("", [0, 1, 2], one),
         variant("", [0, 1, 2], two),
-        variant(IN_VIEW_2, [2, 0, 1], one),
+        variant(&in_view(2), [2, 0, 1], one),
+        variant("", [0, 1, 2], views_later),
     ]
 }
 
