@@ -76,7 +76,6 @@ for (const viewport of sized(SIZES.slice(-1), SIZES)) {
         await menu("Runs and branches");
         await press(person.card.getByRole("button", { name: /^Side by side with/ }).last());
         await see(person.button("Close the side-by-side view"));
-        if (await person.button("Close the panel").isVisible()) await press(person.button("Close the panel"));
         await press(person.button("Close the side-by-side view"));
         await person.button("Close the side-by-side view").waitFor({ state: "detached" });
         await page.keyboard.press("Escape");

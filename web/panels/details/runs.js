@@ -9,6 +9,7 @@ import { withoutMembers } from "../../pure/views.js";
 import { branchOf } from "../../state/store.js";
 import { hasEndedStory, isStoryRunning } from "../../state/story/exit.js";
 import { wholeStrip } from "../../state/strip.js";
+import { wide } from "../controls/sizes.js";
 import "../controls/term.js";
 import { Panel, shared } from "../panel.js";
 import { sourceLinks } from "../story/sources.js";
@@ -121,10 +122,15 @@ export class Runs extends Panel {
   /** @param {Branch} branch */
   #branch({ id, name, fork, live, telling, cluster }) {
     const origin = telling?.title ?? `seed ${valueIn(cluster, "seed")}`;
-    const { time, beside } = this.app;
+    const { time, beside, store } = this.app;
     const isShown = id === this.state.run.branch;
+    const openBeside = () => {
+      // On a small screen, this panel would cover the second run.
+      if (!matchMedia(wide.cssText).matches) store.route.closePanel();
+      void beside.openBranch(id);
+    };
     const compare = html`<button class="small" aria-label="Side by side with ${name}"
-      @click=${() => beside.openBranch(id)}>Side by side</button>`;
+      @click=${openBeside}>Side by side</button>`;
     return html`<li>
       <button class="quiet branch" aria-current=${isShown} @click=${() => time.switchBranch(id)}>
         <span>${name}</span>

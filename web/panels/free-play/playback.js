@@ -47,6 +47,7 @@ const styles = css`
     flex-wrap: wrap;
     gap: 0 8px;
     align-items: center;
+    min-height: 24px;
     margin-left: 8px;
     font-size: 13px;
     line-height: 14px;

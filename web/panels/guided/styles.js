@@ -398,7 +398,7 @@ export const guidedStyles = css`
   .decides:not(.with-details) .guided-picture:has(.guided-table) > :first-child {
     display: none;
   }
-  .decides:not(.wide.with-details) .guided-table {
+  .decides:not(.with-details) .guided-table {
     flex: 1 1 0;
     margin: 0;
     border: 0;

@@ -63,15 +63,11 @@ export class Page extends Panel {
           font-size: 14px;
         }
       }
-      /* A notice lies on words or on the empty end of the toolbar, and never on the cluster. */
+      /* A notice lies on words or on the timeline's key, and never on the cluster. */
       @media ${wide} {
         vsr-free-play + vsr-notices {
-          place-self: end;
-          max-width: max(320px, 100% - 860px);
-          margin-bottom: 56px;
-          @media (width >= 1280px) {
-            margin-bottom: 7px;
-          }
+          align-self: end;
+          margin-bottom: 54px;
         }
       }
       @media ${short} {
