@@ -14,7 +14,7 @@ import { listenToGifts } from "./browser/given.js";
 import { followSight, isEmbed, isSmallDevice } from "./browser/host.js";
 import { listenToKeys } from "./browser/keys.js";
 import { guardSliders } from "./browser/slider-swipes.js";
-import { listenToTouches } from "./browser/touches.js";
+import { isOnPlayButton, listenToTouches } from "./browser/touches.js";
 import { SCREENS } from "./pure/routes.js";
 import { limitCheckpoints } from "./sim/engine.js";
 import { draftBeforeReload } from "./state/editor/draft-keys.js";
@@ -79,7 +79,7 @@ class App extends HTMLElement {
     this.#leave = [
       () => calm.removeEventListener("change", followCalm),
       redraw,
-      listenToTouches(() => app.audience.touch()),
+      listenToTouches((event) => isOnPlayButton(event) || app.audience.touch()),
       ...(isEmbed ? [] : [listenToTouches(() => app.course.touch()), app.course.follow()]),
       guardSliders(),
       preventDragSelection(),

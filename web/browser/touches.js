@@ -3,7 +3,7 @@
 const INPUT_EVENTS = /** @type {const} */ (["pointerdown", "keydown", "wheel"]);
 
 /**
- * @param {() => void} onInput
+ * @param {(event: Event) => void} onInput
  * @returns {() => void} removes the listeners
  */
 export function listenToTouches(onInput) {
@@ -12,4 +12,9 @@ export function listenToTouches(onInput) {
   return () => {
     for (const kind of INPUT_EVENTS) window.removeEventListener(kind, onInput, { capture: true });
   };
+}
+
+/** Pause ends a countdown itself. Ended any earlier, it would turn into Play under the finger. @param {Event} event */
+export function isOnPlayButton(event) {
+  return event.composedPath().some((node) => node instanceof Element && node.matches(".play-pause"));
 }

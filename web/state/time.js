@@ -38,6 +38,7 @@ export class Time {
   /** Play or pause; where a card stands, what comes after it. */
   togglePlay() {
     if (this.#teller.isHolding) {
+      this.#teller.setStepping(false);
       this.#teller.goOn();
       return;
     }

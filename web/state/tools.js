@@ -9,7 +9,7 @@ import { clusterOf } from "../pure/share/still.js";
 import { clogTicksFor } from "../pure/speed.js";
 import { captionMarks } from "../pure/story/card-marks.js";
 import { askedAction, isWalkthrough, questionAt } from "../pure/story/outcomes.js";
-import { lingeringCard } from "../pure/story/playback.js";
+import { cardInMotion } from "../pure/story/playback.js";
 import { branchOf } from "./store.js";
 
 /**
@@ -97,7 +97,7 @@ export class Tools {
     }
     // A story's faults are deliberate, and its card has the main button.
     const { caption } = state.story;
-    const asksToHeal = caption && !lingeringCard(caption, story) && captionMarks(caption, story)?.shows.includes("heal");
+    const asksToHeal = caption && !cardInMotion(caption, story) && captionMarks(caption, story)?.shows.includes("heal");
     if (caption && !["challenge", "aside"].includes(caption.step) && !asksToHeal) return undefined;
     return this.faults.some(({ control }) => control !== "heal") ? "heal" : undefined;
   }

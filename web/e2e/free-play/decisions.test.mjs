@@ -20,7 +20,7 @@ test("stepping through a commit fills its tally, and the sentence says what each
   await drawn(person, "1 of 2 acks").waitFor();
   await person.button("Step one event").click();
   await sentence(person, /This step:.*R0 committed/).waitFor();
-  await drawn(person, "2 of 2 acks").waitFor();
+  await drawn(person, /R0 \+ R\d acks/).waitFor();
   await person.button("One event back").click();
   await sentence(person, /Back to: R2 wrote/).waitFor();
   await drawn(person, "1 of 2 acks").waitFor();

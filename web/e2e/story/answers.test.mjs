@@ -34,7 +34,8 @@ test("each answer plays its own cards, survives a reload and a detour, and leads
   await skipAnswer(page, "Keep mine");
   await heading(page, "You kept “plum”");
   await page.getByRole("slider", { name: "Steps" }).press("End");
-  await press(page, "What if I had chosen the other?");
+  await page.locator("button.main", { hasText: "Now see it break" }).click();
+  await page.locator("vsr-card .words").getByText("You lost “plum”").waitFor();
   await skipAnswer(page, "Keep R0");
   await heading(page, "You lost “plum”");
   await page.waitForURL(/act=1684\.mutate\.M06.*at=1748/);

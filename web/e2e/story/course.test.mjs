@@ -38,8 +38,8 @@ for (const { name, isTouch, answer, sample } of STUDENTS) {
       await page.getByText(`Lesson ${LESSONS.indexOf(id) + 1} of ${LESSONS.length}`).waitFor({ state: "attached" });
       await student.finish(answer);
       await person.loaded();
-      const hasRewind = await person.button(/^Rewind/).isVisible();
-      assert.equal(await isMain(student.exit), !hasRewind, `${id} ends with one main button`);
+      const hasOtherEnding = await person.button(/^(Rewind|Now see it break)/).isVisible();
+      assert.equal(await isMain(student.exit), !hasOtherEnding, `${id} ends with one main button`);
       const isLastOfSample = id === lessons.at(-1) && id !== LESSONS.at(-1);
       await student.press(isLastOfSample ? person.button("Course") : student.exit);
     }

@@ -102,6 +102,26 @@ test("a dropped story plays from its first card to its end without input", async
   await person.close();
 });
 
+test("a countdown can be paused, and after Next the words lead the motion and the story waits", async () => {
+  const person = await Person.clocked(site);
+  const { clock } = person.page;
+  await person.open("v=1&load=0");
+  await drop(person, STORY);
+  await cardOf(person).getByRole("heading", { name: "The next primary knows least" }).waitFor();
+  await passUntil(person, "Two of three hold the write", 30_000);
+  await person.button("Pause").click();
+  await person.button("Play").waitFor();
+  await person.button("Next").click();
+  await cardOf(person).getByText("Replica 0 dies").waitFor();
+  await person.replica(0, "primary, view 0").waitFor();
+  await passUntil(person, "Replica 0 dies", 30_000);
+  await person.button("Replica 1, whose turn it is").click();
+  await clock.runFor(5000);
+  await cardOf(person).getByText("Correct.", { exact: true }).waitFor();
+  await person.button("Play").waitFor();
+  await person.close();
+});
+
 test("Next advances at once, and Back shows the cluster at the previous card", async () => {
   const person = await Person.hasty(site);
   await person.open("v=1&load=0");

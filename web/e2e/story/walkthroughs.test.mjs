@@ -27,10 +27,12 @@ async function openTask(id, title, options) {
 
 /** Uses each control of a step, then waits for the step's title. */
 async function follow(person, use, steps) {
+  const length = await person.steps.getAttribute("max");
   for (const [title, ...controls] of steps) {
     for (const control of controls) await use(typeof control === "string" ? button(person, control) : control);
     await heading(person, title).waitFor();
     await person.button("Play").waitFor();
+    assert.equal(await person.steps.getAttribute("max"), length, `the slider keeps its length at: ${title}`);
   }
 }
 

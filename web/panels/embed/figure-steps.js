@@ -4,7 +4,7 @@ import { css, html, noChange, nothing } from "lit";
 import { sentencesOf } from "../../pure/share/figure.js";
 import { isStoryText } from "../../pure/story/card-marks.js";
 import { languageOf } from "../../pure/story/language.js";
-import { hasStoryEnded, lingeringCard } from "../../pure/story/playback.js";
+import { hasStoryEnded, cardInMotion } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import "../guided/steps.js";
 import { lazy } from "../lazy.js";
@@ -95,7 +95,7 @@ export class FigureSteps extends Panel {
     const story = branchOf(this.state)?.telling;
     // There is no card while the run of another answer opens.
     if (!caption || !story) return noChange;
-    const { title, text } = lingeringCard(caption, story) ?? caption;
+    const { title, text } = cardInMotion(caption, story) ?? caption;
     const { steps, current } = this.app.audience.steps;
     const command = isPlaying || caption.told.restMs !== null ? "pause" : "play";
     const playLabel = hasStoryEnded(caption) ? "Replay" : "Play";
@@ -112,7 +112,7 @@ export class FigureSteps extends Panel {
       </div>
       ${buttons ? html`<div class="answers">${buttons}</div>` : nothing}
       <div class="bar">
-        <button class="main" aria-label=${label} title=${label} @click=${() => this.dispatchEvent(new CustomEvent("command", { detail: command }))}>
+        <button class="main play-pause" aria-label=${label} title=${label} @click=${() => this.dispatchEvent(new CustomEvent("command", { detail: command }))}>
           <svg viewBox="0 0 16 16" aria-hidden="true"><path d=${FIGURE_ICONS[label]} /></svg>
         </button>
         <vsr-steps .app=${this.app} .first=${1}></vsr-steps>

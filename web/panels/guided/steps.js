@@ -86,7 +86,10 @@ export class Steps extends Panel {
     const { caption } = this.state.story;
     if (!caption) return nothing;
     const shown = this.app.audience.steps;
-    const [steps, current] = [this.#dragged ?? shown.steps.slice(this.first), this.#wanted ?? Math.max(0, shown.current - this.first)];
+    // A step that cannot be reached yet has its place on the track, and leads to the last one that can.
+    const locked = Array(this.app.audience.lockedSteps).fill(shown.steps.at(-1));
+    const steps = this.#dragged ?? [...shown.steps.slice(this.first), ...locked];
+    const current = this.#wanted ?? Math.max(0, shown.current - this.first);
     const last = steps.length - 1;
     // A tap's input event follows its pointerup, and rendering in between would reset the value.
     const release = () =>

@@ -7,7 +7,7 @@ import { freeStill } from "../../pure/stage/own-write.js";
 import { statusLine } from "../../pure/stage/status-line.js";
 import { guidedStill } from "../../pure/stage/subject.js";
 import { captionMarks, isSilent } from "../../pure/story/card-marks.js";
-import { cueAt, decisionAt, lingeringCard } from "../../pure/story/playback.js";
+import { cardInMotion, cueAt, decisionAt, narratingCard } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import { viewingOf } from "../../state/story/viewing.js";
 
@@ -63,7 +63,7 @@ export const shownMarks = (state) => captionMarks(state.story.caption, branchOf(
 function cardSentence(state) {
   const { caption } = state.story;
   if (!caption || isSilent(caption)) return "";
-  const { title, text } = lingeringCard(caption, branchOf(state)?.telling) ?? caption;
+  const { title, text } = cardInMotion(caption, branchOf(state)?.telling) ?? caption;
   return `${title}. ${text}`;
 }
 
@@ -73,9 +73,10 @@ function cardSentence(state) {
  */
 export function shownCue(state) {
   const { caption } = state.story;
-  const cue = caption && cueAt(branchOf(state)?.telling, caption.told.number, caption.told.outcome);
+  const story = branchOf(state)?.telling;
+  const cue = caption && cueAt(story, narratingCard(caption, story), caption.told.outcome);
   if (!caption || !cue) return undefined;
   const isAtCard = ["card", "end", "outcome"].includes(caption.step) || caption.told.isWaiting;
   const isResting = caption.told.isHeld || (isAtCard && viewingOf(state).motion === "paused");
-  return { ...cue, isPast: caption.step !== "card", isMoving: !isResting };
+  return { ...cue, isPast: caption.step !== "card" && cue.card === caption.told.number, isMoving: !isResting };
 }

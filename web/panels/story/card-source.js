@@ -25,7 +25,7 @@ import { proseOf } from "./prose.js";
  * @typedef {object} CardContent
  * @property {unknown} [head] a small line above the headline, which a small screen leaves out
  * @property {unknown} headline
- * @property {boolean} [isStale] the headline describes an earlier tick, so it is not a heading
+ * @property {boolean} [isInMotion] the run is not at the headline's tick, so it is not a heading
  * @property {unknown} [text]
  * @property {TextLanguage | undefined} [language] of the headline, text and body
  * @property {unknown} [body] under the text

@@ -144,9 +144,9 @@ export class Card extends Panel {
 }
 
 /** @param {CardContent} content */
-function headlineOf({ headline, isStale }) {
+function headlineOf({ headline, isInMotion }) {
   if (headline === "") return nothing;
-  return isStale ? html`<div class="title">${headline}</div>` : html`<h2>${headline}</h2>`;
+  return isInMotion ? html`<div class="title">${headline}</div>` : html`<h2>${headline}</h2>`;
 }
 
 /** @param {CardButton} button @param {unknown} countdown */

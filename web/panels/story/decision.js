@@ -14,8 +14,9 @@ import { paragraphs } from "./card-source.js";
 import { knowledgeTable } from "./decision-knowledge.js";
 import { decisionStyles } from "./decision-styles.js";
 import { proseOf } from "./prose.js";
+import { hasUnseenEnding, noteEnding } from "./seen-endings.js";
 
-/** @import { StoryAlternative, Telling } from "../../pure/types.js" */
+/** @import { StoryAlternative, StoryAnswer, Telling } from "../../pure/types.js" */
 /** @import { DecisionFacts } from "../../state/story/answers.js" */
 /** @import { State } from "../panel.js" */
 
@@ -132,6 +133,8 @@ export class Decision extends Panel {
     const taken = alternatives.find((each) => each === story.answered?.alternative);
     const chosen = chosenAnswer(story, this.#card);
     const { text, is_right: isRight } = answers[chosen];
+    if (hasEnded) noteEnding(story, isRight);
+    const hasFailed = !isRight && (hasEnded || this.#harm !== null);
     const [knowledge, sources] = [this.#recalled, this.#facts?.sources];
     const source = taken ? sources?.get(taken.answer)?.bug : [...(sources?.values() ?? [])][0]?.rule;
     const isCode = isCodeLine(taken);
@@ -143,12 +146,12 @@ export class Decision extends Panel {
     const toggle = html`<button class="quiet" aria-expanded=${this.#showsCode}
       @click=${this.#toggleCode}>The real code</button>`;
     return html`<h3>The cluster ran with your ${rulesAt(story, this.#card).length > 0 ? "rule" : "choice"}</h3>
-      <div class="rule ${isRight ? "" : "wrong"}" lang=${lang} dir=${dir}>
+      <div class="rule ${hasFailed ? "wrong" : ""}" lang=${lang} dir=${dir}>
         <p class=${isCode ? "optional" : ""}><b>${proseOf(text, story.formatted, null)}</b></p>
         ${taken ? paragraphs(taken.hook, taken.formatted, new Set()) : nothing}
       </div>
       <p class="soft source">${isCode ? html`<span>Simplified.</span>` : nothing} ${source ? toggle : nothing}</p>
-      ${body} ${hasEnded ? this.#onward(isRight && answers.length === 2 ? 1 - chosen : null, taken) : nothing}`;
+      ${body} ${hasEnded ? this.#onward(story, chosen, taken) : nothing}`;
   }
 
   /** @param {boolean} isFinal no harm is still to come */
@@ -160,13 +163,13 @@ export class Decision extends Panel {
     return html`<p class="verdict"></p>`;
   }
 
-  /** @param {number | null} other the answer to offer; null rewinds @param {StoryAlternative | undefined} taken */
-  #onward(other, taken) {
+  /** @param {Telling} story @param {number} chosen @param {StoryAlternative | undefined} taken */
+  #onward(story, chosen, taken) {
     const bug = taken && !isEmbed && bugOf(taken);
     const search = bug && (() => this.app.audience.plantBug({ bug, isFixed: false }));
-    const label = other === null ? "Rewind, and choose again" : "What if I had chosen the other?";
+    const { label, other } = offerAfter(story.cards[this.#card - 1].answers, chosen);
     return html`<div class="buttons onward">
-      <button class=${other === null ? "main" : ""} @click=${() => this.#decide(other)}>${label}</button>
+      <button class=${hasUnseenEnding(story) ? "main" : ""} @click=${() => this.#decide(other)}>${label}</button>
       ${search ? html`<button @click=${search}>Would fuzzing have found this?</button>` : nothing}
     </div>`;
   }
@@ -190,6 +193,18 @@ export class Decision extends Panel {
     }
     this.#isDeciding = false;
   }
+}
+
+/**
+ * @param {StoryAnswer[]} answers
+ * @param {number} chosen
+ * @returns {{ label: string, other: number | null }} the answer to play next; null asks again
+ */
+function offerAfter(answers, chosen) {
+  const wrong = answers.findIndex((answer) => !answer.is_right);
+  if (answers[chosen].is_right && wrong >= 0) return { label: "Now see it break", other: wrong };
+  if (wrong < 0 && answers.length === 2) return { label: "What if I had chosen the other?", other: 1 - chosen };
+  return { label: "Rewind, and choose again", other: null };
 }
 
 /** @param {StoryAlternative | undefined} answer @returns {boolean} whether its text is one span of inline code */

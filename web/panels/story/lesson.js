@@ -5,6 +5,7 @@ import { isEmbed } from "../../browser/host.js";
 import { PLACES } from "../../pure/routes.js";
 import { LESSONS, lessonNumber, lessonTitle, UNITS } from "../../pure/story/course.js";
 import { DARE_ID } from "../../pure/story/library.js";
+import { hasUnseenEnding } from "./seen-endings.js";
 
 /** @import { Telling } from "../../pure/types.js" */
 /** @import { App } from "../panel.js" */
@@ -29,16 +30,11 @@ export function lessonExits({ course }, story) {
   const unit = UNITS.find(({ lessons }) => lessons.at(-1) === story.name);
   const exit = (/** @type {string} */ label, id = next) => ({ label, work: () => course.moveOn(id) });
   return [
-    // After a wrong answer, the decision's panel has the main button.
-    { ...exit(next ? "Next lesson" : "Finish"), isMain: !isWrongAnswer(story) },
+    // Until both endings are seen, the decision's panel has the main button.
+    { ...exit(next ? "Next lesson" : "Finish"), isMain: !hasUnseenEnding(story) },
     ...(number === 1 ? [exit("Try to lose it", DARE_ID)] : []),
     ...(unit ? [exit("Try a challenge", unit.challenge)] : []),
   ];
-}
-
-/** @param {Telling} story */
-function isWrongAnswer({ answered, cards }) {
-  return answered && !cards[answered.alternative.card - 1].answers[answered.alternative.answer].is_right;
 }
 
 /**

@@ -8,7 +8,7 @@ import { isAtEnd } from "../../pure/story/course.js";
 import { languageOf } from "../../pure/story/language.js";
 import { OPENING_ID, plantedBugOf } from "../../pure/story/library.js";
 import { isPrediction, isWalkthrough, questionAt } from "../../pure/story/outcomes.js";
-import { cardsOf, decisionAt, lingeringCard } from "../../pure/story/playback.js";
+import { cardInMotion, cardsOf, decisionAt, narratingCard } from "../../pure/story/playback.js";
 import { parseSources } from "../../pure/story/sources.js";
 import { branchOf } from "../../state/store.js";
 import { cardExercise } from "../../state/story/exercise.js";
@@ -40,24 +40,24 @@ export class StoryContent extends CardSource {
   /** @override @param {Telling} story @param {Caption} caption @returns {CardContent} */
   content(story, caption) {
     const { told, step } = caption;
-    const formatted = told.outcome?.formatted ?? story.formatted?.filter(({ card }) => card === told.number) ?? [];
+    const narrating = narratingCard(caption, story);
+    const formatted = told.outcome?.formatted ?? story.formatted?.filter(({ card }) => card === narrating) ?? [];
     // Each glossary term is a button, and the first screen has no room for more.
     const seen = story.name === OPENING_ID ? null : new Set();
     const buttons = this.#buttons(step, told);
     const choices = buttons.filter(({ kind }) => kind === "choice");
-    const previous = lingeringCard(caption, story);
-    const { title, text } = previous ?? caption;
+    const moving = cardInMotion(caption, story);
+    const { title, text } = moving ?? caption;
     // A decision has its answers in its own panel.
     const isQuiz = decisionAt(story, told.number) !== told.number;
     const verdict = told.verdict ? html`<strong>${told.verdict}</strong>` : nothing;
     return {
-      head: head(story, caption),
+      head: head(story, caption, narrating),
       headline: title && proseOf(title, formatted, null),
-      isStale: Boolean(previous),
+      isInMotion: Boolean(moving),
       language: isStoryText(caption) ? languageOf(`${title} ${text}`, story.language) : undefined,
       text: step === "broke" ? html`<p>${explain(text, new Set())}</p>` : paragraphs(text, formatted, seen),
-      body: html`${previous && isQuiz ? answersOf(previous.answers, formatted, -1) : nothing}
-        ${isAtEnd(caption) ? placeButtons(story, this.app) : nothing}
+      body: html`${isAtEnd(caption) ? placeButtons(story, this.app) : nothing}
         ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
         ${answersOf(isQuiz ? told.answers : [], formatted, told.chosen, (answer) => this.app.audience.answer(answer))}
         ${predictions(choices)} ${this.#offers(caption)} ${this.#sources(caption)}`,
@@ -174,9 +174,10 @@ export class StoryContent extends CardSource {
     const exits = isLesson(story) && choices.length > 0 ? [] : next;
     const ending = clip ? [...clip, ...(isLesson(story) ? exits.slice(0, 1) : [])] : [...breakIt, ...exits];
     const onward = number < count ? [...(clip ?? []), { label: "Next", work: () => audience.showCard(number + 1) }] : ending;
-    const retry = choices.length > 0 ? [] : [{ label: "Try again", work: () => audience.comeBack() }];
+    const tryAgain = { label: "Try again", work: () => audience.comeBack() };
+    const retry = choices.length > 0 ? [] : [tryAgain];
     if (step === "outcome" && !isFinished && story && isWalkthrough(questionAt(story, number))) {
-      if (choices.length > 0) return withMain([...choices, ...back]);
+      if (choices.length > 0) return withMain([...choices, ...(outcome?.pauses ? back : [tryAgain])]);
       if (isHeld) return withMain([{ label: "Next", work: goOn }, ...back]);
       if (ahead === "nothing") return withMain([...retry, ...back]);
     }
@@ -199,8 +200,8 @@ export class StoryContent extends CardSource {
   }
 }
 
-/** @param {Telling} telling @param {Caption} caption */
-function head(telling, { title, step, told: { story, number, count, prediction } }) {
+/** @param {Telling} telling @param {Caption} caption @param {number} number of the narrating card */
+function head(telling, { title, step, told: { story, count, prediction } }, number) {
   if (isLesson(telling)) return kicker(telling, { number, prediction });
   if (prediction) return html`<span>You predicted: <bdi>${prediction}</bdi></span>`;
   if (step === "outcome") return nothing;

@@ -115,7 +115,12 @@ export class Transport extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state @returns {unknown[]} */
   watched({ run, playback: { isPlaying, isAutoPace, pace, skipsQuiet } }) {
-    return [run.proof, run.shown, run.branches, run.seeking, isPlaying, isAutoPace, pace, skipsQuiet];
+    return [run.proof, run.shown, run.branches, run.seeking, isPlaying, isAutoPace, pace, skipsQuiet, this.#countsDown];
+  }
+
+  /** Whether a card is about to advance by itself. */
+  get #countsDown() {
+    return Boolean(this.state.story.caption?.told.restMs);
   }
 
   /** @override */
@@ -127,8 +132,10 @@ export class Transport extends Panel {
   }
 
   playButton() {
-    const [name, drawing] = this.state.playback.isPlaying ? ["Pause", ICONS.pause] : ["Play", ICONS.play];
-    return icon(name, drawing, () => this.app.time.togglePlay(), "main");
+    const isRunning = this.state.playback.isPlaying || this.#countsDown;
+    const [name, drawing] = isRunning ? ["Pause", ICONS.pause] : ["Play", ICONS.play];
+    const press = () => (this.#countsDown ? this.app.audience.touch() : this.app.time.togglePlay());
+    return icon(name, drawing, press, "main play-pause");
   }
 
   proofTag() {

@@ -52,7 +52,7 @@ export function candidatesOf(frame, still) {
     if (subject && !subject.own && (isRoutine || !fitsStory(decision, still, isFollowed))) return [];
     const tally = compared?.is === "tally" ? { have: compared.have, need: compared.need } : null;
     const isOld = !isOpen && kind !== "truncation" && frame.tick - tick > NEWS_TICKS[compared?.is ?? "nothing"];
-    const label = labelOf(decision, subject?.op);
+    const label = labelOf({ ...decision, label: ackersText(decision, frame) ?? decision.label }, subject?.op);
     const score =
       WEIGHTS.isNew * Number(tick === frame.tick) +
       WEIGHTS.isFollowed * Number(isFollowed) +
@@ -85,6 +85,18 @@ function labelOf({ kind, label, compared, op }, followedOp) {
   if (kind === "refusal") return `refused: ${label}`;
   const isAboutOp = compared?.is === "tally" && (compared.of === "acks" || compared.of === "nacks");
   return isAboutOp && op !== null && op !== followedOp ? `${label} for op ${op}` : label;
+}
+
+/**
+ * “2 of 2 acks” would read as both backups, although the primary counts its own.
+ * @param {Decision} decision
+ * @param {Frame} frame
+ * @returns {string | undefined} who acked, if two acks have just committed its op
+ */
+function ackersText({ kind, compared, op }, { counted }) {
+  if (kind !== "acks" || compared?.is !== "tally" || compared.have !== 2 || compared.need !== 2) return undefined;
+  const from = counted.commits.find((commit) => commit.op === op)?.from;
+  return from?.length === 2 ? `R${from[0]} + R${from[1]} acks` : undefined;
 }
 
 /** @param {number} ticks */

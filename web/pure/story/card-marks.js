@@ -1,7 +1,7 @@
 /** Finds the marks of a card, an outcome or a caption: those that it names, or else those of its words. */
 
 import { mergeMarks, NO_MARKS } from "./marks.js";
-import { cardsOf, markedAt } from "./playback.js";
+import { cardsOf, markedAt, narratingCard } from "./playback.js";
 import { marksInProse } from "./prose-marks.js";
 
 /** @import { StoryOutcome, Telling } from "../types.js" */
@@ -11,6 +11,7 @@ import { marksInProse } from "./prose-marks.js";
 /**
  * @typedef {object} ShownCaption
  * @property {string} step
+ * @property {string} title
  * @property {{ number: number, outcome: StoryOutcome | null }} told
  * @property {import("../stage/mentions.js").Mentions} [mentions] what it is about, if the page generated it
  */
@@ -53,5 +54,5 @@ export function captionMarks(caption, story) {
   if (outcome) return outcomeMarks(story, outcome);
   if (!isStoryText(caption)) return mergeMarks(caption.mentions);
   // While another story opens, the caption is still that of the last one.
-  return number <= story.cards.length ? marksAt(story, number) : null;
+  return number <= story.cards.length ? marksAt(story, narratingCard(caption, story)) : null;
 }

@@ -30,6 +30,19 @@ export function questionAt({ questions }, card) {
 export const isWalkthrough = (question) => question?.outcomes.some(({ pauses }) => pauses) ?? false;
 
 /**
+ * @param {import("../types.js").Telling} story
+ * @param {number} card
+ * @returns {number[]} the indexes of its outcomes that pause, except those that ask for the card's own action again
+ */
+export function stagesOf(story, card) {
+  const asked = story.cards[card - 1]?.invites[0]?.act;
+  return (questionAt(story, card)?.outcomes ?? []).flatMap(({ pauses, invites }, index) => {
+    const asksAgain = asked !== undefined && invites[0]?.act.endsWith(asked);
+    return pauses && !asksAgain ? [index] : [];
+  });
+}
+
+/**
  * @param {import("../types.js").Telling | null | undefined} story
  * @param {{ number: number, isWaiting: boolean, outcome: import("../types.js").StoryOutcome | null } | undefined} told
  * @returns {string | undefined} the actions of the first button of a card or outcome that waits for the reader

@@ -28,13 +28,31 @@ export function cardsOf({ title, hook, cards, rules, isBrokenRun, tags }) {
   return [{ line: 1, title: cover, text: hook, answers: [], invites: [], after_actions: 0 }, ...cards];
 }
 
+/** @typedef {{ step: string, title: string, told: { number: number } }} CaptionPlace */
+
+/** @param {CaptionPlace} caption */
+const isBetweenCards = ({ step, title }) => step === "way" && title === "";
+
 /**
- * On the way to the next card, the last one stays.
- * @param {{ step: string, title: string, told: { number: number } }} caption
+ * A card describes the motion that leads to it, unless the card before says `Pause: no`.
+ * @param {CaptionPlace} caption
  * @param {Telling | null | undefined} story
- * @returns {StoryCard | undefined} that card, if the caption has no words of its own
+ * @returns {number} the card whose words and subject are shown
  */
-export const lingeringCard = ({ step, title, told }, story) => (step === "way" && title === "" && story ? cardsOf(story)[told.number] : undefined);
+export function narratingCard(caption, story) {
+  const { number } = caption.told;
+  if (!story || !isBetweenCards(caption) || number >= story.cards.length) return number;
+  return playsThrough(story, number) ? number : number + 1;
+}
+
+/**
+ * @param {CaptionPlace} caption
+ * @param {Telling | null | undefined} story
+ * @returns {StoryCard | undefined} the narrating card, while the run is between two cards
+ */
+export function cardInMotion(caption, story) {
+  return story && isBetweenCards(caption) ? cardsOf(story)[narratingCard(caption, story)] : undefined;
+}
 
 /** @param {{ step: string }} caption @returns {boolean} whether no card follows */
 export const hasStoryEnded = ({ step }) => ["end", "over", "stuck"].includes(step);

@@ -3,7 +3,7 @@
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
 import { onDemand } from "../../pure/on-demand.js";
-import { askedAction } from "../../pure/story/outcomes.js";
+import { askedAction, stagesOf } from "../../pure/story/outcomes.js";
 import { brokenLink, isAboutExecutor, playbackSetting } from "../../pure/story/playback.js";
 import { storyLibrary, builtInChallenges, builtInStory } from "../../sim/stories.js";
 import { forkBranch } from "../branches.js";
@@ -63,6 +63,7 @@ export class StoryNavigation {
    * reader, it presses the first button, unless the run already has an answer. It then steps through the outcomes, and returns to the story.
    */
   async goOn() {
+    this.waitForReader();
     const { caption } = this.#store.state.story;
     const action = askedAction(branchOf(this.#store.state)?.telling, caption?.told);
     if (caption?.told.isWaiting && caption.told.isReplay) await this.#watch();
@@ -71,6 +72,11 @@ export class StoryNavigation {
     else if (caption?.step === "outcome") await this.#leaveOutcome(caption.told.number);
     else if (!this.#store.state.playback.isPlaying) this.#store.playback.play();
     else await this.skip();
+  }
+
+  /** No card of this story advances by itself any more, until the reader presses Play at one. */
+  waitForReader() {
+    this.#playback.setStepping(true);
   }
 
   /** Plays on from the run's next action. */
@@ -117,12 +123,21 @@ export class StoryNavigation {
     const { caption } = this.#store.state.story;
     const { branch, shown } = this.#store.state.run;
     const { number = 0, count = 0 } = caption?.told ?? {};
-    const ticks = caption?.step === "outcome" ? this.#playback.stepTicks : [];
+    const ticks = caption?.step === "outcome" ? this.#playback.sliderTicks : [];
     const cards = Array.from({ length: count + 1 }, (_, card) => ({ card }));
     return {
       steps: [...cards.slice(0, number + 1), ...ticks.map((tick) => ({ branch, tick })), ...cards.slice(number + 1)],
       current: number + ticks.filter((tick) => tick <= shown.tick).length,
     };
+  }
+
+  /** @returns {number} the stages of a closing walkthrough that only further actions can reach */
+  get lockedSteps() {
+    const { state } = this.#store;
+    const [{ caption }, story] = [state.story, branchOf(state)?.telling];
+    if (!story || !caption || caption.told.isFinished || state.playback.figure) return 0;
+    const isInside = caption.step === "outcome" && caption.told.number === story.cards.length;
+    return Math.max(0, stagesOf(story, story.cards.length).length - (isInside ? this.#playback.sliderTicks.length : 0));
   }
 
   /** @param {Step} step */
@@ -134,6 +149,7 @@ export class StoryNavigation {
 
   /** Seeks to the previous card, or from an outcome to the last one that paused, or else to the card that waited. */
   async back() {
+    this.waitForReader();
     const { caption } = this.#store.state.story;
     if (caption?.step === "outcome") return this.#backFromOutcome(caption.told.number);
     const isAtCard = this.#playback.isHolding || caption?.told.isWaiting;
@@ -224,6 +240,7 @@ export class StoryNavigation {
 
   /** Replays the story from its cover. */
   async again() {
+    this.#playback.setStepping(false);
     await this.#goTo(0);
     if (!this.#store.state.preferences.isCalm) this.#store.playback.play();
   }

@@ -6,7 +6,7 @@
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { speedIn } from "../../pure/speed.js";
 import { violationMentions } from "../../pure/stage/status-subject.js";
-import { isLoss, isWalkthrough, questionAt, shownOutcome } from "../../pure/story/outcomes.js";
+import { isLoss, isWalkthrough, questionAt, shownOutcome, stagesOf } from "../../pure/story/outcomes.js";
 import { cardsAt, cardsOf, decisionAt, isWithoutRules, markedAt, paceBetween, playbackSetting, playsThrough, readingMs } from "../../pure/story/playback.js";
 import { tableCues } from "../../pure/table/choice.js";
 import { violatedProperties } from "../../pure/violations.js";
@@ -54,6 +54,8 @@ export class StoryPlayback {
   #chosen = null;
   /** Milliseconds until the card auto-advances; null if it waits for the user. @type {number | null} */
   #autoAdvanceMs = null;
+  /** The title of the story that the reader steps through by hand. Its answers are other runs. @type {string | undefined} */
+  #steppedStory;
   /** @type {{ frame: Frame, acts: string[], sim: Sim } | null} */
   #seen = null;
   /**
@@ -61,6 +63,8 @@ export class StoryPlayback {
    * @type {{ key: string, changes: import("./lookahead.js").OutcomeChange[] | null }}
    */
   #outcomes = NO_OUTCOMES;
+  /** Those found for earlier actions, which hold up to the latest one. @type {import("./lookahead.js").OutcomeChange[]} */
+  #earlierChanges = [];
   /** The outcome on show, the actions and tick at which it was last seen, and whether the reader has moved on. */
   #visit = NO_VISIT;
   /** What the reader predicted, and the actions that it is about. */
@@ -120,6 +124,16 @@ export class StoryPlayback {
     const outcomes = this.#walkthrough?.outcomes;
     const steps = this.#outcomes.changes?.filter(({ index }) => !outcomes || outcomes[index].pauses) ?? [];
     return steps.map(({ tick }) => tick);
+  }
+
+  /** @returns {number[]} the steps on the slider: in a walkthrough, where each of its stages first begins */
+  get sliderTicks() {
+    const question = this.#walkthrough;
+    if (!this.#story || !question) return this.stepTicks;
+    const changes = this.#outcomes.changes ?? this.#earlierChanges;
+    const firstTickOf = (/** @type {number} */ stage) => changes.find(({ index }) => index === stage)?.tick ?? [];
+    const ticks = stagesOf(this.#story.telling, question.card).flatMap(firstTickOf);
+    return ticks.sort((a, b) => a - b);
   }
 
   /** @returns {number | undefined} the next tick at which the outcome changes, as far as known */
@@ -255,7 +269,6 @@ export class StoryPlayback {
   stand(card) {
     const content = this.#story?.cards[card];
     if (!content || this.#isDismissed || !this.#pausesAt(card)) return;
-    const { isCalm } = this.#store.state.preferences;
     const { isPlaying, figure } = this.#store.state.playback;
     this.#enter(card);
     this.#card = card;
@@ -265,7 +278,7 @@ export class StoryPlayback {
     const staysOpen = this.#waitsAt(card) ? this.nextAct === undefined : this.#isLast(card);
     const asksReader = this.#decidesAt(card) || Boolean(markedAt(this.#story?.telling, card).write);
     const awaitsAnswer = asksReader && (!figure || figure.decides);
-    this.#autoAdvanceMs = isCalm || !isPlaying || staysOpen || awaitsAnswer ? null : readingMs(content);
+    this.#autoAdvanceMs = this.#waitsForPress || !isPlaying || staysOpen || awaitsAnswer ? null : readingMs(content);
     this.#store.playback.pause();
     this.#show(this.#pausedCaption(card, content));
   }
@@ -316,7 +329,7 @@ export class StoryPlayback {
     const content = card === null ? undefined : this.#story?.cards[card];
     if (card === null || !content || this.#chosen !== null) return;
     this.#chosen = answer;
-    this.#autoAdvanceMs = this.#isLast(card) || this.#store.state.preferences.isCalm ? null : ANSWERED_MS;
+    this.#autoAdvanceMs = this.#isLast(card) || this.#waitsForPress ? null : ANSWERED_MS;
     this.#show(this.#pausedCaption(card, content));
     const right = content.answers.filter((answer) => answer.is_right).map(({ text }) => text);
     this.#store.notices.say(`${verdictOf(content, answer)} ${right.join(", ")}`);
@@ -326,6 +339,23 @@ export class StoryPlayback {
   predict(label) {
     this.#prediction = { acts: this.#acts.join(), label };
     this.#refresh();
+  }
+
+  /** @param {boolean} isStepping whether this story's cards wait for a press from now on, or advance by themselves */
+  setStepping(isStepping) {
+    this.#steppedStory = isStepping ? this.#title : undefined;
+    if (isStepping) this.touch();
+  }
+
+  get #title() {
+    const telling = this.#story?.telling;
+    return (telling?.answered?.story ?? telling)?.title;
+  }
+
+  /** A figure has no Next button. */
+  get #waitsForPress() {
+    const { preferences, playback } = this.#store.state;
+    return preferences.isCalm || (this.#steppedStory === this.#title && !playback.figure);
   }
 
   /** Cancels the current card's auto-advance, because the user is interacting with the page. */
@@ -499,6 +529,8 @@ export class StoryPlayback {
     const link = branch ? linkOf(branch, null) : "";
     const key = `${link} ${conditions}`;
     if (key === this.#outcomes.key) return;
+    const { shown } = this.#store.state.run;
+    this.#earlierChanges = (this.#outcomes.changes ?? this.#earlierChanges).filter(({ tick }) => tick < shown.tick);
     this.#outcomes = { key, changes: null };
     const search = this.#outcomes;
     const isWanted = () => search === this.#outcomes;

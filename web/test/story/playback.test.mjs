@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { rootBranch } from "../../state/branches.js";
 import { Store } from "../../state/store.js";
 import { StoryPlayback } from "../../state/story/playback.js";
-import { cardsAt, isOfStory, isTitled, paceBetween, readingMs } from "../../pure/story/playback.js";
+import { cardInMotion, cardsAt, isOfStory, isTitled, paceBetween, readingMs } from "../../pure/story/playback.js";
 import { storyAfter } from "../../pure/story/topics.js";
 
 const RUN = "v=1&do=2.crash.0";
@@ -137,6 +137,24 @@ test("user input cancels a card's auto-advance", async () => {
   assert.equal(store.state.playback.isPlaying, false);
   teller.goOn();
   assert.equal(store.state.playback.isPlaying, true);
+});
+
+test("a reader who steps is waited for, also after an answer, until Play", async () => {
+  const { store, teller, says, play } = await tell();
+  teller.setStepping(true);
+  for (const title of ["All agree", "Dead"]) {
+    teller.goOn();
+    assert.equal(cardInMotion(store.state.story.caption, story()).title, title);
+    play();
+    teller.pass(1_000_000);
+    assert.deepEqual([says(), store.state.playback.isPlaying], [title, false]);
+  }
+  teller.answer(0);
+  assert.equal(store.state.story.caption.told.restMs, null);
+  teller.setStepping(false);
+  store.playback.play();
+  teller.stand(1);
+  assert.ok(store.state.story.caption.told.restMs > 0);
 });
 
 test("with reduced motion, cards do not auto-advance", async () => {

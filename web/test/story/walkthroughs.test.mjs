@@ -78,11 +78,16 @@ class Reader {
     checkSentences(this.shown, frame, this.events);
   }
 
+  /** The button of an outcome that does not pause is only an offer. */
+  get #asked() {
+    return this.index < 0 || this.shown.pauses ? this.shown.invites[0] : undefined;
+  }
+
   /** Presses the card's main button. @returns {boolean} whether there is more to press */
   goOn(ticks = SETTLE_TICKS) {
-    const [button] = this.shown.invites;
+    const button = this.#asked;
     if (button) this.act(button.act.split("_"));
-    return this.play(ticks) || this.shown.invites.length > 0;
+    return this.play(ticks) || this.#asked !== undefined;
   }
 
   /** @returns {boolean} whether the lesson is finished. Otherwise the card offers to try again */
@@ -103,6 +108,11 @@ function wander(reader, random) {
       // Undoing all but the link faults leads back to the lesson's own sentences, with another history.
       const keepsLinks = random(2) === 0;
       reader.act(reader.run.frame().heal.filter((action) => !keepsLinks || action !== "heal"));
+      reader.play(1 + random(100));
+    }
+    const [offer] = reader.shown.pauses ? [] : reader.shown.invites;
+    if (offer && random(4) === 0) {
+      reader.act([offer.act]);
       reader.play(1 + random(100));
     }
     if (random(2) === 0) reader.goOn();
