@@ -169,6 +169,10 @@ test("the editor completes the fields and their values", () => {
   assert.deepEqual([offered("Marks: R0, qu"), offered("Marks: no")], [["quorum", "question"], ["none"]]);
   assert.deepEqual([offered("Language: a", "header"), offered("Terms: maj", "header")], [["ar"], ["majority"]]);
   assert.deepEqual(offered("Decider: R8"), ["R8"]);
+  assert.deepEqual(
+    ["Wri", "Write: n"].map((line) => offered(line)),
+    [["Write: "], ["new-request"]],
+  );
   assert.ok(offered("Marks: {wr").includes("write}"));
 });
 
