@@ -123,7 +123,6 @@ test("a URL that names a view opens it under the story’s card, and a later vis
   for (const part of [person.replica(0), person.button("Next")]) await part.waitFor();
   assert.ok(await views.isVisible(), "the tabs stay under the pointer");
   await person.open("v=1&at=50", "?group=meta");
-  await person.timelineMenu("Metadata group");
   await page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
   await person.open("v=1&story=a5&at=40", "?table=disk");
   await page.getByRole("button", { name: "Disks", pressed: true }).waitFor();
@@ -160,6 +159,7 @@ test("Settings lists the changed settings, and Runs and branches counts the show
   await person.panel("Runs and branches");
   await person.timelineMenu("Metadata group");
   await page.getByRole("tab", { name: /^metadata\s+view 1/ }).waitFor();
+  await page.getByRole("tab", { name: /^topic partition/ }).click();
   assert.equal(await page.locator("dt:has-text('view changes') + dd").innerText(), "1");
 
   await person.timelineMenu("Run until…");

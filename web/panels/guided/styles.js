@@ -301,7 +301,7 @@ export const guidedStyles = css`
     grid-area: 1 / 1 / steps-start / -1;
   }
   .wide > vsr-sheet {
-    grid-row: picture / status;
+    grid-row: picture;
     margin-inline: 10px;
   }
   /* What a card covers must not take the focus. */
@@ -309,7 +309,7 @@ export const guidedStyles = css`
   .guided-screen:has(> [side="bottom"], > [side="right"]) .guided-decision {
     visibility: hidden;
   }
-  .wide:has(> [side="right"]) :is(.guided-timeline, .guided-status) {
+  .wide:has(> [side="right"]) .guided-timeline {
     margin-right: calc(clamp(330px, 27cqw, 400px) + 22px);
   }
   .guided-timeline {
