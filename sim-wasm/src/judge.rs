@@ -1,6 +1,7 @@
 //! Exposes the challenge judge. It runs in a second wasm instance, apart from the displayed run.
 
 use engine::bindings::ChallengeRules;
+use engine::bindings::lesson::{GoalProgress, follow_parts};
 use engine::scenario::challenge::Challenge;
 use engine::scenario::decode;
 use wasm_bindgen::prelude::*;
@@ -24,11 +25,16 @@ impl Judge {
     pub fn new(fields: &str, setup: &str, attempt: &str) -> Result<Judge, JsError> {
         let setup = decode(setup)?;
         let fields = fields.split('\n').filter_map(|line| line.split_once(':'));
-        let challenge = Challenge::from_fields(fields, setup.cluster)?;
-        Ok(Self {
-            terms: ChallengeRules::from(&challenge),
-            judge: engine::judge::Judge::new(challenge, &setup, &decode(attempt)?)?,
-        })
+        let challenge = Challenge::from_fields(fields.clone(), setup.cluster)?;
+        let terms = ChallengeRules::from(&challenge);
+        let mut judge = engine::judge::Judge::new(challenge, &setup, &decode(attempt)?)?;
+        follow_parts(&mut judge, fields, setup.cluster);
+        Ok(Self { judge, terms })
+    }
+
+    /// Returns when each part of a lesson's goal has held so far.
+    pub fn progress(&self) -> Result<JsValue, JsError> {
+        to_js(&GoalProgress::from(&self.judge))
     }
 
     /// Returns the goal's description, the allowed tools and the budget.

@@ -105,7 +105,8 @@ export class Address {
     }
     // An action, a new run or another rule to write must survive a reload or Back that follows at once.
     const isRunChanged = branchOf(state)?.acts !== branchOf(previous)?.acts || state.run.hasActed !== previous.run.hasActed;
-    const isUrgent = isRunChanged || state.jobs.exercise !== previous.jobs.exercise;
+    const isStepChanged = state.story.isFixing !== previous.story.isFixing;
+    const isUrgent = isRunChanged || isStepChanged || state.jobs.exercise !== previous.jobs.exercise;
     if (isUrgent) this.#writtenAt = -WRITE_MS;
     if (isUrgent || this.#timer === 0) this.#writeIn(this.#writtenAt + WRITE_MS - performance.now());
   }

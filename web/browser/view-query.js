@@ -37,6 +37,7 @@ const KEYS = [
   "expr",
   "attack",
   "card",
+  "step",
   "panels",
   "select",
   "compare",
@@ -61,6 +62,7 @@ export function viewQuery(state, view = viewOf(state.route)) {
   if (cursor) query.set("poll", `${cursor.tick}.${cursor.name}`);
   for (const [key, value] of speedParameters(state.playback)) query.set(key, value);
   if (state.route.isPresenting) query.set("present", "1");
+  if (state.story.isFixing) query.set("step", "fix");
   writeTable(table, query);
   if (follow !== null && follow !== cardFollow(state)) query.set("follow", follow);
   const branch = branchOf(state);
@@ -108,6 +110,7 @@ export function showRoute({ store, audience }, query, isFromStart) {
   store.batch(() => {
     if (isGuided) audience.resume();
     else audience.hide();
+    store.story.setFixing(Boolean(telling?.lesson) && query.get("step") === "fix");
     showPlanted(store, query);
     showExercise(store, query, history.state !== null);
     showExperiment(store, query);

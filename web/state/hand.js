@@ -10,7 +10,7 @@ import { EngineTrap } from "../sim/engine.js";
 import { branchWith, changeBranch, forkBranch, nameAfterActions } from "./branches.js";
 import { guarded, messageOf } from "./errors.js";
 import { History } from "./history.js";
-import { branchOf } from "./store.js";
+import { branchOf, lessonOf } from "./store.js";
 import { END_STORY, leavesStory } from "./story/exit.js";
 
 /** @typedef {import("./branches.js").Branch} Branch */
@@ -77,7 +77,7 @@ export class Hand {
     const { isPlaying } = this.#store.state.playback;
     const startsAttempt = caption?.step === "challenge" && actsUpTo(branch.acts, isPast ? shown.tick : Number.POSITIVE_INFINITY).length === 0;
     const isHeld = caption?.step === "card" || caption?.step === "end" || caption?.told.isHeld;
-    const resumes = !isCalm && (startsAttempt || isHeld);
+    const resumes = !isCalm && (startsAttempt || isHeld || lessonOf(this.#store.state) !== null);
     const question = branch.telling && caption ? questionAt(branch.telling, caption.told.number) : undefined;
     // A challenge judges and undoes whole ticks, and each step of a walkthrough needs a tick to go back to.
     const needsWholeTick = caption?.step === "challenge" || isWalkthrough(question);

@@ -122,6 +122,11 @@ export function challengeOf(state) {
   return state.story.caption?.step === "challenge" ? (branchOf(state)?.telling?.challenge ?? null) : null;
 }
 
+/** @param {State} state @returns the plan of that challenge, if it is a “Break it, fix it, check it” lesson */
+export function lessonOf(state) {
+  return (challengeOf(state) && branchOf(state)?.telling?.lesson) ?? null;
+}
+
 /**
  * @param {State} state
  * @returns {boolean} whether a story has the page to itself, without the controls and hints that would compete with its card

@@ -57,8 +57,9 @@ export async function writeStoryFiles(folder) {
     const settings = mergeLink(parsed.link, { do: null, text: null });
     stories.push({ ...parsed, name, link, words: "", ...(showsSeeds && { settings }) });
   }
-  for (const name of tables.challenges) sources[`challenge-${name}`] = await readFile(new URL(`../challenges/${name}.md`, SOURCES), "utf8");
-  const challenges = tables.challenges.map((name) => ({ ...read(sources[`challenge-${name}`]), name, shelf: "Challenges", words: "" }));
+  const challengeIds = [...tables.challenges, ...tables.lessons];
+  for (const name of challengeIds) sources[`challenge-${name}`] = await readFile(new URL(`../challenges/${name}.md`, SOURCES), "utf8");
+  const challenges = challengeIds.map((name) => ({ ...read(sources[`challenge-${name}`]), name, shelf: "Challenges", words: "" }));
   const publish = async (/** @type {string} */ name, /** @type {unknown} */ value) => {
     await writeFile(join(folder, name), JSON.stringify(value));
     return writeAsset(folder, name, JSON.stringify(value));

@@ -3,6 +3,7 @@
 
 mod compact;
 pub mod job;
+pub mod lesson;
 mod refusal;
 pub mod rules;
 pub mod story;

@@ -2,9 +2,9 @@
 
 use serde::Serialize;
 
-use crate::scenario::challenge::CHALLENGE_IDS;
+use crate::scenario::challenge::{CHALLENGE_IDS, LESSON_IDS};
 use crate::scenario::{
-    Card, Field, Formatted, ParsedStory, Staging, StoryProblem, encode, url_keys,
+    Card, Field, Formatted, LessonPlan, ParsedStory, Staging, StoryProblem, encode, url_keys,
 };
 use crate::vsr::kind::MessageKind;
 use crate::vsr::kind::MessageType;
@@ -25,6 +25,9 @@ pub struct StoryDocument<'a> {
     sources: &'a [String],
     #[serde(default, skip_serializing_if = "<[Field]>::is_empty")]
     challenge_fields: &'a [Field],
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    lesson: Option<LessonPlan>,
     problems: Vec<Problem>,
     cards: &'a [Card],
     formatted: &'a [Formatted],
@@ -65,6 +68,7 @@ impl<'a> StoryDocument<'a> {
             rules: story.rules.iter().map(|rule| rule.name()).collect(),
             sources: &story.sources,
             challenge_fields: &story.challenge_fields,
+            lesson: LessonPlan::of(story),
             problems: problems(story, staging),
             cards: &story.cards,
             formatted: &story.formatted,
@@ -85,6 +89,8 @@ pub fn error_line(text: &str) -> Option<u32> {
 pub struct BuildTables {
     /// The ids of the built-in challenges, easiest first.
     challenges: &'static [&'static str],
+    /// The ids of the challenges that are lessons of the course.
+    lessons: &'static [&'static str],
     url_keys: Vec<&'static str>,
     /// Each kind with the number that packets carry.
     message_kinds: Vec<(MessageKind, u8)>,
@@ -96,6 +102,7 @@ pub struct BuildTables {
 pub fn build_tables() -> BuildTables {
     BuildTables {
         challenges: CHALLENGE_IDS,
+        lessons: LESSON_IDS,
         url_keys: url_keys().collect(),
         message_names: MessageType::TABLE.iter().map(|it| it.1).collect(),
         message_kinds: MessageKind::ALL.map(|kind| (kind, kind as u8)).into(),

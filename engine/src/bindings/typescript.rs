@@ -13,6 +13,7 @@ const HEADER: &str = "// Generated from the engine's Rust types. Do not edit. To
 fn visit_exports(types: &mut Declarations) {
     types.visit::<super::AppliedAction>();
     types.visit::<super::ChallengeRules>();
+    types.visit::<super::lesson::GoalProgress>();
     types.visit::<super::CompactFrame>();
     types.visit::<super::LogRow>();
     types.visit::<super::ParsedLink>();

@@ -77,7 +77,7 @@ const PLACEHOLDERS: [(&str, &str); 7] = [
     ),
 ];
 
-const FIELDS: [(&str, &str); 15] = [
+const FIELDS: [(&str, &str); 17] = [
     ("Settings", "the cluster, as URL keys"),
     ("Rules", "the rules that Break it disables"),
     ("Source", "a reference or URL"),
@@ -96,6 +96,14 @@ const FIELDS: [(&str, &str); 15] = [
     ("Time limit", "challenge: 30 s, or 3000 ticks"),
     ("Hint", "challenge: a hint; repeat for more"),
     ("Explanation", "challenge: shown once it is solved"),
+    (
+        "Goal part",
+        "lesson: a condition on the way to the goal, and its label",
+    ),
+    (
+        "Show me",
+        "lesson: an attack that reaches the goal, such as 110.crash.0",
+    ),
 ];
 
 /// All terms that the story editor can autocomplete.

@@ -3,6 +3,7 @@
 //! run without those actions advances in lockstep, to detect goals that need no action.
 
 mod goal_tracker;
+mod parts;
 mod replay;
 mod text;
 
@@ -13,6 +14,8 @@ use crate::scenario::Run;
 use crate::scenario::challenge::{ATTEMPT_TICKS_MAX, Challenge};
 use crate::trace::action_summary;
 pub(crate) use goal_tracker::GoalTracker;
+use parts::PartLog;
+pub(crate) use parts::PartSpan;
 use replay::Replay;
 pub use text::goal_text;
 pub(crate) use text::goal_with_names;
@@ -79,6 +82,7 @@ pub struct Judge {
     control: Replay,
     has_control: bool,
     acts_done: usize,
+    pub(crate) parts: PartLog,
     /// The verdict so far. It is final once its `reason` is set.
     ruling: Ruling,
 }
@@ -102,6 +106,7 @@ impl Judge {
             control: Replay::new(setup.clone())?,
             has_control: true,
             acts_done: 0,
+            parts: PartLog::default(),
             ruling: Ruling {
                 outcome: Outcome::ChangedSetup,
                 reason,
@@ -186,6 +191,10 @@ impl Judge {
         let tick = self.ruling.tick;
         let is_reached = self.attempt.step(&self.challenge);
         self.ruling.start = self.attempt.start.unwrap_or_default();
+        if self.attempt.start.is_some() {
+            self.parts
+                .observe(self.attempt.sim.simulator(), &self.attempt.goal, is_reached);
+        }
         if let Some(since) = self
             .attempt
             .goal

@@ -74,7 +74,7 @@ pub use story::{
     STORY_BYTES_MAX, STORY_FIELDS, Span, StoryProblem,
 };
 pub use story::{Alternative, BrokenRun, Outcome, PlaybackCue, PlaybackSetting, Question, Staging};
-pub(crate) use story::{CARD_MARKS, Marks, STORY_TERMS};
+pub(crate) use story::{CARD_MARKS, LessonPlan, Marks, STORY_TERMS};
 pub(crate) use story_scripts::StoryScript;
 pub use values::{Cluster, Shards, Values, Workload};
 

@@ -1,6 +1,7 @@
 /** Find bugs: everything about many runs, with one tab for each task. */
 
 import { css, html } from "lit";
+import { ALL_RULES, FIRST_EXERCISE } from "../../pure/rule/exercise.js";
 import { tabList, tabStyles } from "../controls/tab-list.js";
 import { Panel, shared } from "../panel.js";
 import { RENDER } from "../shell/views.js";
@@ -61,11 +62,18 @@ export class FindBugs extends Panel {
     return [state.route.task];
   }
 
+  /** A tab leaves the course's finale, which borrows the rule editor. @param {BugTask} task */
+  #show(task) {
+    const { jobs, route } = this.app.store;
+    if (jobs.value.exercise.rule === ALL_RULES) jobs.openExercise(FIRST_EXERCISE);
+    route.showView(task);
+  }
+
   /** @override */
   render() {
     const { app } = this;
     const { task } = this.state.route;
-    return html`${tabList("Find bugs", TASKS, task, (name) => app.store.route.showView(name))}
+    return html`${tabList("Find bugs", TASKS, task, (name) => this.#show(name))}
       <div role="tabpanel" aria-label=${TASKS[task].label}>${TASKS[task].render(app)}</div>`;
   }
 }

@@ -30,7 +30,7 @@ import { embedControls, outlineOf } from "../../pure/share/story-embed.js";
 import { languageOf } from "../../pure/story/language.js";
 import { branchOf, openCard, showsCardPicture, showsTable } from "../../state/store.js";
 import { cardExercise } from "../../state/story/exercise.js";
-import { cardEditor, guidedScreen, guidedStyles, hasDecision, scrubber } from "../guided/screen.js";
+import { cardEditor, guidedScreen, guidedStyles, hasDecision, lessonClass, scrubber } from "../guided/screen.js";
 import { cardSheet } from "../details/sheet.js";
 import { insetClass, insetStyles, isInset } from "../details/inset.js";
 import { cardPicture, experiment, plant, timeline, writeRule } from "../shell/secondary.js";
@@ -94,6 +94,7 @@ export class Embed extends Panel {
       branchOf(state)?.telling,
       state.playback.figure,
       hasDecision(state),
+      lessonClass(state),
       cardExercise(state)?.id,
       writtenLabel(frame),
       state.notices.broken,

@@ -20,7 +20,7 @@ import "../stage/fault-tools.js";
 import "../stage/narration.js";
 import "../stage/tool-prompt.js";
 import "../timeline/transport.js";
-import { guidedScreen, guidedStyles, hasDecision, runBar, scrubber } from "./screen.js";
+import { guidedScreen, guidedStyles, hasDecision, lessonClass, runBar, scrubber } from "./screen.js";
 
 /** @import { Level } from "../../pure/routes.js" */
 /** @import { State } from "../panel.js" */
@@ -148,6 +148,7 @@ export class Guided extends Screen {
       branchOf(state)?.telling,
       story.caption?.step,
       hasDecision(state),
+      lessonClass(state),
       cardExercise(state)?.id,
       run.beside,
       timelineView(route),

@@ -3,7 +3,7 @@
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { decisionAt } from "../../pure/story/playback.js";
-import { branchOf } from "../../state/store.js";
+import { lessonOf, branchOf } from "../../state/store.js";
 import { cardExercise } from "../../state/story/exercise.js";
 import { freePlay, timeline, writeRule } from "../shell/secondary.js";
 import "../story/card.js";
@@ -36,20 +36,31 @@ export function hasDecision(state) {
   return isOnSteps(caption) && decisionAt(branchOf(state)?.telling, caption?.told.number ?? 0) > 0;
 }
 
+/** @param {Readonly<import("../panel.js").State>} state @returns {string} empty unless a lesson's challenge is on screen */
+export function lessonClass(state) {
+  if (!lessonOf(state)) return "";
+  if (state.story.isFixing && !branchOf(state)?.telling?.challenge?.fix) return "attack fixing";
+  const { ruling } = state.story;
+  return ruling?.outcome === "solved" && state.run.shown.tick >= ruling.tick ? "attack harmed" : "attack";
+}
+
 /** @param {import("../panel.js").App} app @param {Size} size @param {Parts} parts */
 export function guidedScreen(app, size, { picture, words, tabs, table, details, sheet, status, tools, steps, isStacked, hasTimeline }) {
   const { caption } = app.store.state.story;
   const kind = caption?.step === "challenge" ? "challenge" : "story";
+  const lesson = lessonClass(app.store.state);
+  // The card downloads this element with the lesson's words.
+  const goal = lesson ? html`<div class="guided-goal"><vsr-attack .app=${app} size=${size}></vsr-attack></div>` : nothing;
   const lanes = html`<div class="guided-timeline">
     ${timeline(html`<vsr-timeline .app=${app} .hasBar=${false}></vsr-timeline>`)}
   </div>`;
   const panel = html`<div class="guided-decision">${freePlay(html`<vsr-decision .app=${app} size=${size}></vsr-decision>`)}</div>`;
-  const decision = hasDecision(app.store.state) ? panel : nothing;
+  const decision = hasDecision(app.store.state) ? panel : goal;
   const decides = isOnSteps(caption) && branchOf(app.store.state)?.telling?.alternatives?.length ? "decides" : "";
   const editor = details ? null : cardEditor(app);
   const pictures = html`${picture}${table ?? nothing}${hasTimeline ? lanes : nothing}${details ?? decision}`;
   // The card comes first, so that its buttons are early tab stops.
-  return html`<div class="guided-screen ${size} ${kind} ${decides} ${isStacked ? "stacked" : ""} ${details ? "with-details" : ""}">
+  return html`<div class="guided-screen ${size} ${kind} ${lesson} ${decides} ${isStacked ? "stacked" : ""} ${details ? "with-details" : ""}">
     ${caption ? html`<vsr-card .app=${app} size=${size}></vsr-card>` : html`<div class="guided-words">${words}</div>`}
     <div class="guided-tools">${tools ?? nothing}</div>
     ${tabs ? html`<div class="guided-tabs">${tabs}</div>` : nothing}

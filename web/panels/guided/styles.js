@@ -418,4 +418,59 @@ export const guidedStyles = css`
       flex-direction: row;
     }
   }
+  .guided-screen.attack {
+    --head-display: flex;
+    --words-padding: 0 14px 6px;
+  }
+  .guided-goal {
+    grid-area: card;
+    flex: none;
+    display: grid;
+    grid-template: minmax(0, 1fr) / minmax(0, 1fr);
+    margin: 4px 10px;
+  }
+  .wide .guided-goal {
+    width: clamp(300px, 32cqw, 460px);
+    margin: 0 20px 0 12px;
+  }
+  .short.attack {
+    grid-template-columns: 30% 10% minmax(0, 1fr);
+    .guided-goal {
+      width: 26cqw;
+    }
+  }
+  .upright .guided-goal {
+    grid-area: auto;
+  }
+  @media (width >= 560px) {
+    .embed.attack .guided-picture {
+      flex-direction: row;
+    }
+    .embed .guided-goal {
+      width: 34%;
+    }
+  }
+  /* The lesson names its bug and its harm in its own words. */
+  .attack vsr-disabled-rules,
+  .attack:is(.upright, .short) vsr-active-faults,
+  .fixing > :is(.guided-tools, .guided-status, .guided-steps),
+  .fixing::before {
+    display: none;
+  }
+  .harmed vsr-narration,
+  .guided-screen:has(> [side="bottom"], > [side="right"]) .guided-goal {
+    visibility: hidden;
+  }
+  .guided-screen.attack.fixing {
+    grid-template: "head" auto "words" auto "picture" minmax(0, 1fr) / minmax(0, 1fr);
+    & > .guided-picture {
+      grid-area: picture;
+    }
+    & > vsr-tool-prompt {
+      display: none;
+    }
+    .guided-goal {
+      margin-bottom: 16px;
+    }
+  }
 `;

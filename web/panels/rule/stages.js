@@ -17,19 +17,21 @@ const FIELD_COLUMNS_MIN = 50;
 export function stageList({ cases, seeds }, { attack }, check) {
   const names = [...(attack ? [attack.name] : []), ...cases, counted(seeds, "random seed")];
   const progress = check?.progress;
-  const items = names.map((name, index) => {
-    const reported = progress?.steps[index]?.state ?? "waiting";
-    const state = reported === "running" && !check?.isRunning ? "waiting" : reported;
-    return html`<li class=${state}>
-      <svg viewBox="0 0 16 16" role="img" aria-label=${state}><circle cx="8" cy="8" r="7.3" /><path d=${ICONS[state]} /></svg>
-      ${name}
-    </li>`;
-  });
+  const items = names.map((name, index) => stageItem(name, progress?.steps[index]?.state, check));
   return html`<ol class="stages" aria-label="Stages">${items}</ol>${progress ? seedSquares(progress) : nothing}`;
 }
 
+/** @param {string} name @param {keyof typeof ICONS | undefined} reported @param {RuleCheck | undefined} check */
+export function stageItem(name, reported, check) {
+  const state = !reported || (reported === "running" && !check?.isRunning) ? "waiting" : reported;
+  return html`<li class=${state}>
+    <svg viewBox="0 0 16 16" role="img" aria-label=${state}><circle cx="8" cy="8" r="7.3" /><path d=${ICONS[state]} /></svg>
+    ${name}
+  </li>`;
+}
+
 /** @param {RuleProgress} progress */
-function seedSquares({ steps, seeds, seeds_passed: passed }) {
+export function seedSquares({ steps, seeds, seeds_passed: passed }) {
   const state = steps.at(-1)?.state;
   if (state === "waiting") return nothing;
   const outcomes = Array(seeds).fill("not run").fill("passed", 0, passed);

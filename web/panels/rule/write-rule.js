@@ -8,17 +8,20 @@ import { keyed } from "lit/directives/keyed.js";
 import { isEmbed } from "../../browser/host.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { FRONT_PAGE, isEmbedsOnly } from "../../browser/site.js";
-import { exerciseOf } from "../../pure/rule/exercise.js";
+import { mergeLink } from "../../pure/link.js";
+import { ALL_RULES, exerciseOf, singleRules } from "../../pure/rule/exercise.js";
 import { checkStatus } from "../../pure/rule/status.js";
 import { RuleChecker } from "../../state/analysis/rule-checker.js";
 import { messageOf } from "../../state/errors.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
 import { Panel, shared } from "../panel.js";
+import { UrlCopier } from "../story/url-copier.js";
 import { wrongDecision } from "./decision.js";
 import { ReplayView } from "./replay.js";
 import "./rule-input.js";
 import { stageList } from "./stages.js";
 import { writeRuleStyles } from "./styles.js";
+import { ruleButton, togetherStages, togetherStatus, togetherStyles, togetherUrl } from "./together.js";
 
 /** @import { Exercise } from "../../pure/rule/exercise.js" */
 /** @import { RuleFailure, RuleInfo, RuleName, RuleOutcome } from "../../pure/types.js" */
@@ -36,7 +39,7 @@ export class WriteRule extends Panel {
   static properties = { ...Panel.properties, exercise: { attribute: false } };
 
   /** @override */
-  static styles = [shared, segmentStyles, writeRuleStyles];
+  static styles = [shared, segmentStyles, writeRuleStyles, togetherStyles];
 
   #id = "";
   #loadError = "";
@@ -45,6 +48,9 @@ export class WriteRule extends Panel {
   /** @type {ReplayView | null} */
   #replay = null;
   #wasRunning = false;
+  /** Of several rules, the one that is being edited. @type {number | null} */
+  #line = null;
+  #copier = new UrlCopier(this);
 
   constructor() {
     super();
@@ -54,6 +60,15 @@ export class WriteRule extends Panel {
 
   get #exercise() {
     return this.exercise ?? this.state.jobs.exercise;
+  }
+
+  get #isTogether() {
+    return this.#exercise.rule === ALL_RULES;
+  }
+
+  /** The rule in the field. */
+  get #edited() {
+    return singleRules(this.#exercise)[this.#line ?? 0] ?? this.#exercise;
   }
 
   get #checker() {
@@ -91,7 +106,8 @@ export class WriteRule extends Panel {
   /** @override */
   willUpdate() {
     const exercise = this.#exercise;
-    if (exercise.id === this.#id || !this.#checker.infoOf(exercise)) return;
+    if (exercise.id === this.#id || !this.#checker.infoOf(this.#edited)) return;
+    this.#line = null;
     [this.#id, this.#hints, this.#replay, this.#wasRunning] = [exercise.id, 0, null, false];
     // The draft came from either the URL or storage, and the other needs it too.
     this.#checker.setDraft(exercise, this.#checker.draftOf(exercise));
@@ -107,14 +123,15 @@ export class WriteRule extends Panel {
 
   /** @override */
   render() {
-    const [checker, exercise] = [this.#checker, this.#exercise];
+    const [checker, exercise] = [this.#checker, this.#edited];
     const [info, parsed, check] = [checker.infoOf(exercise), checker.parse(exercise), checker.checkOf(exercise)];
     if (!info || !parsed) return this.#placeholder();
-    const current = parsed.kind === "rule" && parsed.text === check?.text ? check : undefined;
-    const { headline, sentence } = current ? checkStatus(current) : { headline: info.question, sentence: INVITATION };
+    const current = checker.compile(this.#exercise)?.text === check?.text ? check : undefined;
+    const status = current ? checkStatus(current) : { headline: info.question, sentence: INVITATION };
+    const { headline, sentence } = this.#isTogether ? togetherStatus(checker.catalog, current) : status;
     const input = html`<vsr-rule-input .info=${info} .text=${checker.draftOf(exercise)}
       .error=${parsed.kind === "error" ? parsed : null} @edit=${this.#edit} @check=${this.#check}></vsr-rule-input>`;
-    const hasTabs = !this.exercise && !isEmbed;
+    const hasTabs = !this.exercise && !isEmbed && !this.#isTogether;
     return html`<section aria-label="Write a rule">
       <header class=${this.exercise ? "unseen" : ""} role="status" aria-busy=${this.#isRunning}>
         <h2>${headline}</h2>
@@ -123,7 +140,8 @@ export class WriteRule extends Panel {
       <div class="cards">
         <div class="card editor">
           <div class="top" ?hidden=${!hasTabs}><h3>Your rule</h3>${hasTabs ? this.#tabs(info) : nothing}</div>
-          ${keyed(exercise.id, input)} ${stageList(info, exercise, current)}
+          ${this.#isTogether ? this.#allRules(input) : keyed(exercise.id, input)}
+          ${this.#isTogether ? togetherStages(checker.catalog, current) : stageList(info, exercise, current)}
         </div>
         <div class="card result ${check?.outcome ? "" : "empty"}" role="group" aria-label="Result">
           ${check?.outcome ? this.#outcome(check.outcome, check.text, !current) : pending(current)}
@@ -131,6 +149,33 @@ export class WriteRule extends Panel {
       </div>
       ${this.#footer(info, current)}
     </section>`;
+  }
+
+  /** @param {unknown} input the field, which takes the place of the rule that is being edited */
+  #allRules(input) {
+    const checker = this.#checker;
+    const rows = singleRules(this.#exercise).map((single, line) => {
+      const info = checker.infoOf(single);
+      return line === this.#line ? input : info && ruleButton(info, checker.draftOf(single), () => this.#editLine(line));
+    });
+    return html`<div class="together">${rows}</div>`;
+  }
+
+  /** @param {number} line */
+  async #editLine(line) {
+    [this.#line, this.#hints] = [line, 0];
+    this.requestUpdate();
+    await this.updateComplete;
+    await this.#input.updateComplete;
+    this.#input.focus();
+  }
+
+  /** @param {string} text the rules that passed together */
+  #finaleButtons(text) {
+    if (isEmbedsOnly) return nothing;
+    return html`${this.#copier.field("URL of your rules")}
+      <button @click=${() => this.#copier.copy(togetherUrl(text), "URL copied.")}>Copy URL</button>
+      ${isEmbed ? nothing : html`<button class="main" @click=${() => this.app.course.show()}>See the recap</button>`}`;
   }
 
   #placeholder() {
@@ -163,7 +208,7 @@ export class WriteRule extends Panel {
           <p class="accepted"><code translate="no">${text}</code></p>
           ${[outcome.summary, ...outcome.notes].map((note) => html`<p class="conclusion">${note}</p>`)}
         </div>
-        <div class="actions">${back}${this.#nextRule()}</div>`;
+        <div class="actions">${this.#isTogether ? this.#finaleButtons(text) : [back, this.#nextRule()]}</div>`;
     }
     const { failure } = outcome;
     const run = failure.stage === "attack" ? this.#exercise.attack?.name : failure.title;
@@ -206,26 +251,41 @@ export class WriteRule extends Panel {
       this.requestUpdate();
     };
     const { seeds = 1, seeds_passed: passed = 0 } = check?.progress ?? {};
-    const [label, work] = this.#isRunning ? ["Stop", () => this.#checker.stop()] : ["Check my rule", this.#check];
+    const { label, work, isMain } = this.#mainButton(check?.outcome?.kind === "passed");
     return html`<footer class=${this.#hints > 0 ? "hinting" : ""}>
       <progress aria-label="Progress" value=${passed / seeds} ?hidden=${!this.#isRunning}></progress>
       <p aria-live="polite">${texts[this.#hints]}</p>
-      <button @click=${nextHint}>${labels[this.#hints]}</button>
-      <button class="check ${check?.outcome?.kind === "passed" ? "" : "main"}" @click=${work}>${label}</button>
+      <button ?hidden=${this.#isTogether && this.#line === null} @click=${nextHint}>${labels[this.#hints]}</button>
+      <button class="check ${isMain ? "main" : ""}" @click=${work}>${label}</button>
     </footer>`;
+  }
+
+  /** @param {boolean} hasPassed */
+  #mainButton(hasPassed) {
+    if (this.#isRunning) return { label: "Stop", work: () => this.#checker.stop(), isMain: true };
+    if (hasPassed && this.#exercise.replay) return { label: "Replay your attack", work: this.#replayAttack, isMain: true };
+    return { label: this.#isTogether ? "Check my rules" : "Check my rule", work: this.#check, isMain: !hasPassed };
+  }
+
+  async #replayAttack() {
+    const { opener, store } = this.app;
+    const link = mergeLink(this.#exercise.replay ?? "", this.#checker.compile(this.#exercise)?.keys ?? {});
+    if (await opener.open(link, { isCalm: true, isGiven: true })) store.playback.play();
   }
 
   /** @param {CustomEvent<string>} event */
   #edit({ detail: text }) {
     this.#checker.stop();
-    this.#checker.setDraft(this.#exercise, text);
+    this.#checker.setDraft(this.#edited, text);
   }
 
-  #check() {
+  async #check() {
     if (this.#checker.start(this.#exercise)) {
       this.#replay = null;
       return;
     }
+    const isWrong = (/** @type {Exercise} */ single) => this.#checker.compile(single) === null;
+    if (this.#isTogether) await this.#editLine(singleRules(this.#exercise).findIndex(isWrong));
     this.#scrollTo(".editor");
     this.#input.selectError();
   }
@@ -240,7 +300,7 @@ export class WriteRule extends Panel {
 
   #backToRule() {
     this.#scrollTo(".editor");
-    this.#input.focus();
+    this.#input?.focus();
   }
 
   /** `scrollIntoView` would scroll an embed's host too. @param {".editor" | ".result"} selector */

@@ -24,7 +24,7 @@ import { outlooksOf } from "../../pure/stage/forecast.js";
 import { splitText } from "../../pure/stage/sides.js";
 import { blend, entryAt, TOUCH_SIZE, withNodeAt } from "../../pure/stage/stage-motion.js";
 import { drawDrag, lanesWith } from "../../pure/partition/draw.js";
-import { isStoryOnly } from "../../state/store.js";
+import { lessonOf, isStoryOnly } from "../../state/store.js";
 import { ownClientControls } from "../data/own-client.js";
 import { shared } from "../panel.js";
 import { controlStyles, FaultPanel, placePopover, popoverStyles } from "./controls.js";
@@ -158,6 +158,8 @@ export class Stage extends FaultPanel {
 
   /** Only the first of two runs side by side has cards, and both must look alike. */
   get #isGuided() {
+    // A lesson with the visitor's own client is drawn as free play is.
+    if (lessonOf(this.state) && this.state.run.frame?.own_client !== null && !this.state.playback.figure) return false;
     return this.state.playback.figure?.isGuided ?? (this.state.story.caption !== null && !this.isHalf);
   }
 

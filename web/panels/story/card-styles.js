@@ -193,6 +193,59 @@ const challenge = css`
   }
 `;
 
+const lesson = css`
+  .head:has(.lesson-steps) {
+    flex-wrap: wrap;
+    gap: 0 28px;
+    align-items: center;
+  }
+  :host(:not([size="wide"])) .head:has(.lesson-steps) {
+    justify-content: var(--words-align, start);
+    margin: 4px 14px 0;
+  }
+  .lesson-steps,
+  .lesson-steps li {
+    display: flex;
+    gap: 12px;
+    align-items: center;
+    height: 24px;
+    margin: 0;
+    padding: 0;
+  }
+  .lesson-steps li {
+    gap: 5px;
+  }
+  .lesson-steps button {
+    min-height: 24px;
+    color: inherit;
+  }
+  .lesson-steps li::before {
+    content: "";
+    width: 10px;
+    height: 10px;
+    border: 1px solid;
+    border-radius: 50%;
+  }
+  .lesson-steps .passed::before {
+    width: 4px;
+    margin: -3px 3px 0;
+    border: solid var(--ok);
+    border-width: 0 2px 2px 0;
+    border-radius: 0;
+    rotate: 40deg;
+  }
+  .lesson-steps [aria-current] {
+    color: var(--ink);
+    font-weight: 600;
+    &::before {
+      background: currentColor;
+    }
+  }
+  article:has(.lesson-steps) .row:not(:has(button)) {
+    display: none;
+  }
+`;
+
 const buttons = css`
   .row {
     grid-area: next;
@@ -266,4 +319,4 @@ const buttons = css`
   }
 `;
 
-export const cardStyles = [words, answers, challenge, buttons];
+export const cardStyles = [words, answers, challenge, lesson, buttons];

@@ -4,7 +4,7 @@ import { html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { onDemand } from "../../pure/on-demand.js";
 import { DARE_BEST } from "../../pure/story/library.js";
-import { branchOf } from "../../state/store.js";
+import { lessonOf, branchOf } from "../../state/store.js";
 import { loadFailure } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
 import { cardStyles } from "./card-styles.js";
@@ -13,14 +13,15 @@ import { StoryContent } from "./story-content.js";
 /** @import { State } from "../panel.js" */
 /** @import { CardButton, CardContent, CardSource } from "./card-source.js" */
 
-/** @typedef {"story" | "challenge" | "dare"} Kind */
+/** @typedef {"story" | "challenge" | "dare" | "attack"} Kind */
 
 const DOWNLOADS = {
   challenge: async () => (await onDemand("the challenge", () => import("./challenge-content.js"))).ChallengeContent,
+  attack: async () => (await onDemand("the lesson", () => import("./attack-content.js"))).AttackContent,
   dare: async () => (await onDemand("the challenge", () => import("./dare-content.js"))).DareContent,
 };
 /** The elements whose buttons lead to a card. */
-const ENTRY_POINTS = "vsr-card, vsr-decision, vsr-plant, vsr-find-bugs, vsr-library, vsr-editor";
+const ENTRY_POINTS = "vsr-card, vsr-decision, vsr-attack, vsr-write-rule, vsr-plant, vsr-find-bugs, vsr-library, vsr-editor";
 
 /** The last control that was pressed, if it leads to a card. @type {Element | null} */
 let pressed = null;
@@ -46,6 +47,7 @@ export class Card extends Panel {
   /** @returns {Kind} */
   get #kind() {
     if (this.state.story.caption?.step !== "challenge") return "story";
+    if (lessonOf(this.state)) return "attack";
     return Object.hasOwn(DARE_BEST, branchOf(this.state)?.telling?.name ?? "") ? "dare" : "challenge";
   }
 

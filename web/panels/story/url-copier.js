@@ -23,7 +23,7 @@ export class UrlCopier {
     this.#uncopied = isCopied ? "" : url;
     card.requestUpdate();
     await card.updateComplete;
-    const field = card.renderRoot.querySelector("input");
+    const field = /** @type {HTMLInputElement | null} */ (card.renderRoot.querySelector("input[readonly]"));
     field?.focus();
     field?.select();
   }

@@ -8,6 +8,8 @@ import { decodeCompared } from "../link.js";
  * @property {string} rule its name, which a URL may have misspelled
  * @property {string | null} start the first expression in the editor; null for the rule's usual bug
  * @property {{ link: string, name: string } | null} attack a run that the rule must survive first
+ * @property {string} [replay] a link that the visitor opens next, with the rule that passed
+ * @property {number} [line] its line of the draft, if several rules share that
  */
 
 /** @param {string} rule @param {string | null} start @param {string | null} attack a link @returns {Exercise} */
@@ -20,6 +22,12 @@ export const FIRST_EXERCISE = exerciseOf("commit");
 /** In place of a name, all rules together. The draft then has a line for each of `RULE_NAMES`. */
 export const ALL_RULES = "all";
 export const RULE_NAMES = /** @type {const} */ (["commit", "new-request", "log"]);
+
+/** @param {Exercise} exercise @returns {Exercise[]} one for each of its rules */
+export function singleRules(exercise) {
+  if (exercise.rule !== ALL_RULES) return [exercise];
+  return RULE_NAMES.map((rule, line) => ({ ...exercise, start: exercise.start ?? "", rule, line }));
+}
 
 /** @param {URLSearchParams} query @returns {Exercise | null} */
 export function parseExercise(query) {

@@ -4,9 +4,11 @@
  * @typedef {import("../types.js").RulingOutcome} Outcome
  * @typedef {import("../types.js").Ruling} Ruling
  * @typedef {import("../types.js").ChallengeRules} Terms
- * @typedef {{ terms: () => Terms, advance: (ticks: number) => Ruling | null }} Judge
+ * @typedef {{ terms: () => Terms, progress: () => import("../types.js").GoalProgress,
+ *   advance: (ticks: number) => Ruling | null }} Judge
  * @typedef {{ watch: () => void, ticksLeft: (tick: number) => number, end: () => void }} Referee
- * @typedef {Terms & { idle: Ruling, next: { name: string | null, title: string } | null, makeReferee: (store: any) => Referee }} Challenge
+ * @typedef {Terms & { idle: Ruling, fix: import("./attack.js").Fix | null,
+ *   next: { name: string | null, title: string } | null, makeReferee: (store: any) => Referee }} Challenge
  *   idle: the judge's result for an attempt with no actions; next: the following built-in challenge; makeReferee: a factory, so that the
  *   referee's code loads on demand
  */

@@ -1,6 +1,7 @@
 /** “Write a rule”: keeps the drafts, has the engine parse them, and checks one in a worker. */
 
 import { mergeLink } from "../../pure/link.js";
+import { RULE_NAMES, singleRules } from "../../pure/rule/exercise.js";
 import { Engine } from "../../sim/engine.js";
 import { WorkerPool } from "../../sim/jobs.js";
 
@@ -51,13 +52,17 @@ export class RuleChecker {
 
   /** @param {Exercise} exercise @returns {string} what its editor holds */
   draftOf(exercise) {
-    const { id, start } = exercise;
+    const { id, start, line } = exercise;
     const kept = this.#store.state.jobs.ruleDrafts.get(id) ?? this.#stored((all) => all.getItem(STORAGE_PREFIX + id));
-    return kept ?? start ?? this.infoOf(exercise)?.start ?? "";
+    const draft = kept ?? start ?? this.infoOf(exercise)?.start ?? "";
+    return line === undefined ? draft : (draft.split("\n")[line] ?? "");
   }
 
-  /** @param {Exercise} exercise @param {string} text */
-  setDraft({ id }, text) {
+  /** @param {Exercise} exercise @param {string} typed */
+  setDraft(exercise, typed) {
+    const { id, line: edited } = exercise;
+    const lineOf = (/** @type {number} */ line) => (line === edited ? typed : this.draftOf({ ...exercise, line }));
+    const text = edited === undefined ? typed : [...RULE_NAMES.keys()].map(lineOf).join("\n");
     this.#stored((all) => all.setItem(STORAGE_PREFIX + id, text));
     this.#store.jobs.draftRule(id, text);
   }
@@ -77,6 +82,20 @@ export class RuleChecker {
     return info && this.#engine?.use((glue) => glue.parse_rule(info.name, this.draftOf(exercise)));
   }
 
+  /** @param {Exercise} exercise @returns its rules as lines of text and as link keys; null if one does not parse */
+  compile(exercise) {
+    const lines = [];
+    /** @type {Record<string, string>} */
+    const keys = {};
+    for (const single of singleRules(exercise)) {
+      const [info, parsed] = [this.infoOf(single), this.parse(single)];
+      if (!info || parsed?.kind !== "rule") return null;
+      lines.push(parsed.text);
+      keys[info.key] = parsed.value;
+    }
+    return { text: lines.join("\n"), keys };
+  }
+
   /** @param {Exercise} exercise @returns its latest check, which may be of an earlier draft */
   checkOf({ id, attack }) {
     const check = this.#store.state.jobs.ruleChecks.get(id);
@@ -85,13 +104,13 @@ export class RuleChecker {
 
   /** @param {Exercise} exercise @returns {boolean} false if its draft is not a rule */
   start(exercise) {
-    const [info, parsed] = [this.infoOf(exercise), this.parse(exercise)];
-    if (!info || parsed?.kind !== "rule") return false;
+    const compiled = this.compile(exercise);
+    if (!compiled) return false;
     this.stop();
     this.#id = exercise.id;
     const attack = exercise.attack?.link;
-    this.#set({ text: parsed.text, attack, progress: null, outcome: null, isRunning: true, error: "" });
-    const rules = mergeLink("v=1", { [info.key]: parsed.value });
+    this.#set({ text: compiled.text, attack, progress: null, outcome: null, isRunning: true, error: "" });
+    const rules = mergeLink("v=1", compiled.keys);
     this.#pool.start({ kind: "check-rule", rules, ...(attack && { attack }) }, (report) => {
       if (report.kind === "refused") this.stop(report.text);
       if (report.kind === "trapped") this.stop("The engine crashed. This is a bug in the playground.");

@@ -2,6 +2,7 @@
 
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { builtInChallenges } from "../../sim/stories.js";
+import { findFix, lessonError } from "./lesson-setup.js";
 import { judge, Referee } from "./referee.js";
 
 // For `loadAnswers`.
@@ -29,11 +30,16 @@ export async function findChallenge(id, link) {
 export async function prepareChallenge(story, link) {
   const judged = await judge(story, story.link, () => true);
   if (!judged) throw new Error("The challenge could not be checked.");
-  const { terms, ruling: idle } = judged;
-  const all = story.name ? await builtInChallenges() : [];
+  // The engine's tests check the built-in lessons.
+  const reason = story.name ? null : await lessonError(story);
+  const idle = reason ? { ...judged.ruling, outcome: /** @type {const} */ ("invalid-challenge"), reason } : judged.ruling;
+  const fix = await findFix(story, link);
+  // A fix is checked against the attack as it was.
+  const terms = fix ? { ...judged.terms, tools: [] } : judged.terms;
+  const all = story.name ? (await builtInChallenges()).filter(({ lesson }) => !lesson) : [];
   const next = all[all.findIndex(({ name }) => name === story.name) + 1] ?? null;
   return {
-    story: { ...story, challenge: { ...terms, idle, next, makeReferee: (store) => new Referee(store) } },
+    story: { ...story, challenge: { ...terms, idle, fix, next, makeReferee: (store) => new Referee(store) } },
     link: Number(valueIn(link, "at")) > 0 ? link : mergeLink(link, { at: idle.start, hash: null }),
   };
 }

@@ -1,5 +1,6 @@
 /** Keeps the verdict on a challenge attempt (`story.ruling`) up to date, by running the engine's judge in a second instance. */
 
+import { restTick } from "../../pure/story/attack.js";
 import { ticksToVerdict } from "../../pure/story/challenge.js";
 import { CHUNK_TICKS, resumable } from "../../sim/replay.js";
 import { linkOf } from "../branches.js";
@@ -16,10 +17,11 @@ import { branchOf } from "../store.js";
  */
 export function judge(story, attempt, isWanted) {
   const fields = (story.challenge_fields ?? []).map(({ name, value }) => `${name}:${value.replaceAll("\n", " ")}`);
-  const replay = resumable((engine) => engine.judge(fields.join("\n"), story.link, attempt));
+  const setup = story.challenge?.fix?.setup ?? story.link;
+  const replay = resumable((engine) => engine.judge(fields.join("\n"), setup, attempt));
   return replay((running) => {
     const ruling = running.advance(CHUNK_TICKS);
-    return ruling ? { terms: running.terms(), ruling } : null;
+    return ruling ? { terms: running.terms(), ruling, spans: story.lesson ? running.progress().spans : [] } : null;
   }, isWanted);
 }
 
@@ -46,14 +48,17 @@ export class Referee {
 
   /** @param {number} tick @returns {number} how many ticks playback may advance; 0 while the judge is running */
   ticksLeft(tick) {
-    const { isJudging, ruling } = this.#store.state.story;
-    return isJudging ? 0 : ticksToVerdict(ruling, tick);
+    const { isJudging, ruling, goalSpans } = this.#store.state.story;
+    const story = branchOf(this.#store.state)?.telling;
+    if (isJudging) return 0;
+    const rest = ruling && story?.lesson ? restTick(goalSpans, ruling, story.challenge?.fix) : 0;
+    return Math.min(ticksToVerdict(ruling, tick), rest > tick ? rest - tick : Number.POSITIVE_INFINITY);
   }
 
   /** Call this when another run opens. */
   end() {
     this.#attempt = "";
-    this.#store.story.set({ ruling: null, isJudging: false });
+    this.#store.story.set({ ruling: null, isJudging: false, goalSpans: [], isFixing: false });
   }
 
   /** @param {Telling} story @param {string} attempt */
@@ -61,12 +66,17 @@ export class Referee {
     this.#attempt = attempt;
     const isWanted = () => this.#attempt === attempt;
     this.#store.story.set({ isJudging: true });
-    let ruling = attempt === story.link ? story.challenge?.idle : null;
+    const idle = story.challenge?.idle;
+    const isKnown = attempt === story.link || (story.lesson && idle?.outcome === "invalid-challenge");
+    let judged = null;
     try {
-      ruling ??= (await judge(story, attempt, isWanted))?.ruling;
+      judged = isKnown ? { ruling: idle, spans: [] } : await judge(story, attempt, isWanted);
     } catch (error) {
       this.#store.notices.notify(`This attempt could not be judged. ${messageOf(error)}`, "warn");
     }
-    if (isWanted()) this.#store.story.set({ ruling: ruling ?? null, isJudging: false });
+    if (!isWanted()) return;
+    const { ruling = null, spans: goalSpans = [] } = judged ?? {};
+    const isFixing = this.#store.state.story.isFixing && ruling?.outcome === "solved";
+    this.#store.story.set({ ruling, goalSpans, isJudging: false, isFixing });
   }
 }

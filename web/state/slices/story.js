@@ -37,17 +37,31 @@ import { Slice } from "./slice.js";
  * @property {Caption | null} caption
  * @property {import("../../pure/story/challenge.js").Ruling | null} ruling on the shown branch of a challenge
  * @property {boolean} isJudging the ruling is out of date
+ * @property {import("../../pure/types.js").PartSpan[]} goalSpans when each part of a lesson's goal holds on that branch
+ * @property {boolean} isFixing the visitor has moved on from a lesson's attack to its fix
+ * @property {{ title: string, number: number }} hint the lesson whose hint is open, and which one, from 1
  * @property {import("../../pure/types.js").StoryEntry[]} stories the built-in ones, in the order of the library
  */
 
 /** @returns {StoryState} */
-const initial = () => ({ caption: null, ruling: null, isJudging: false, stories: [] });
+const initial = () => ({
+ caption: null, ruling: null, isJudging: false, goalSpans: [], isFixing: false, hint: { title: "", number: 0 }, stories: [] });
 
 /** @extends {Slice<StoryState>} */
 export class StorySlice extends Slice {
   /** @param {() => void} onChange */
   constructor(onChange) {
     super(initial(), onChange);
+  }
+
+  /** @param {boolean} isFixing */
+  setFixing(isFixing) {
+    this.set({ isFixing });
+  }
+
+  /** @param {string} title @param {number} number */
+  showHint(title, number) {
+    this.set({ hint: { title, number } });
   }
 
   /** @param {StoryState["stories"]} stories */

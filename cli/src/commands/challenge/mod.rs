@@ -8,6 +8,7 @@ mod solve;
 
 use std::path::Path;
 
+use engine::bindings::lesson::{LESSONS, check_lesson};
 use engine::error::InputError;
 use engine::judge::{Judge, Outcome, goal_text};
 use engine::scenario::challenge::{CHALLENGES, Challenge};
@@ -113,13 +114,14 @@ fn built_in_id(url: &str) -> Option<&'static str> {
     let wanted = pairs.find_map(|pair| pair.strip_prefix("challenge="))?;
     CHALLENGES
         .iter()
+        .chain(LESSONS)
         .map(|&(id, _)| id)
         .find(|&id| id == wanted)
 }
 
 /// Loads a challenge. A built-in id wins over a file of that name, which may be a solution list.
 fn open(name: &str) -> Result<ParsedStory, InputError> {
-    if let Some((_, text)) = CHALLENGES.iter().find(|(id, _)| *id == name) {
+    if let Some((_, text)) = CHALLENGES.iter().chain(LESSONS).find(|(id, _)| *id == name) {
         return ParsedStory::read(text);
     }
     if crate::story_input::label(name) == "URL" {
@@ -151,6 +153,7 @@ pub(super) fn validate(name: &str, story: &ParsedStory) -> Result<Challenge, Inp
             expected,
         ));
     }
+    check_lesson(name, story)?;
     Ok(challenge)
 }
 

@@ -1,6 +1,7 @@
 //! `challenge --solve`: searches for a solution. Only its URL goes to standard output, so that it can
 //! be passed on.
 
+use engine::bindings::lesson::LESSONS;
 use engine::error::InputError;
 use engine::fuzz::Search;
 use engine::scenario::Run;
@@ -21,7 +22,7 @@ pub(super) fn run(
     let search = Search::for_challenge(challenge, setup, &|| searcher.should_stop())?;
     let mut result = searcher.run(&search)?;
     if let Some(found) = &mut result.found
-        && CHALLENGES.iter().any(|(id, _)| *id == name)
+        && CHALLENGES.iter().chain(LESSONS).any(|(id, _)| *id == name)
     {
         found.link += &format!("&challenge={name}");
     }

@@ -27,3 +27,21 @@ challenges! {
     "lose-hi"
     "dare"
 }
+
+macro_rules! lessons {
+    ($($id:literal)+) => {
+        pub(crate) const LESSONS: &[(&str, &str)] = &[
+            $(($id, include_str!(concat!("../../../challenges/", $id, ".md")))),+
+        ];
+
+        pub(crate) const LESSON_IDS: &[&str] = &[$($id),+];
+    };
+}
+
+lessons! {
+    "fix-commit"
+    "fix-retry"
+    "fix-read"
+    "fix-fsync"
+    "fix-log"
+}

@@ -3,13 +3,14 @@
 
 mod budget;
 mod goal;
+pub(crate) mod lesson;
 mod library;
 mod tools;
 
 pub use budget::{Budget, Unit};
 pub use goal::Term;
-pub(crate) use library::CHALLENGE_IDS;
 pub use library::CHALLENGES;
+pub(crate) use library::{CHALLENGE_IDS, LESSON_IDS, LESSONS};
 pub use tools::Tools;
 
 use super::duration::parse_duration;
@@ -71,6 +72,11 @@ impl Challenge {
 
     /// Parses and applies one field. A repeated `goal` or `tools` field adds to the earlier ones.
     pub(crate) fn set(&mut self, name: &str, value: &str, cluster: Cluster) -> Result<(), Problem> {
+        match name {
+            lesson::GOAL_PART => return lesson::GoalPart::parse(value, cluster).map(drop),
+            lesson::SHOW_ME => return lesson::parse_attack(value, cluster).map(drop),
+            _ => {}
+        }
         let value = value.to_ascii_lowercase();
         let words: Vec<&str> = value
             .split(|mark: char| mark.is_whitespace() || ",;&`\"'[]".contains(mark))

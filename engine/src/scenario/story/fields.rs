@@ -10,6 +10,7 @@ use super::misspelled::Misspelled;
 use super::values::{is_rule_list, is_url_key, parse_level, starts_with_rule, starts_with_setting};
 use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
 use crate::scenario::challenge::Challenge;
+use crate::scenario::challenge::lesson::{GOAL_PART, SHOW_ME};
 use crate::scenario::values::Cluster;
 
 /// The fields of a story, as documented.
@@ -161,6 +162,7 @@ fn challenge_field(label: &str) -> Option<&'static str> {
     let label = label.strip_prefix("allowed").unwrap_or(&label);
     CHALLENGE_FIELDS
         .into_iter()
+        .chain([GOAL_PART, SHOW_ME])
         .find(|name| name.replace(' ', "").trim_end_matches('s') == label.trim_end_matches('s'))
 }
 

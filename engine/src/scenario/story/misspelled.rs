@@ -79,6 +79,8 @@ impl Misspelled {
             "budget" => "Budget: 2 actions",
             "hold" => "Hold: 30 s",
             "time limit" => "Time limit: 30 s",
+            "goal part" => "Goal part: new-view A view starts",
+            "show me" => "Show me: 110.crash.0",
             "hint" => "Hint: text",
             _ => "Explanation: text",
         };

@@ -16,6 +16,7 @@ mod fields;
 mod front_matter;
 mod inline;
 mod language;
+mod lesson;
 mod markdown;
 mod marks;
 mod misspelled;
@@ -41,6 +42,7 @@ pub use card::{ActionButton, Answer, CARD_WORDS_MAX, Card, Formatted, Span};
 pub use cue::Cue;
 pub use fields::{Field, STORY_FIELDS};
 use fields::{Name, RawField, is_valid_field};
+pub(crate) use lesson::LessonPlan;
 pub(crate) use marks::{CARD_MARKS, Marks, STORY_TERMS};
 pub use playback::PlaybackSetting;
 pub use problems::StoryProblem;
@@ -169,6 +171,10 @@ impl ParsedStory {
             ..Staging::extract(&mut story, cues, &lines, questions)
         };
         staging.advice.extend(advice);
+        if story.problems.is_empty() {
+            let problem = LessonPlan::problem(&story, &staging);
+            story.problems.extend(problem);
+        }
         if !is_challenge {
             staging.check_language(&story);
         }
@@ -338,7 +344,7 @@ impl ParsedStory {
             }
             Name::Challenge(name) => {
                 let values = match name {
-                    "hint" => field.values.clone(),
+                    "hint" | "goal part" => field.values.clone(),
                     "explanation" => vec![field.values.join("\n")],
                     _ => vec![joined],
                 };

@@ -1,0 +1,136 @@
+/** The “Break it, fix it, check it” lessons and the finale, through visible controls. `test/state/lessons` repeats them. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, before } from "node:test";
+import { packStory } from "../../pure/story/url.js";
+import { sized, sweep, test } from "../../test/soak.mjs";
+import { storyParser } from "../../tools/story-files.mjs";
+import { dist } from "../../tools/server.mjs";
+import { isClean } from "../axe.mjs";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+import { editorIn } from "../rule/editor.mjs";
+
+/** @type {import("../harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+const SKIP = "Skip the wait";
+const CHECK = { timeout: 300_000 };
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
+const CUT_OFF = "Partition, R0, C0, Apply partition";
+const ATTACKS = {
+  "fix-commit": `${CUT_OFF}, Send`,
+  "fix-retry": "One-way cut, R0, C0, Send",
+  "fix-read": `${CUT_OFF}, from C1, Send, ${SKIP}, from C0, Read`,
+  "fix-fsync": `Send, ${SKIP}, Crash, R0, Crash, R1, Crash, R2`,
+  "fix-log": "Restart, R2, Partition, R2, Apply partition",
+};
+
+/** @param {Person} person @param {string} name */
+const heading = ({ page }, name) => page.locator("article[aria-busy=false]").getByRole("heading", { name }).waitFor();
+
+/** @param {Person} person @param {string} steps @param {"click" | "tap" | "keyboard"} how */
+async function press(person, steps, how = "click") {
+  for (const step of steps.split(", ")) {
+    const [, kind, id] = /^([RC])(\d)$/.exec(step) ?? [];
+    const node = new RegExp(kind === "R" ? `^Replica ${id}, ` : `^(Client ${id}|Your client)\\b`);
+    const button = person.button(kind ? node : step);
+    await person.page.locator("article[aria-busy=false]").waitFor({ state: "attached" });
+    if (step.startsWith("from ")) await person.page.getByLabel("Send from").selectOption({ label: step.slice(5) });
+    else await (how === "keyboard" ? button.press("Enter") : button[how]());
+    await person.stands();
+  }
+}
+
+for (const how of /** @type {const} */ (["tap", "keyboard"])) {
+  sweep(`the attacks work by ${how}`, async () => {
+    const person = await Person.calm(site, how === "tap" ? PHONE : {});
+    for (const [id, steps] of Object.entries(ATTACKS).slice(0, how === "tap" ? undefined : sized(1, undefined))) {
+      await person.visit(`challenge=${id}`);
+      await press(person, `${steps}, ${SKIP}`, how);
+      await heading(person, "You broke it");
+      assert.equal(await person.page.getByText(/\b(M\d\d|I\d+)\b/).filter({ visible: true }).count(), 0, id);
+    }
+    await person.close();
+  });
+}
+
+test("a reload at any step keeps the attack and a half-typed rule", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  const editor = editorIn(page);
+  const attack = async () => /act=[^&]+/.exec((await person.place()).link)?.[0];
+  await person.open("challenge=fix-commit");
+  await press(person, `Hint, ${ATTACKS["fix-commit"]}`);
+  await isClean(person, "a lesson's attack");
+  const original = await attack();
+  const reload = async () => {
+    await page.reload();
+    await person.stands();
+    assert.equal(await attack(), original);
+  };
+  await reload();
+  await press(person, `${SKIP}, Now fix it`);
+  await editor.field.fill("acks > repl");
+  await reload();
+  assert.equal(await editor.field.inputValue(), "acks > repl");
+  await editor.check("acks > 0");
+  assert.equal((await editor.states())[0], "failed");
+  await editor.check("acks > replicas / 2");
+  await person.button("Replay your attack").click(CHECK);
+  await heading(person, "Your attack, against your fix");
+  await reload();
+  await press(person, SKIP);
+  await heading(person, "A commit needs a quorum");
+  await press(person, "Fix it");
+  assert.equal(await editor.field.inputValue(), "acks > replicas / 2");
+  await person.close();
+});
+
+test("a teacher's own lesson plays in an embed, where a wrong fix fails, and its mistakes are reported", async () => {
+  const text = await readFile(new URL("../../../engine/challenges/fix-fsync.md", import.meta.url), "utf8");
+  const { link } = (await storyParser(dist)).read(text);
+  const person = await Person.calm(site);
+  await person.open(`${link}&text=${await packStory(text.replace(" 190.crash.0", ""))}`);
+  await person.page.getByText(/^Line \d+: an attack that does not solve/).first().waitFor();
+  await person.page.goto(`${site.url}embed.html#${link}&text=${await packStory(text)}`);
+  await press(person, `Show me, ${SKIP}, Now fix it`);
+  await person.button(/all three have acked/).click();
+  await press(person, SKIP);
+  await heading(person, "Your attack still works");
+  await press(person, "Try another fix");
+  await person.button(/^Ack after fsync/).click();
+  await press(person, SKIP);
+  await heading(person, "An ack means");
+  await person.close();
+});
+
+sweep("the finale checks three rules together, and its URL carries them", async () => {
+  const person = await Person.calm(site, { permissions: ["clipboard-read", "clipboard-write"] });
+  const { page } = person;
+  const { field, result } = editorIn(page);
+  await person.open("", `?${new URLSearchParams({ rule: "all", expr: "acks > replicas / 2\nrequest > last" })}`);
+  await person.button("Check my rules").click();
+  await field.fill("log.length");
+  await page.reload();
+  await person.button("Check my rules").click();
+  await result.getByRole("button", { name: "Watch it happen" }).waitFor(CHECK);
+  if (sized(false, true)) {
+    await person.button(/highest log\.length$/).click();
+    await field.fill("log.view, log.length");
+    await person.button("Check my rules").click();
+    await page.getByRole("heading", { name: "Your rules survived 1,000 seeds" }).waitFor(CHECK);
+    await person.picture("finale");
+    await person.button("Copy URL").click();
+    await page.getByText("URL copied.").first().waitFor();
+    await page.evaluate(() => sessionStorage.clear());
+    await page.goto(await page.evaluate(() => navigator.clipboard.readText()));
+    await person.button(/\(log\.view, log\.length\)$/).waitFor();
+  }
+  await person.close();
+});

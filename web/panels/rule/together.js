@@ -1,0 +1,72 @@
+/** What the editor adds when all rules are checked together, as in the course's finale. */
+
+import { css, html } from "lit";
+import { FRONT_PAGE } from "../../browser/site.js";
+import { counted, countText } from "../../pure/format.js";
+import { ALL_RULES } from "../../pure/rule/exercise.js";
+import { checkStatus } from "../../pure/rule/status.js";
+import { stageItem, seedSquares } from "./stages.js";
+
+/** @import { RuleInfo } from "../../pure/types.js" */
+/** @import { RuleCheck } from "../../state/analysis/rule-checker.js" */
+
+export const togetherStyles = css`
+  .together {
+    display: grid;
+    gap: 6px;
+  }
+  .together > button {
+    display: grid;
+    gap: 2px;
+    justify-content: start;
+    padding: clamp(4px, 1.2cqh, 12px) 12px;
+    text-align: start;
+    white-space: normal;
+  }
+  .together code {
+    font-size: 1em;
+  }
+  .accepted {
+    white-space: pre-line;
+  }
+`;
+
+/** @param {RuleInfo[]} catalog */
+const seedsOf = (catalog) => catalog.reduce((sum, { seeds }) => sum + seeds, 0);
+
+/** @param {RuleInfo[]} catalog @param {RuleCheck | undefined} check of the current drafts */
+export function togetherStatus(catalog, check) {
+  const seeds = countText(seedsOf(catalog));
+  const headline = "Your three rules together";
+  if (!check) return { headline, sentence: `One cluster runs all three, through ${seeds} seeds of crashes and partitions.` };
+  if (check.isRunning) return { ...checkStatus(check), headline };
+  if (check.outcome?.kind !== "passed") return checkStatus(check);
+  return { headline: `Your rules survived ${seeds} seeds`, sentence: "Share the URL, and anyone can run the same check." };
+}
+
+/** @param {RuleInfo} info @param {string} text @param {() => void} edit */
+export function ruleButton({ lead }, text, edit) {
+  return html`<button title="Edit this rule" @click=${edit}>
+    <span class="soft">${lead}</span> ${text ? html`<code translate="no">${text}</code>` : html`<b>Write this rule</b>`}
+  </button>`;
+}
+
+/** The scripted cases of three rules are too many to list. @param {RuleInfo[]} catalog @param {RuleCheck | undefined} check */
+export function togetherStages(catalog, check) {
+  const progress = check?.progress;
+  const cases = progress?.steps.slice(0, -1) ?? [];
+  const furthest = cases.find(({ state }) => state !== "passed") ?? cases.at(-1);
+  const count = catalog.flatMap((info) => info.cases).length;
+  return html`<ol class="stages" aria-label="Stages">
+      ${stageItem(counted(count, "scripted case"), furthest?.state, check)}
+      ${stageItem(`${countText(seedsOf(catalog))} random seeds`, progress?.steps.at(-1)?.state, check)}
+    </ol>
+    ${progress && seedSquares(progress)}`;
+}
+
+/** @param {string} text a line for each rule */
+export function togetherUrl(text) {
+  const url = new URL(FRONT_PAGE, location.href);
+  url.search = new URLSearchParams({ rule: ALL_RULES, expr: text }).toString();
+  return url.href;
+}

@@ -1,0 +1,116 @@
+/** What a “Break it, fix it, check it” lesson puts on the card: its three steps, its words and its buttons. */
+
+import { html, nothing } from "lit";
+import { languageOf } from "../../pure/story/language.js";
+import { Lesson } from "../../state/challenge/lesson.js";
+import "./attack-panel.js";
+import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
+import { valuesOf } from "./challenge-content.js";
+import { isLesson, kicker, lessonExits } from "./lesson.js";
+
+/** @import { Telling } from "../../pure/types.js" */
+/** @import { Phase } from "../../state/challenge/lesson.js" */
+/** @import { CardButton, CardContent } from "./card-source.js" */
+
+const STEPS = ["Break it", "Fix it", "Check it"];
+/** @type {Record<Phase, number>} */
+const STEP_OF = { attacking: 0, refused: 0, broken: 0, fixing: 1, replaying: 2, "still-broken": 2, lucky: 2, done: 3 };
+
+export class AttackContent extends CardSource {
+  #lesson = new Lesson(this.app);
+  /** @type {Phase | null} */
+  #announced = null;
+
+  /** @override */
+  watched() {
+    const { phase, moves, hint, willSucceed } = this.#lesson;
+    return [phase, moves.length, hint, willSucceed];
+  }
+
+  /** A wide screen has room for the hint beside its button. */
+  get #showsHints() {
+    return this.card.getAttribute("size") !== "wide";
+  }
+
+  /** @returns {Record<Phase, { title: string, text: string }>} */
+  get #words() {
+    const { story } = this.#lesson;
+    const [fixing, done] = story.cards.slice(-2);
+    return {
+      attacking: { title: story.cards[0].title, text: story.hook },
+      refused: { title: "This run does not count", text: this.state.story.ruling?.reason ?? "" },
+      broken: { title: "You broke it", text: valuesOf(story, "explanation").join("\n") },
+      fixing,
+      replaying: { title: "Your attack, against your fix", text: "The same moves, at the same times." },
+      "still-broken": { title: "Your attack still works", text: "That change leaves the bug in place." },
+      lucky: { title: "The bug is still there", text: "That change stops your attack, but not the one under Show me." },
+      done,
+    };
+  }
+
+  /** @override @param {Telling} story @returns {CardContent} */
+  content(story) {
+    const { phase, hint, hints } = this.#lesson;
+    const words = this.#words;
+    const { title } = words[phase];
+    const text = phase === "attacking" && hint && this.#showsHints ? `Hint: ${hint}` : words[phase].text;
+    const hinted = this.#showsHints ? hints.map((each) => ({ ...words.attacking, text: `Hint: ${each}` })) : [];
+    const reserved = phase === "fixing" ? [words.fixing] : [words.attacking, words.broken, words.done, ...hinted];
+    const name = isLesson(story) ? kicker(story, { number: 1, prediction: "" }) : html`<span>${story.title}</span>`;
+    return {
+      head: html`${name}${this.#steps()}`,
+      headline: title,
+      language: languageOf(title, story.language),
+      text: paragraphs(text, story.formatted ?? [], new Set()),
+      spacers: reserved.map((each) => spacer(each.title, each.text)),
+      buttons: this.#buttons(story),
+    };
+  }
+
+  /** @override */
+  updated() {
+    const { phase } = this.#lesson;
+    if (phase === this.#announced) return;
+    const { title, text } = this.#words[phase];
+    if (this.#announced) this.app.store.notices.say(`${title}. ${text}`);
+    this.#announced = phase;
+  }
+
+  #steps() {
+    const current = STEP_OF[this.#lesson.phase];
+    const items = STEPS.map((label, index) => {
+      const leadsBack = index < Math.min(current, STEPS.length - 1);
+      const back = html`<button class="link" @click=${() => this.#lesson.showStep(index > 0)}>${label}</button>`;
+      return html`<li class=${index < current ? "passed" : ""} aria-current=${index === current ? "step" : nothing}>
+        ${leadsBack ? back : label}
+      </li>`;
+    });
+    return html`<ol class="lesson-steps" aria-label="Steps">${items}</ol>`;
+  }
+
+  /** @param {Telling} story @returns {CardButton[]} */
+  #buttons(story) {
+    const lesson = this.#lesson;
+    const skip = { label: "Skip the wait", isMain: lesson.willSucceed, work: () => lesson.skip() };
+    const undo = { label: "Undo", isOff: lesson.moves.length === 0, work: () => lesson.undo() };
+    const startOver = { label: "Start over", work: () => lesson.startOver() };
+    const replay = { label: "Watch again", work: () => lesson.check(lesson.fix?.setup ?? story.link) };
+    const toFix = (/** @type {string} */ label) => ({ label, work: () => lesson.showStep(true) });
+    switch (lesson.phase) {
+      case "attacking":
+        return [skip, undo, startOver];
+      case "refused":
+        return withMain([startOver, undo]);
+      case "broken":
+        return withMain([toFix("Now fix it"), replay, startOver]);
+      case "fixing":
+        return [];
+      case "replaying":
+        return withMain([skip]);
+      case "done":
+        return isLesson(story) ? [...lessonExits(this.app, story), replay] : [replay, startOver];
+      default:
+        return withMain([toFix("Try another fix"), replay]);
+    }
+  }
+}

@@ -1,0 +1,146 @@
+/**
+ * The steps of a “Break it, fix it, check it” lesson. The attack and the fix are both part of the run, so its URL
+ * restores them.
+ */
+
+import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
+import { partsAt, skipTarget } from "../../pure/story/attack.js";
+import { progressAt } from "../../pure/story/challenge.js";
+import { withSource } from "../../pure/story/url.js";
+import { branchOf } from "../store.js";
+import { attackLink, replayLink } from "../story/exercise.js";
+import { hasSurvived } from "./lesson-result.js";
+
+/** @import { LessonPlan, Telling } from "../../pure/types.js" */
+/** @import { App } from "../parts.js" */
+
+/**
+ * @typedef {"attacking" | "refused" | "broken" | "fixing" | "replaying" | "still-broken" | "lucky" | "done"} Phase
+ *   refused: the attempt broke the challenge's terms; lucky: a wrong fix stopped this attack
+ */
+
+export class Lesson {
+  #app;
+
+  /** @param {App} app whose run is a lesson's */
+  constructor(app) {
+    this.#app = app;
+  }
+
+  get #state() {
+    return this.#app.store.state;
+  }
+
+  get story() {
+    return /** @type {Telling & { lesson: LessonPlan }} */ (branchOf(this.#state)?.telling);
+  }
+
+  get fix() {
+    return this.story.challenge?.fix ?? null;
+  }
+
+  /** @returns {Phase} */
+  get phase() {
+    const { ruling, isJudging, isFixing } = this.#state.story;
+    const verdict = isJudging ? undefined : progressAt(ruling, this.#state.run.shown).verdict?.outcome;
+    if (hasSurvived(this.#state)) return this.fix?.isRight ? "done" : "lucky";
+    if (verdict && verdict !== "solved" && verdict !== "not-reached") return "refused";
+    if (this.fix) return verdict === "solved" ? "still-broken" : "replaying";
+    if (isFixing && this.willSucceed) return "fixing";
+    return verdict === "solved" ? "broken" : "attacking";
+  }
+
+  /** Whether the run's actions reach the goal, now or later. */
+  get willSucceed() {
+    const { ruling, isJudging } = this.#state.story;
+    return !isJudging && ruling?.outcome === "solved";
+  }
+
+  get parts() {
+    const { ruling, goalSpans } = this.#state.story;
+    return partsAt(this.story.lesson.parts, goalSpans, ruling, this.#state.run.shown.tick);
+  }
+
+  /** The ticks of the moves so far. One press can be several actions. */
+  get moves() {
+    const acts = actsUpTo(branchOf(this.#state)?.acts ?? [], this.#state.run.shown.tick);
+    return [...new Set(acts.map(tickOf))];
+  }
+
+  /** The number of moves in the lesson's own attack. */
+  get par() {
+    return new Set(this.story.lesson.attack.split("_").map(tickOf)).size;
+  }
+
+  get hints() {
+    return (this.story.challenge_fields ?? []).filter(({ name }) => name === "hint").map(({ value }) => value);
+  }
+
+  /** @returns {string | undefined} the one on show */
+  get hint() {
+    const { title, number } = this.#state.story.hint;
+    return title === this.story.title ? this.hints[number - 1] : undefined;
+  }
+
+  /** After the last hint, none is shown. */
+  nextHint() {
+    this.#showHint(this.hint ? this.#state.story.hint.number + 1 : 1);
+  }
+
+  async skip() {
+    const { ruling, goalSpans, isJudging } = this.#state.story;
+    if (!ruling || isJudging) return;
+    await this.#app.time.seek({ tick: skipTarget(goalSpans, ruling, this.fix, this.#state.run.shown.tick), step: 0 });
+  }
+
+  async undo() {
+    const last = this.moves.at(-1);
+    if (last === undefined) return;
+    const at = Math.max(last - 1, this.story.challenge?.idle.start ?? 0);
+    const act = actsUpTo(branchOf(this.#state)?.acts ?? [], last - 1).join("_") || null;
+    await this.#open(mergeLink(this.story.link, { act, at }));
+  }
+
+  async startOver() {
+    await this.#open(this.story.link);
+  }
+
+  /** Plays the lesson's own attack from the start, under the last hint, which describes it. */
+  async showMe() {
+    this.#showHint(this.hints.length);
+    await this.#play(mergeLink(this.story.link, { act: this.story.lesson.attack }));
+  }
+
+  /** Shows the successful attack, or the question of how to fix it. @param {boolean} isFixing */
+  async showStep(isFixing) {
+    const { store } = this.#app;
+    if (this.fix && !(await this.#open(mergeLink(attackLink(this.#state), { at: this.fix.harmTick })))) return;
+    store.batch(() => {
+      store.takeOver();
+      store.selection.clear();
+      this.#app.tools.cancel();
+      store.story.setFixing(isFixing);
+    });
+  }
+
+  /** Replays the attack on a fix. @param {string} setup */
+  async check(setup) {
+    await this.#play(replayLink(this.#state, setup));
+  }
+
+  /** @param {number} number */
+  #showHint(number) {
+    this.#app.store.story.showHint(this.story.title, number);
+    if (this.hint) this.#app.store.notices.say(this.hint);
+  }
+
+  /** @param {string} link */
+  async #play(link) {
+    if (await this.#open(link)) this.#app.store.playback.play();
+  }
+
+  /** @param {string} link */
+  #open(link) {
+    return this.#app.opener.open(withSource(link, this.story), { isCalm: true, isGiven: true });
+  }
+}

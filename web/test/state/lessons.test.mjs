@@ -1,0 +1,175 @@
+/** The “Break it, fix it, check it” lessons, played through the page's state with random waits and random moves. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { mergeLink, tickOf } from "../../pure/link.js";
+import { nextSlice } from "../../sim/replay.js";
+import { dist } from "../../tools/server.mjs";
+import { builtInChallenges } from "../../tools/story-files.mjs";
+import "../sim/node-engine.mjs";
+import { sized, sweep } from "../soak.mjs";
+
+// The bundler defines this for the page.
+const challenges = `data:application/json;base64,${await readFile(`${dist}challenges.json`, "base64")}`;
+globalThis.STORIES = { opening: {}, index: [], files: { challenges } };
+const { makeParts } = await import("../../state/parts.js");
+const { Lesson } = await import("../../state/challenge/lesson.js");
+const { lessonResult } = await import("../../state/challenge/lesson-result.js");
+
+const RIGHT_RULES = {
+  commit: { "rule-commit": "acks.gt.replicas.div.2" },
+  "new-request": { "rule-new-request": "request.gt.last" },
+  log: { "rule-log": "view.then.length" },
+};
+
+const entriesOf = ({ log, pinned }) => [...log, ...pinned];
+const has = (replica, { checksum }) => entriesOf(replica).some((entry) => entry.checksum === checksum && entry.label);
+const words = ({ data }) => data.writes.filter(({ text }) => text !== null);
+const acked = (frame) => words(frame).filter(({ state }) => state === "acknowledged" || state === "lost");
+const running = ({ replicas }) => replicas.filter(({ up }) => up);
+const primaries = (frame) => running(frame).filter(({ id, view, status }) => status === "normal" && view % 3 === id);
+const isLost = (frame) => words(frame).some(({ state }) => state === "lost");
+
+/** What the drawn frame must show while a part is ticked. The judge never reads a frame. */
+const EVIDENCE = {
+  "A write is acknowledged": (frame) => acked(frame).length > 0,
+  "Only one replica has it": (frame) => acked(frame).some((write) => running(frame).filter((it) => has(it, write)).length < 2),
+  "A view starts without it": (frame) => isLost(frame) && frame.replicas.some(({ view }) => view > 0),
+  "Your client sends a payment": (frame) => words(frame).length > 0,
+  "It commits, but no reply arrives": (frame) => words(frame).some(({ state, entry }) => state === "pending" && entry),
+  "The same request is executed again": ({ violations }) => violations.some(({ property }) => property === "I5"),
+  "Two replicas act as primary": (frame) => primaries(frame).length > 1,
+  "A primary lacks an acknowledged write": (frame) => acked(frame).some((write) => primaries(frame).some((it) => !has(it, write))),
+  "A read misses that write": ({ violations }) => violations.some(({ property }) => property === "I6"),
+  "No disk has it": (frame) => acked(frame).some((write) => running(frame).every((it) => !has(it, write) || it.writes_pending > 0)),
+  "The cluster forgets it": isLost,
+  "R0 joins a view change": ({ replicas }) => replicas[0].view >= 2,
+  "A view starts without “plum”": (frame) => words(frame).some(({ text, state }) => text === "plum" && state === "lost"),
+};
+
+/** One visit to a lesson, with a PRNG of its own. */
+class Visit {
+  app = makeParts().app;
+  lesson = new Lesson(this.app);
+
+  constructor(seed) {
+    this.random = seed * 7919;
+  }
+
+  below(limit) {
+    this.random = (this.random * 48_271) % 2_147_483_647;
+    return this.random % limit;
+  }
+
+  get state() {
+    return this.app.store.state;
+  }
+
+  /** Waits for the work, and for the judge. */
+  async after(work) {
+    await work;
+    while (this.state.story.isJudging) await nextSlice();
+  }
+
+  wait(ticks) {
+    return this.after(this.app.time.seek({ tick: this.state.run.shown.tick + ticks, step: 0 }));
+  }
+
+  async skipTo(phase) {
+    await this.after(this.lesson.skip());
+    assert.equal(this.lesson.phase, phase, this.app.now.link());
+  }
+
+  /** The attack on screen does no harm with the right fix, also after the lesson has stopped looking. */
+  async checkFix() {
+    const { story } = this.lesson;
+    const rule = story.marked.find(({ write }) => write)?.write.rule;
+    const choice = story.lesson.choices.find(({ is_right: isRight }) => isRight);
+    await this.after(this.lesson.showStep(true));
+    assert.equal(this.lesson.phase, "fixing");
+    await this.after(this.lesson.check(choice?.setup ?? mergeLink(story.link, { mutations: null, ...RIGHT_RULES[rule] })));
+    assert.equal(lessonResult(this.state).isDone, false);
+    await this.skipTo("done");
+    assert.equal(lessonResult(this.state).rule?.name, rule);
+    await this.wait(1500);
+    assert.deepEqual([this.state.run.frame.violations, isLost(this.state.run.frame)], [[], false], this.app.now.link());
+  }
+
+  randomMove() {
+    const { app, lesson } = this;
+    const [replica, client] = [this.below(3), `c${this.below(this.state.run.frame.client_count)}`];
+    const others = "012".replace(replica, "");
+    const byTool = {
+      crash: `crash.${replica}`,
+      restart: `restart.${replica}`,
+      hang: `hang.${replica}`,
+      partition: `${this.below(3) ? "cut" : "join"}.${replica}${this.below(2) ? client : ""}-${others}`,
+      "one-way": `mute.${replica}-${this.below(2) ? client : others[0]}`,
+      clog: `clog.${replica}to${others[this.below(2)]}.0`,
+      send: `send.${client}.w${this.below(100)}`,
+      read: `read-back.${client}`,
+    };
+    const { tools, idle } = lesson.story.challenge;
+    const moves = [
+      ...tools.map((tool) => () => (tool === "heal" ? app.tools.heal() : app.hand.act(byTool[tool]))),
+      ...movesOf(lesson.story).map(({ actions }) => () => app.hand.act(...actions)),
+      () => lesson.skip(),
+      () => lesson.undo(),
+      () => app.time.seek({ tick: idle.start + this.below(this.state.run.shown.tick - idle.start + 1), step: 0 }),
+    ];
+    return this.after(moves[this.below(moves.length)]());
+  }
+}
+
+/** The lesson's own attack, with the least wait before each move. */
+function movesOf({ lesson }) {
+  const acts = lesson.attack.split("_");
+  const ticks = [...new Set(acts.map(tickOf))];
+  return ticks.map((tick, index) => ({
+    pause: tick - (ticks[index - 1] ?? tick),
+    actions: acts.filter((act) => tickOf(act) === tick).map((act) => act.replace(/^\d+\./, "")),
+  }));
+}
+
+for (const story of (await builtInChallenges(dist)).filter(({ lesson }) => lesson)) {
+  sweep(`${story.name}: the attack works after any waits, and fails on the fix`, async () => {
+    for (let seed = 1; seed <= sized(1, 20); seed += 1) {
+      const visit = new Visit(seed);
+      await visit.after(visit.app.audience.openChallenge(story.name));
+      assert.equal(visit.lesson.parts.filter(({ label }) => label).length, 1);
+      for (const { pause, actions } of movesOf(story)) {
+        await visit.wait(pause + visit.below(visit.below(2) ? 100 : 2000));
+        await visit.after(visit.app.hand.act(...actions));
+      }
+      await visit.skipTo("broken");
+      assert.ok(visit.lesson.parts.every(({ isMet }) => isMet));
+      await visit.checkFix();
+    }
+  });
+
+  sweep(`${story.name}: random moves tick no false part, and Show me still works`, async (context) => {
+    let successes = 0;
+    for (let seed = 1; seed <= sized(2, 200); seed += 1) {
+      const visit = new Visit(seed);
+      const { app, lesson } = visit;
+      await visit.after(app.audience.openChallenge(story.name));
+      for (let moves = 2 + visit.below(7); moves > 0 && lesson.phase === "attacking"; moves -= 1) {
+        await visit.randomMove();
+        await visit.wait(visit.below(visit.below(2) ? 30 : 700));
+        if (lesson.phase === "broken") await visit.skipTo("broken");
+        // After the goal, the earlier parts tell what led to it.
+        const present = lesson.parts.slice(lesson.phase === "broken" ? -1 : 0).filter(({ isMet }) => isMet);
+        for (const { label } of present) assert.ok(EVIDENCE[label]?.(visit.state.run.frame) ?? true, `${label}: ${app.now.link()}`);
+      }
+      assert.notEqual(lesson.phase, "refused", app.now.link());
+      if (lesson.willSucceed) {
+        successes += 1;
+        await visit.skipTo("broken");
+        await visit.checkFix();
+      }
+      await visit.after(lesson.showMe());
+      await visit.skipTo("broken");
+    }
+    context.diagnostic(`${successes} random attacks succeeded`);
+  });
+}
