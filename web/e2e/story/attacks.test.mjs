@@ -54,7 +54,14 @@ for (const how of /** @type {const} */ (["tap", "keyboard"])) {
       await person.visit(`challenge=${id}`);
       await press(person, `${steps}, ${SKIP}`, how);
       await heading(person, "You broke it");
-      assert.equal(await person.page.getByText(/\b(M\d\d|I\d+)\b/).filter({ visible: true }).count(), 0, id);
+      assert.equal(
+        await person.page
+          .getByText(/\b(M\d\d|I\d+)\b/)
+          .filter({ visible: true })
+          .count(),
+        0,
+        id,
+      );
     }
     await person.close();
   });
@@ -97,7 +104,10 @@ test("a teacher's own lesson plays in an embed, where a wrong fix fails, and its
   const { link } = (await storyParser(dist)).read(text);
   const person = await Person.calm(site);
   await person.open(`${link}&text=${await packStory(text.replace(" 190.crash.0", ""))}`);
-  await person.page.getByText(/^Line \d+: an attack that does not solve/).first().waitFor();
+  await person.page
+    .getByText(/^Line \d+: an attack that does not solve/)
+    .first()
+    .waitFor();
   await person.page.goto(`${site.url}embed.html#${link}&text=${await packStory(text)}`);
   await press(person, `Show me, ${SKIP}, Now fix it`);
   await person.button(/all three have acked/).click();

@@ -32,7 +32,7 @@ export const attackStyles = css`
     --tint: var(--wash);
   }
   .bug {
-    --tint: color-mix(in srgb, var(--fault) 30%, var(--sheet));
+    --tint: var(--mark);
   }
   .goal {
     flex: 1 1 210px;

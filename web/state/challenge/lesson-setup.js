@@ -16,7 +16,10 @@ async function rulingOn(story, setup, act) {
 }
 
 /** @param {string} link @returns {string} equal for equal setups */
-const setupKey = (link) => pairsOf(mergeLink(runOf(link), { act: null })).sort().join("&");
+const setupKey = (link) =>
+  pairsOf(mergeLink(runOf(link), { act: null }))
+    .sort()
+    .join("&");
 
 /** @param {Telling} story @param {string} link @returns {Promise<Fix | null>} null too if its attack never worked */
 export async function findFix(story, link) {

@@ -45,7 +45,14 @@ import { Slice } from "./slice.js";
 
 /** @returns {StoryState} */
 const initial = () => ({
- caption: null, ruling: null, isJudging: false, goalSpans: [], isFixing: false, hint: { title: "", number: 0 }, stories: [] });
+  caption: null,
+  ruling: null,
+  isJudging: false,
+  goalSpans: [],
+  isFixing: false,
+  hint: { title: "", number: 0 },
+  stories: [],
+});
 
 /** @extends {Slice<StoryState>} */
 export class StorySlice extends Slice {

@@ -112,7 +112,11 @@ class Visit {
     const { tools, idle } = lesson.story.challenge;
     const moves = [
       ...tools.map((tool) => () => (tool === "heal" ? app.tools.heal() : app.hand.act(byTool[tool]))),
-      ...movesOf(lesson.story).map(({ actions }) => () => app.hand.act(...actions)),
+      ...movesOf(lesson.story).map(
+        ({ actions }) =>
+          () =>
+            app.hand.act(...actions),
+      ),
       () => lesson.skip(),
       () => lesson.undo(),
       () => app.time.seek({ tick: idle.start + this.below(this.state.run.shown.tick - idle.start + 1), step: 0 }),
