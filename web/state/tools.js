@@ -10,7 +10,7 @@ import { clogTicksFor } from "../pure/speed.js";
 import { captionMarks } from "../pure/story/card-marks.js";
 import { askedAction, isWalkthrough, questionAt } from "../pure/story/outcomes.js";
 import { cardInMotion } from "../pure/story/playback.js";
-import { branchOf } from "./store.js";
+import { branchOf, lessonOf } from "./store.js";
 
 /**
  * @typedef {import("../pure/stage/sides.js").Split} Split
@@ -98,6 +98,8 @@ export class Tools {
     // A story's faults are deliberate, and its card has the main button.
     const { caption } = state.story;
     const asksToHeal = caption && !cardInMotion(caption, story) && captionMarks(caption, story)?.shows.includes("heal");
+    // Healing would undo the attack that a lesson asks for.
+    if (lessonOf(this.#store.state)) return undefined;
     if (caption && !["challenge", "aside"].includes(caption.step) && !asksToHeal) return undefined;
     return this.faults.some(({ control }) => control !== "heal") ? "heal" : undefined;
   }

@@ -198,7 +198,7 @@ export class Guided extends Screen {
       sheet: hasCard && !isStoryCard ? cardSheet(app) : null,
       status: this.#status(),
       tools: isPair ? nothing : this.#tools(),
-      steps: html`<vsr-transport .app=${app} .stepping=${controlsTime ? stepping : null}>
+      steps: html`<vsr-transport .app=${app} .stepping=${controlsTime && !lessonClass(state) ? stepping : null}>
         ${controlsTime ? runBar(app) : scrubber(app)}
         <button slot="end" class="quiet" @click=${() => app.audience.openInFreePlay()}>Open in free play</button>
       </vsr-transport>`,

@@ -5,7 +5,7 @@ import { isEmbed } from "../../browser/host.js";
 import { decisionAt } from "../../pure/story/playback.js";
 import { lessonOf, branchOf } from "../../state/store.js";
 import { cardExercise } from "../../state/story/exercise.js";
-import { freePlay, timeline, writeRule } from "../shell/secondary.js";
+import { attack, freePlay, timeline, writeRule } from "../shell/secondary.js";
 import "../story/card.js";
 import "./steps.js";
 
@@ -39,9 +39,7 @@ export function hasDecision(state) {
 /** @param {Readonly<import("../panel.js").State>} state @returns {string} empty unless a lesson's challenge is on screen */
 export function lessonClass(state) {
   if (!lessonOf(state)) return "";
-  if (state.story.isFixing && !branchOf(state)?.telling?.challenge?.fix) return "attack fixing";
-  const { ruling } = state.story;
-  return ruling?.outcome === "solved" && state.run.shown.tick >= ruling.tick ? "attack harmed" : "attack";
+  return state.story.isFixing && !branchOf(state)?.telling?.challenge?.fix ? "attack fixing" : "attack";
 }
 
 /** @param {import("../panel.js").App} app @param {Size} size @param {Parts} parts */
@@ -49,8 +47,8 @@ export function guidedScreen(app, size, { picture, words, tabs, table, details, 
   const { caption } = app.store.state.story;
   const kind = caption?.step === "challenge" ? "challenge" : "story";
   const lesson = lessonClass(app.store.state);
-  // The card downloads this element with the lesson's words.
-  const goal = lesson ? html`<div class="guided-goal"><vsr-attack .app=${app} size=${size}></vsr-attack></div>` : nothing;
+  const goalPanel = html`<vsr-attack .app=${app} size=${size}></vsr-attack>`;
+  const goal = lesson ? html`<div class="guided-goal">${attack(goalPanel)}</div>` : nothing;
   const lanes = html`<div class="guided-timeline">
     ${timeline(html`<vsr-timeline .app=${app} .hasBar=${false}></vsr-timeline>`)}
   </div>`;

@@ -429,6 +429,16 @@ export const guidedStyles = css`
     grid-template: minmax(0, 1fr) / minmax(0, 1fr);
     margin: 4px 10px;
   }
+  .wide.attack {
+    --words-padding: 0 14px 1.4cqh;
+    .guided-status {
+      height: 48px;
+      margin-top: 0;
+    }
+    vsr-active-faults {
+      max-width: 70%;
+    }
+  }
   .wide .guided-goal {
     width: clamp(300px, 32cqw, 460px);
     margin: 0 20px 0 12px;
@@ -451,18 +461,17 @@ export const guidedStyles = css`
     }
   }
   /* The lesson names its bug and its harm in its own words. */
-  .attack vsr-disabled-rules,
+  .guided-screen.attack :is(vsr-disabled-rules, vsr-narration),
   .attack:is(.upright, .short) vsr-active-faults,
-  .fixing > :is(.guided-tools, .guided-status, .guided-steps),
+  .guided-screen.attack.fixing > :is(.guided-tools, .guided-status, .guided-steps),
   .fixing::before {
     display: none;
   }
-  .harmed vsr-narration,
   .guided-screen:has(> [side="bottom"], > [side="right"]) .guided-goal {
     visibility: hidden;
   }
   .guided-screen.attack.fixing {
-    grid-template: "head" auto "words" auto "picture" minmax(0, 1fr) / minmax(0, 1fr);
+    grid-template: "head" auto "words" auto "picture" minmax(0, 1fr) "status" 0 "steps" 0 / minmax(0, 1fr);
     & > .guided-picture {
       grid-area: picture;
     }

@@ -76,9 +76,14 @@ export class AttackPanel extends Panel {
     if (phase === "still-broken") return "Your attack still works.";
     if (fix) return "";
     const count = this.state.story.ruling?.spent.length ?? 0;
-    if (phase === "broken") return `Done in ${counted(count, "move")}.`;
+    if (phase === "broken") return this.#harm() ?? `Done in ${counted(count, "move")}.`;
     if (willSucceed && moves.length === count) return "That will do it. Now let time pass.";
     return `${counted(moves.length, "move")} so far. It can be done in ${par}.`;
+  }
+
+  #harm() {
+    const lost = this.state.run.frame?.data.writes.find(({ state, text }) => state === "lost" && text !== null);
+    return lost && html`<strong>“<bdi>${lost.text}</bdi>” was acknowledged, and is lost.</strong>`;
   }
 
   #help() {

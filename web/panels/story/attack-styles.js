@@ -68,6 +68,7 @@ export const attackStyles = css`
     min-height: 1lh;
     color: var(--soft);
   }
+  strong,
   .next,
   .done,
   .still-broken {
@@ -76,6 +77,7 @@ export const attackStyles = css`
   .done {
     color: var(--ok);
   }
+  strong,
   .still-broken {
     color: var(--bad);
   }

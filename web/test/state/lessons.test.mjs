@@ -109,7 +109,7 @@ class Visit {
       send: `send.${client}.w${this.below(100)}`,
       read: `read-back.${client}`,
     };
-    const { tools, idle } = lesson.story.challenge;
+    const { tools } = lesson.story.challenge;
     const moves = [
       ...tools.map((tool) => () => (tool === "heal" ? app.tools.heal() : app.hand.act(byTool[tool]))),
       ...movesOf(lesson.story).map(
@@ -119,7 +119,7 @@ class Visit {
       ),
       () => lesson.skip(),
       () => lesson.undo(),
-      () => app.time.seek({ tick: idle.start + this.below(this.state.run.shown.tick - idle.start + 1), step: 0 }),
+      () => app.time.seek({ tick: this.below(this.state.run.shown.tick + 1), step: 0 }),
     ];
     return this.after(moves[this.below(moves.length)]());
   }
