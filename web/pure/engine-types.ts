@@ -135,6 +135,8 @@ export type BudgetUnit = "action"
 export type BuildTables = {
   /** The ids of the built-in challenges, easiest first. */
   challenges: Array<string>,
+  /** The ids of the challenges that are lessons of the course. */
+  lessons: Array<string>,
   url_keys: Array<string>,
   /** Each kind with the number that packets carry. */
   message_kinds: Array<[MessageKind, number]>,
@@ -911,6 +913,13 @@ export type Finding = {
   link: string,
 };
 
+export type FixChoice = {
+  text: string,
+  is_right: boolean,
+  /** The link of the setup with this fix. */
+  setup: string,
+};
+
 /** A heading, paragraph or answer that has emphasis, code or links. */
 export type Formatted = {
   /** The 1-based card number, or 0 for the title and summary. */
@@ -971,6 +980,11 @@ export type FreePlayGoal = "new-primary"
   | "stall"
   | "truncation"
   | "state-transfer";
+
+/** When each part of a goal held, up to the tick that the judge has reached. */
+export type GoalProgress = {
+  spans: Array<PartSpan>,
+};
 
 /** A summary of one consensus group across all replicas. */
 export type GroupFrame = {
@@ -1211,6 +1225,25 @@ export type LaneWait = {
 export type LatencyPhase = {
   ticks: number,
   text: string,
+};
+
+/** What a lesson adds to its challenge. */
+export type LessonPlan = {
+  /** The labels of the goal's parts. */
+  parts: Array<string>,
+  /** The actions of `Show me:`, as in a URL. */
+  attack: string,
+  /** Empty if the reader writes a rule instead. */
+  choices: Array<FixChoice>,
+  /** What must come of that attack for the lesson to be valid. */
+  trials: Array<LessonTrial>,
+};
+
+export type LessonTrial = {
+  setup: string,
+  reaches_goal: boolean,
+  /** The error if it turns out otherwise. */
+  problem: StoryProblem,
 };
 
 /** One direction of the network path between two processes. */
@@ -1865,6 +1898,13 @@ export type ParsedRule = {
   end: number,
   /** A replacement for the range. */
   suggestion: string | null,
+};
+
+/** The first and last tick of a stretch in which a part of the goal held. */
+export type PartSpan = {
+  part: number,
+  from: number,
+  to: number,
 };
 
 /** How the two sides of a random network partition are chosen. */
@@ -2895,6 +2935,7 @@ export type StoryDocument = {
   rules: Array<string>,
   sources: Array<string>,
   challenge_fields?: Array<Field>,
+  lesson?: LessonPlan,
   problems: Array<Problem>,
   cards: Array<Card>,
   formatted: Array<Formatted>,
@@ -2946,6 +2987,16 @@ export type StoryOutcome = {
   invites: Array<ActionButton>,
   /** The number of script actions that have run when the card appears. */
   after_actions: number,
+};
+
+/** An error in one line of a story. */
+export type StoryProblem = {
+  /** The 1-based line number. */
+  line: number,
+  /** A description of the invalid text. */
+  found: string,
+  /** A description of valid text. */
+  expected: string,
 };
 
 /** A card that waits for the reader, and the cards that can answer it. */

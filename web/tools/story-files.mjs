@@ -57,7 +57,7 @@ export async function writeStoryFiles(folder) {
     const settings = mergeLink(parsed.link, { do: null, text: null });
     stories.push({ ...parsed, name, link, words: "", ...(showsSeeds && { settings }) });
   }
-  const challengeIds = [...tables.challenges, ...(tables.lessons ?? [])];
+  const challengeIds = [...tables.challenges, ...tables.lessons];
   for (const name of challengeIds) sources[`challenge-${name}`] = await readFile(new URL(`../challenges/${name}.md`, SOURCES), "utf8");
   const challenges = challengeIds.map((name) => ({ ...read(sources[`challenge-${name}`]), name, shelf: "Challenges", words: "" }));
   const publish = async (/** @type {string} */ name, /** @type {unknown} */ value) => {

@@ -24,11 +24,11 @@ const CHECK = { timeout: 300_000 };
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 const CUT_OFF = "Partition, R0, C0, Apply partition";
 const ATTACKS = {
-  "fix-commit": `${CUT_OFF}, Send`,
-  "fix-retry": "One-way cut, R0, C0, Send",
-  "fix-read": `${CUT_OFF}, from C1, Send, ${SKIP}, from C0, Read`,
+  "fix-commit": `${CUT_OFF}, Send, ${SKIP}`,
+  "fix-retry": `One-way cut, R0, C0, Send, ${SKIP}`,
+  "fix-read": `${CUT_OFF}, from C1, Send, ${SKIP}, from C0, Read, ${SKIP}`,
   "fix-fsync": `Send, ${SKIP}, Crash, R0, Crash, R1, Crash, R2`,
-  "fix-log": "Restart, R2, Partition, R2, Apply partition",
+  "fix-log": `Restart, R2, Partition, R2, Apply partition, ${SKIP}`,
 };
 
 /** @param {Person} person @param {string} name */
@@ -52,7 +52,7 @@ for (const how of /** @type {const} */ (["tap", "keyboard"])) {
     const person = await Person.calm(site, how === "tap" ? PHONE : {});
     for (const [id, steps] of Object.entries(ATTACKS).slice(0, how === "tap" ? undefined : sized(1, undefined))) {
       await person.visit(`challenge=${id}`);
-      await press(person, `${steps}, ${SKIP}`, how);
+      await press(person, steps, how);
       await heading(person, "You broke it");
       assert.equal(
         await person.page
@@ -73,7 +73,7 @@ test("a reload at any step keeps the attack and a half-typed rule", async () => 
   const editor = editorIn(page);
   const attack = async () => /act=[^&]+/.exec((await person.place()).link)?.[0];
   await person.open("challenge=fix-commit");
-  await press(person, `Hint, ${ATTACKS["fix-commit"]}`);
+  await press(person, `Hint, ${CUT_OFF}, Send`);
   await isClean(person, "a lesson's attack");
   const original = await attack();
   const reload = async () => {
@@ -109,6 +109,7 @@ test("a teacher's own lesson plays in an embed, where a wrong fix fails, and its
     .first()
     .waitFor();
   await person.page.goto(`${site.url}embed.html#${link}&text=${await packStory(text)}`);
+  await person.button(/Play/).click();
   await press(person, `Show me, ${SKIP}, Now fix it`);
   await person.button(/all three have acked/).click();
   await press(person, SKIP);
@@ -134,7 +135,7 @@ sweep("the finale checks three rules together, and its URL carries them", async 
     await person.button(/highest log\.length$/).click();
     await field.fill("log.view, log.length");
     await person.button("Check my rules").click();
-    await page.getByRole("heading", { name: "Your rules survived 1,000 seeds" }).waitFor(CHECK);
+    await page.getByRole("heading", { name: /^Your rules survived 1.000 seeds/ }).waitFor(CHECK);
     await person.picture("finale");
     await person.button("Copy URL").click();
     await page.getByText("URL copied.").first().waitFor();

@@ -2,7 +2,7 @@
 
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
-import { decisionAt } from "../../pure/story/playback.js";
+import { cueAt, decisionAt } from "../../pure/story/playback.js";
 import { lessonOf, branchOf } from "../../state/store.js";
 import { cardExercise } from "../../state/story/exercise.js";
 import { attack, freePlay, timeline, writeRule } from "../shell/secondary.js";
@@ -39,7 +39,10 @@ export function hasDecision(state) {
 /** @param {Readonly<import("../panel.js").State>} state @returns {string} empty unless a lesson's challenge is on screen */
 export function lessonClass(state) {
   if (!lessonOf(state)) return "";
-  return state.story.isFixing && !branchOf(state)?.telling?.challenge?.fix ? "attack fixing" : "attack";
+  const story = branchOf(state)?.telling;
+  if (state.story.isFixing && !story?.challenge?.fix) return "attack fixing";
+  // Only the drawing of a `Subject:` shows what a read returned.
+  return state.run.frame?.data.read && !cueAt(story, 0) ? "attack with-read" : "attack";
 }
 
 /** @param {import("../panel.js").App} app @param {Size} size @param {Parts} parts */

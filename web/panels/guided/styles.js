@@ -460,9 +460,17 @@ export const guidedStyles = css`
       width: 34%;
     }
   }
+  .attack:not(.with-read) vsr-latest-requests {
+    position: absolute;
+    width: 1px;
+    height: 1px;
+    overflow: hidden;
+    clip-path: inset(50%);
+  }
   /* The lesson names its bug and its harm in its own words. */
   .guided-screen.attack :is(vsr-disabled-rules, vsr-narration),
-  .attack:is(.upright, .short) vsr-active-faults,
+  .attack:is(.upright, .short, .embed) vsr-active-faults,
+  .embed.attack:not(.with-read) vsr-latest-requests,
   .guided-screen.attack.fixing > :is(.guided-tools, .guided-status, .guided-steps),
   .fixing::before {
     display: none;

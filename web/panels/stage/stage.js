@@ -158,8 +158,9 @@ export class Stage extends FaultPanel {
 
   /** Only the first of two runs side by side has cards, and both must look alike. */
   get #isGuided() {
-    // A lesson with the visitor's own client is drawn as free play is.
-    if (lessonOf(this.state) && this.state.run.frame?.own_client !== null && !this.state.playback.figure) return false;
+    // A lesson with the visitor's own client is drawn as free play is, unless it has a `Subject:`.
+    const hasOwnClient = this.state.run.frame?.own_client !== null;
+    if (lessonOf(this.state) && hasOwnClient && !shownCue(this.state) && !this.state.playback.figure) return false;
     return this.state.playback.figure?.isGuided ?? (this.state.story.caption !== null && !this.isHalf);
   }
 

@@ -105,6 +105,10 @@ export const attackStyles = css`
     text-align: start;
     white-space: normal;
   }
+  /* As high without its buttons, so that the cluster keeps its size. */
+  :host([size="upright"]) .goal {
+    min-height: 93px;
+  }
   :host([size="upright"]) .help {
     flex-direction: column;
     width: 88px;
