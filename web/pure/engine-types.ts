@@ -173,6 +173,29 @@ export type Card = {
   after_actions: number,
 };
 
+/** The search that a card runs in the cluster's place. */
+export type CardFuzz = {
+  /** The rule to disable. */
+  rule: string,
+  stage: CardFuzzStage,
+};
+
+export type CardFuzzStage = "search"
+  | "shrink"
+  | "steps"
+  | "fixed";
+
+/** A value of the run that the reader can change. */
+export type CardInput = {
+  label: string,
+  /** The URL keys that take the value. */
+  keys: Array<string>,
+  /** The story's own value. */
+  start: string,
+  /** Absent for the seed, which is typed. */
+  slider: CardSlider | null,
+};
+
 /** Something that a picture shows only if its card asks for it. */
 export type CardMark = "quorum"
   | "acks"
@@ -191,6 +214,15 @@ export type CardMark = "quorum"
   | "memory"
   | "page cache"
   | "repair";
+
+export type CardSlider = {
+  min: number,
+  max: number,
+  /** What the story's URL means without the key. */
+  default: number,
+  /** Whether the values are ticks. */
+  is_duration: boolean,
+};
 
 /** One crash, and the verdict on the recovery from it. */
 export type CaseResult = {
@@ -1353,6 +1385,12 @@ export type MarkedCard = {
   marks?: NamedMarks,
   /** The replica that the reader decides for. */
   decider?: number,
+  input?: CardInput,
+  /** The label of its Next button. */
+  button?: string,
+  /** The script's next action after a card with such a button. */
+  button_action?: string,
+  fuzz?: CardFuzz,
   /** The rule that the reader writes in this card. */
   write?: WriteStep,
 };

@@ -25,6 +25,8 @@ export class Hand {
   #histories = new Map();
   /** Set while something may be about to replace the run; an action waits for it. @type {(() => Promise<void>) | null} */
   awaitRun = null;
+  /** Returns true if a story takes these actions as a press of its button. @type {((acts: string[]) => boolean) | null} */
+  offerToStory = null;
 
   /**
    * @param {import("./store.js").Store} store
@@ -45,6 +47,7 @@ export class Hand {
    * @param {string[]} acts `crash.2`
    */
   async act(...acts) {
+    if (this.offerToStory?.(acts)) return;
     const refusal = await this.#apply(acts, true);
     if (refusal) this.#store.notices.notify(refusal, "warn");
   }

@@ -1,6 +1,7 @@
 /** The page's state, as one slice for each owner, and the questions that span several slices. */
 
 import { isPictureCue, pictureCueAt, showCueAt } from "../pure/story/picture-cue.js";
+import { markedAt } from "../pure/story/playback.js";
 import { AUTOMATIC, cuedTable, isNarrating, tableCues } from "../pure/table/choice.js";
 import { linkOf } from "./branches.js";
 import { JobsSlice } from "./slices/jobs.js";
@@ -166,11 +167,17 @@ export function showsTable(state, isSteady) {
  * @returns {boolean} whether a story's `Show:` line puts its tasks or several runs in the cluster's place
  */
 export function showsCardPicture(state) {
-  const { story, selection, route, playback } = state;
-  const { caption } = story;
-  if (!caption || !["card", "way", "end"].includes(caption.step)) return false;
-  if (selection.tool || route.level !== "overview" || playback.figure?.hasSteps === false) return false;
-  return pictureCueAt(branchOf(state)?.telling, caption.told.number) !== null;
+  return pictureCueAt(branchOf(state)?.telling, picturedCard(state)) !== null;
+}
+
+/** The `Fuzz:` line whose search takes the cluster's place. @param {State} state */
+export const cardFuzz = (state) => markedAt(branchOf(state)?.telling, picturedCard(state)).fuzz;
+
+/** @param {State} state @returns {number} the card that may replace the cluster; -1 if none */
+function picturedCard({ story: { caption }, selection, route, playback }) {
+  if (!caption || !["card", "way", "end"].includes(caption.step)) return -1;
+  if (selection.tool || route.level !== "overview" || playback.figure?.hasSteps === false) return -1;
+  return caption.told.number;
 }
 
 /** @param {State} state @returns {boolean} whether to offer a choice of replication groups */

@@ -138,7 +138,7 @@ pub fn encode(run: &Run) -> String {
 }
 
 /// Returns the defaults that a URL for `run` may omit, and the fault profile of its story.
-fn defaults_for(run: &Run) -> (Run, Profile) {
+pub(super) fn defaults_for(run: &Run) -> (Run, Profile) {
     let mut base = run
         .story
         .name()

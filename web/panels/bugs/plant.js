@@ -8,6 +8,7 @@ import { counted, TICK_MS } from "../../pure/format.js";
 import { ruleUrl } from "../../pure/help/manual.js";
 import { exerciseOf } from "../../pure/rule/exercise.js";
 import { Planter } from "../../state/analysis/planter.js";
+import "./card-fuzz.js";
 import { emptyField, seedField } from "./field.js";
 import { plantStyles } from "./plant-styles.js";
 import "./rule-picker.js";

@@ -113,7 +113,7 @@ export class SelectedRun extends Panel {
     const probability = html`<vsr-probability .app=${this.app} .link=${run.link}></vsr-probability>`;
     return html`<div class="row title">
         <p class="num">${this.#title(run)}</p>
-        ${isEmbed ? nothing : html`<div class="row actions">${this.#actions(run)}</div>`}
+        ${isEmbed || this.hasAttribute("bare") ? nothing : html`<div class="row actions">${this.#actions(run)}</div>`}
       </div>
       ${run.text ? html`<p class=${run.hasFailed ? "bad" : "soft"}>${run.text}</p>` : nothing}
       ${run.error ? html`<p role="alert">${run.error}</p>` : nothing}

@@ -28,7 +28,7 @@ import { pictureText } from "../../pure/share/picture.js";
 import { clusterOf } from "../../pure/share/still.js";
 import { embedControls, outlineOf } from "../../pure/share/story-embed.js";
 import { languageOf } from "../../pure/story/language.js";
-import { branchOf, openCard, showsCardPicture, showsTable } from "../../state/store.js";
+import { branchOf, cardFuzz, openCard, showsCardPicture, showsTable } from "../../state/store.js";
 import { cardExercise } from "../../state/story/exercise.js";
 import { cardEditor, guidedScreen, guidedStyles, hasDecision, lessonClass, scrubber } from "../guided/screen.js";
 import { cardSheet } from "../details/sheet.js";
@@ -87,6 +87,7 @@ export class Embed extends Panel {
       openCard(state),
       isInset(state) && insetClass(state),
       showsCardPicture(state),
+      cardFuzz(state),
       showsTable(state, false),
       seeking?.isLong,
       state.story.caption?.step,

@@ -3,7 +3,7 @@
 import { css, html, nothing } from "lit";
 import { LEVELS, timelineView } from "../../pure/routes.js";
 import { isPictureCue } from "../../pure/story/picture-cue.js";
-import { branchOf, challengeOf, openCard, showsCardPicture, showsGroups, showsTable } from "../../state/store.js";
+import { branchOf, cardFuzz, challengeOf, openCard, showsCardPicture, showsGroups, showsTable } from "../../state/store.js";
 import { isCued } from "../../state/story/cued-history.js";
 import { cardExercise } from "../../state/story/exercise.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
@@ -144,6 +144,7 @@ export class Guided extends Screen {
       isCued(state),
       this.#hasTable,
       showsCardPicture(state),
+      cardFuzz(state),
       showsGroups(state),
       branchOf(state)?.telling,
       story.caption?.step,

@@ -57,7 +57,9 @@ export function guidedScreen(app, size, { picture, words, tabs, table, details, 
   </div>`;
   const panel = html`<div class="guided-decision">${freePlay(html`<vsr-decision .app=${app} size=${size}></vsr-decision>`)}</div>`;
   const decision = hasDecision(app.store.state) ? panel : goal;
-  const decides = isOnSteps(caption) && branchOf(app.store.state)?.telling?.alternatives?.length ? "decides" : "";
+  const { alternatives, marked } = branchOf(app.store.state)?.telling ?? {};
+  const isReaderLed = alternatives?.length || marked?.some(({ button }) => button);
+  const decides = isOnSteps(caption) && isReaderLed ? "decides" : "";
   const editor = details ? null : cardEditor(app);
   const pictures = html`${picture}${table ?? nothing}${hasTimeline ? lanes : nothing}${details ?? decision}`;
   // The card comes first, so that its buttons are early tab stops.

@@ -2,7 +2,7 @@
 
 import { html } from "lit";
 import { keyed } from "lit/directives/keyed.js";
-import { showsCardPicture } from "../../state/store.js";
+import { cardFuzz, showsCardPicture } from "../../state/store.js";
 import "../stage/stage.js";
 import { cardPicture, experiment, freePlay, plant, timeline, writeRule } from "./secondary.js";
 
@@ -19,6 +19,7 @@ function fixedTimeline(app, level, charts = false) {
  */
 export const RENDER = {
   cluster(app, controls, hasTable) {
+    if (cardFuzz(app.store.state)) return plant(html`<vsr-card-fuzz .app=${app}></vsr-card-fuzz>`);
     if (showsCardPicture(app.store.state)) return cardPicture(html`<vsr-card-picture .app=${app}></vsr-card-picture>`);
     return html`<vsr-stage .app=${app} .controls=${controls} .hasTable=${hasTable}></vsr-stage>`;
   },

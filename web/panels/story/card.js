@@ -7,6 +7,7 @@ import { DARE_BEST } from "../../pure/story/library.js";
 import { lessonOf, branchOf } from "../../state/store.js";
 import { loadFailure } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
+import { inputStyles } from "./card-input.js";
 import { cardStyles } from "./card-styles.js";
 import { StoryContent } from "./story-content.js";
 
@@ -37,7 +38,7 @@ addEventListener(
 /** It has no box: its parts are items of the guided screen's grid, whose size is in the attribute `size`. */
 export class Card extends Panel {
   /** @override */
-  static styles = [shared, cardStyles];
+  static styles = [shared, cardStyles, inputStyles];
 
   /** @type {Partial<Record<Kind, CardSource>>} */
   #sources = {};

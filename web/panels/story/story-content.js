@@ -8,11 +8,12 @@ import { isAtEnd } from "../../pure/story/course.js";
 import { languageOf } from "../../pure/story/language.js";
 import { OPENING_ID, plantedBugOf } from "../../pure/story/library.js";
 import { isPrediction, isWalkthrough, questionAt } from "../../pure/story/outcomes.js";
-import { cardInMotion, cardsOf, decisionAt, narratingCard } from "../../pure/story/playback.js";
+import { cardInMotion, cardsOf, decisionAt, markedAt, narratingCard } from "../../pure/story/playback.js";
 import { parseSources } from "../../pure/story/sources.js";
 import { branchOf } from "../../state/store.js";
 import { cardExercise } from "../../state/story/exercise.js";
 import { explain } from "../controls/term.js";
+import { InputControl, inputRoom } from "./card-input.js";
 import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
 import { isLesson, kicker, lessonExits, placeButtons } from "./lesson.js";
 import { proseOf } from "./prose.js";
@@ -25,6 +26,7 @@ import { sourceLinks } from "./sources.js";
 export class StoryContent extends CardSource {
   /** The answers last scrolled into view. @type {Told["answers"] | undefined} */
   #answers;
+  #input = new InputControl(this.card);
 
   /** @override */
   watched() {
@@ -58,6 +60,7 @@ export class StoryContent extends CardSource {
       language: isStoryText(caption) ? languageOf(`${title} ${text}`, story.language) : undefined,
       text: step === "broke" ? html`<p>${explain(text, new Set())}</p>` : paragraphs(text, formatted, seen),
       body: html`${isAtEnd(caption) ? placeButtons(story, this.app) : nothing}
+        ${this.#input.render(story, ["card", "end"].includes(step) ? told.number : -1)}
         ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
         ${answersOf(isQuiz ? told.answers : [], formatted, told.chosen, (answer) => this.app.audience.answer(answer))}
         ${predictions(choices)} ${this.#offers(caption)} ${this.#sources(caption)}`,
@@ -143,7 +146,7 @@ export class StoryContent extends CardSource {
     const { audience } = this.app;
     const { beside } = this.state.run;
     const { isPlaying } = this.state.playback;
-    const goOn = () => audience.goOn();
+    const goOn = () => this.#input.settled.then(() => audience.goOn());
     const back = number > 0 ? [{ label: "Back", work: () => audience.back() }] : [];
     const story = branchOf(this.state)?.telling;
     const again = { label: "Replay", work: () => audience.again() };
@@ -184,7 +187,7 @@ export class StoryContent extends CardSource {
     const forward = { label: isPlaying ? "Skip ahead" : "Next", work: goOn, isMain: !isPlaying };
     /** @type {Record<CaptionStep, CardButton[]>} */
     const buttons = {
-      card: [{ label: isQuizOpen ? "Show me" : "Next", work: goOn, isMain: !isQuizOpen }, ...back],
+      card: [{ label: isQuizOpen ? "Show me" : (markedAt(story, number).button ?? "Next"), work: goOn, isMain: !isQuizOpen }, ...back],
       way: [forward, ...back],
       challenge: [],
       end: story?.given || isLesson(story) ? [...next, ...back] : endButtons,
@@ -225,6 +228,7 @@ function spacers(story) {
     const buttons = [decisionAt(story, index) === index ? [] : answers, isInRow && !arePredictions ? [] : invites].filter(({ length }) => length > 0);
     const body = html`
       ${isLast || (index >= cards.length && invites.length === 0) ? placeButtons(story) : nothing}
+      ${inputRoom(story, index)}
       ${buttons.map((each) => html`<div class="answers ${isInRow && arePredictions ? "choices" : ""}">${each.map(({ text }) => html`<button data-text=${text}></button>`)}</div>`)}
       ${story.sources.length > 0 && (isLast || (index === 0 && !isEmbed && !isLesson(story))) ? html`<p class="sources" data-text=${sources}></p>` : nothing}`;
     return spacer(title, text, body);

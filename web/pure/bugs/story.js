@@ -10,7 +10,7 @@ import { fixedSteps, LESSONS } from "./lessons.js";
  * @typedef {import("./course.js").Course} Course
  * @typedef {import("./lessons.js").Step} Step
  * @typedef {(link: string, ticks: number) => Promise<Course | null>} Player null if it was cancelled
- * @typedef {{ markdown: string, write: import("./course.js").Write, outcome: string }} Replay
+ * @typedef {{ markdown: string, write: import("./course.js").Write, outcome: string, steps: Step[] }} Replay
  */
 
 /** How much longer the fixed run is read, for the reply to a retry. */
@@ -36,6 +36,7 @@ export async function replayOf(bug, link, play) {
   const mended = lesson && fixed?.violations.length === 0 && fixedSteps(fixed, lesson, end);
   if (!mended) return null;
   const rule = { tick: end, title: `How the rule prevents this at op ${lesson.write.op}`, text: bug.lesson };
+  const steps = lesson.steps.toSorted((a, b) => a.tick - b.tick);
   const parts = [
     `# ${bug.name}`,
     "The faults that the search found, with the bug fixed.",
@@ -45,9 +46,9 @@ export async function replayOf(bug, link, play) {
     ...cards(mended, valueIn(link, "act")?.split("_") ?? []),
     "## Break it",
     `The search found these faults. The bug: \`${bug.diff[1]}\``,
-    ...cards([...lesson.steps.toSorted((a, b) => a.tick - b.tick), rule], []),
+    ...cards([...steps, rule], []),
   ];
-  return { markdown: parts.join("\n\n"), write: lesson.write, outcome: lesson.outcome };
+  return { markdown: parts.join("\n\n"), write: lesson.write, outcome: lesson.outcome, steps };
 }
 
 /** @param {Step[]} steps @param {string[]} acts each goes to the first card that is not before it @returns {string[]} paragraphs */

@@ -23,6 +23,9 @@ const CUES = [
   { label: "Group", detail: "the consensus group to show: meta or g1" },
   { label: "Subject", detail: "what the picture is about: R2, ops 7 to 8, DoViewChange" },
   { label: "Marks", detail: "what the picture shows, whatever the card's words: R0, “hi”, acks, quorum" },
+  { label: "Input", detail: "a value that the reader changes: seed, or heartbeat-wait, 1 s to 5 s" },
+  { label: "Button", detail: "the label of Next, in quotation marks: “Crash R0”" },
+  { label: "Fuzz", detail: "fuzz without a rule: M06, then optionally shrink, steps or fixed" },
   { label: "Decider", detail: "the replica that the reader decides for: R2" },
   { label: "Write", detail: "the rule that the reader writes and checks at this card: log" },
 ];

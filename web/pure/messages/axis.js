@@ -23,10 +23,11 @@ const OVERHANG = 12;
 /** @param {Point[]} points */
 const pathThrough = (points) => `M${points.map(({ x, y }) => `${round(x)} ${round(y)}`).join("L")}`;
 
-/** @param {Stretch} fold @returns {string[]} longest first */
-function foldTexts({ from, to, wait, isInFlight }) {
+/** @param {Stretch} fold @param {Sheet} sheet @returns {string[]} longest first */
+function foldTexts({ from, to, wait, isInFlight }, { isFiltered }) {
   const length = durationText(to - from);
-  const pause = isInFlight ? "in flight" : "idle";
+  const quiet = isFiltered ? "later" : "idle";
+  const pause = isInFlight ? "in flight" : quiet;
   if (!wait || (isInFlight && wait.kind === "reply")) return [`${length} ${pause}`, `+${length}`];
   const isRetry = wait.kind === "timeout" && wait.lane.startsWith("c");
   const labels = isRetry ? ["retry timeout", "retry"] : wait.labels.slice(wait.kind === "disk" ? 0 : -2);
@@ -47,10 +48,10 @@ function foldPiece(fold, { y, top, bottom }, sheet) {
   const room = (right - left) / 2 + OVERHANG;
   const spots = (/** @type {Point} */ half) => (half.x <= room ? [{ x: (left + right) / 2, y }] : []);
   const style = { size: SIZE, fill: colours.ink, isBold: fold.wait !== undefined };
-  const placed = labels.place(foldTexts(fold), style, spots);
+  const placed = labels.place(foldTexts(fold, sheet), style, spots);
   const draw = (/** @type {number} */ now) => {
     if (!placed || now >= fold.to) return band + (placed?.markup ?? "");
-    const soFar = foldTexts({ ...fold, to: now }).find((text) => text.length <= placed.text.length + 1);
+    const soFar = foldTexts({ ...fold, to: now }, sheet).find((text) => text.length <= placed.text.length + 1);
     return band + (soFar ? labels.write(soFar, style, placed.box) : "");
   };
   return { from: fold.from + 1, draw };

@@ -35,6 +35,8 @@ export type Form = {
   hidesNames?: boolean | undefined;
   /** The axis has a line for each tick, and waits have no lengths. */
   countsTicks?: boolean | undefined;
+  /** Some types of message are left out, so a stretch without any may not be idle. */
+  isFiltered?: boolean;
   focus?: Focus;
   /** The branch that a selected fault belongs to. */
   branch?: number;

@@ -2,8 +2,14 @@
 
 import { closeUpText, readCloseUp } from "../executor/close-up.js";
 import { drawCloseUp } from "../executor/draw-close-up.js";
-import { mergeLink } from "../link.js";
+import { secondsText } from "../format.js";
+import { mergeLink, valueIn } from "../link.js";
+import { KINDS } from "../message-kinds.js";
+import { messagesPicture } from "../messages/draw.js";
+import { readMessages } from "../messages/read.js";
 import { drawSeeds, readSeed, seedsText } from "../strip/seeds.js";
+import { marksAt } from "./card-marks.js";
+import { inputsOf } from "./input.js";
 import { pictureCueAt } from "./picture-cue.js";
 import { subjectAt } from "./playback.js";
 
@@ -31,6 +37,9 @@ import { subjectAt } from "./playback.js";
 
 /** A queued message is named only if its arrival was traced. Between cards, speed matters more. */
 const TRACED_TICKS = 64;
+const MESSAGE_TICKS_MAX = 2000;
+/** Long enough for the disk write that follows the last message. */
+const MESSAGE_MARGIN_TICKS = 5;
 
 /** @param {Telling | null | undefined} story @param {Moment} moment @returns {Plan | null} null for the cluster */
 export function planCardPicture(story, moment) {
@@ -38,6 +47,7 @@ export function planCardPicture(story, moment) {
   if (!story || !cue) return null;
   const query = new URLSearchParams(cue.query);
   if (query.get("picture") === "runs") return runsPlan(story, query, moment);
+  if (query.get("picture") === "messages") return messagesPlan(story, query, { ...moment, card: cue.card });
   // A poll belongs to its own card's tick.
   return tasksPlan(story, moment.isAtCard && cue.card === moment.card ? query : new URLSearchParams(), moment);
 }
@@ -57,12 +67,39 @@ function tasksPlan(story, query, { link, card, tick, isAtCard }) {
 }
 
 /** @param {Telling} story @param {URLSearchParams} query @param {Moment} moment @returns {Plan} */
+function messagesPlan(story, query, { link, card, tick }) {
+  const from = Math.max(Number(query.get("from")), tick - MESSAGE_TICKS_MAX);
+  const to = Math.max(from + 1, tick);
+  /** @type {string[]} */
+  const kinds = marksAt(story, card).kinds.map((kind) => KINDS[kind]);
+  return {
+    links: [link],
+    tick,
+    read([source]) {
+      const all = readMessages(source, { from, to }, kinds.includes("Commit"));
+      const arrows = all.arrows.filter(({ kind }) => kinds.length === 0 || kinds.includes(kind));
+      const last = Math.max(from, ...arrows.map(({ ended }) => ended ?? to));
+      const range = { from, to: Math.min(to, last + MESSAGE_MARGIN_TICKS) };
+      const isOnTopic = (/** @type {{ topic: string }} */ mark) => arrows.some(({ topic }) => topic === mark.topic);
+      const run = { ...all, arrows, waits: all.waits.filter(isOnTopic), decisions: all.decisions.filter(isOnTopic) };
+      const firsts = arrows.filter((arrow) => arrows.find(({ kind }) => kind === arrow.kind) === arrow);
+      return {
+        draw: (form) => messagesPicture({ runs: [run], range }, { ...form, now: tick, isFiltered: kinds.length > 0 }),
+        text: `Messages: ${firsts.map(({ kind, sent }) => `${kind} at ${secondsText(sent)}`).join(", ") || "none"}.`,
+      };
+    },
+  };
+}
+
+/** @param {Telling} story @param {URLSearchParams} query @param {Moment} moment @returns {Plan} */
 function runsPlan(story, query, { link, tick }) {
   const seeds = query.get("runs")?.split(".") ?? [];
   const settings = story.settings ?? mergeLink(story.link, { do: null, text: null });
+  const isTyped = inputsOf(story).some(({ keys }) => keys.includes("seed"));
+  const own = isTyped ? `Seed ${valueIn(link, "seed")}` : "This run";
   const names = seeds.map((seed, index) => {
-    if (seed === "this") return "This run";
-    return seeds.indexOf(seed) < index ? `Seed ${seed} again` : `Seed ${seed}`;
+    const name = seed === "this" ? own : `Seed ${seed}`;
+    return seeds.indexOf(seed) < index ? `${name} again` : name;
   });
   return {
     links: seeds.map((seed) => (seed === "this" ? link : mergeLink(settings, { seed }))),

@@ -1,5 +1,6 @@
 /** Story timing: the card shown at a tick, its reading time, and the playback speed until the next one. */
 
+import { chosenKeys } from "./input.js";
 import { plantedBugOf } from "./library.js";
 import { mergeLink, runOf, valueIn } from "../link.js";
 import { subjectIn } from "./marks.js";
@@ -195,10 +196,11 @@ export function isTitled(text) {
 /**
  * @param {Telling} telling
  * @param {string} link
- * @returns {boolean} whether the link is the story's run, ignoring user actions and disabled rules
+ * @returns {boolean} whether the link is the story's run, ignoring user actions, inputs and disabled rules
  */
 export function isOfStory(telling, link) {
-  const bare = (/** @type {string} */ each) => runOf(mergeLink(each, { act: null, mutations: null }));
+  const inputs = Object.fromEntries(chosenKeys(telling, link).map((key) => [key, null]));
+  const bare = (/** @type {string} */ each) => runOf(mergeLink(each, { ...inputs, act: null, mutations: null }));
   return bare(telling.link) === bare(link);
 }
 

@@ -56,6 +56,9 @@ const initial = () => ({
 
 /** @extends {Slice<StoryState>} */
 export class StorySlice extends Slice {
+  /** The changes that `keepCaption` has put off. @type {Partial<StoryState> | null} */
+  #deferred = null;
+
   /** @param {() => void} onChange */
   constructor(onChange) {
     super(initial(), onChange);
@@ -69,6 +72,24 @@ export class StorySlice extends Slice {
   /** @param {string} title @param {number} number */
   showHint(title, number) {
     this.set({ hint: { title, number } });
+  }
+
+  /** @override @param {Partial<StoryState>} change */
+  set(change) {
+    if (this.#deferred) Object.assign(this.#deferred, change);
+    else super.set(change);
+  }
+
+  /** Keeps the card, and the control in use on it, while its run is replaced. @param {() => Promise<void>} replace */
+  async keepCaption(replace) {
+    const deferred = {};
+    this.#deferred = deferred;
+    try {
+      await replace();
+    } finally {
+      this.#deferred = null;
+      this.set(deferred);
+    }
   }
 
   /** @param {StoryState["stories"]} stories */

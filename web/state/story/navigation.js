@@ -4,7 +4,7 @@ import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
 import { onDemand } from "../../pure/on-demand.js";
 import { askedAction, stagesOf } from "../../pure/story/outcomes.js";
-import { brokenLink, isAboutExecutor, playbackSetting } from "../../pure/story/playback.js";
+import { brokenLink, isAboutExecutor, markedAt, playbackSetting } from "../../pure/story/playback.js";
 import { storyLibrary, builtInChallenges, builtInStory } from "../../sim/stories.js";
 import { forkBranch } from "../branches.js";
 import { messageOf } from "../errors.js";
@@ -42,6 +42,16 @@ export class StoryNavigation {
     this.#hand = hand;
     this.#playback = playback;
     store.subscribe(() => this.#showCardGroup(now));
+    hand.offerToStory = (acts) => this.#takeAsButton(acts);
+  }
+
+  /** A reader who does by hand what the card's `Button:` offers has not left the story. @param {string[]} acts */
+  #takeAsButton(acts) {
+    const { caption } = this.#store.state.story;
+    if (caption?.step !== "card" || caption.told.isWaiting) return false;
+    const isOffered = markedAt(branchOf(this.#store.state)?.telling, caption.told.number).button_action === acts.join();
+    if (isOffered) void this.goOn();
+    return isOffered;
   }
 
   /** Applies a `Group:` line once per card, so that the reader can still look at another group. @param {import("../now.js").Now} now */

@@ -277,7 +277,8 @@ export class StoryPlayback {
     this.#prediction = NO_PREDICTION;
     const staysOpen = this.#waitsAt(card) ? this.nextAct === undefined : this.#isLast(card);
     const asksReader = this.#decidesAt(card) || Boolean(markedAt(this.#story?.telling, card).write);
-    const awaitsAnswer = asksReader && (!figure || figure.decides);
+    const { input, button, fuzz } = markedAt(this.#story?.telling, card);
+    const awaitsAnswer = figure ? asksReader && figure.decides : asksReader || Boolean(input ?? button ?? fuzz);
     this.#autoAdvanceMs = this.#waitsForPress || !isPlaying || staysOpen || awaitsAnswer ? null : readingMs(content);
     this.#store.playback.pause();
     this.#show(this.#pausedCaption(card, content));

@@ -44,4 +44,5 @@ lessons! {
     "fix-read"
     "fix-fsync"
     "fix-log"
+    "seed-144"
 }

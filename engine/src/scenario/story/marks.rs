@@ -4,6 +4,7 @@
 
 use serde::{Serialize, Serializer};
 
+use super::control::{CardFuzz, CardInput};
 use super::cue::words_of;
 use super::subject::{SubjectItem, message_kind};
 use super::values::normalize_typography;
@@ -143,6 +144,20 @@ pub(crate) struct MarkedCard {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, ts(optional))]
     pub(super) decider: Option<u8>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    pub(super) input: Option<CardInput>,
+    /// The label of its Next button.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    pub(super) button: Option<String>,
+    /// The script's next action after a card with such a button.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    pub(super) button_action: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(test, ts(optional))]
+    pub(super) fuzz: Option<CardFuzz>,
     /// The rule that the reader writes in this card.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, ts(optional))]
@@ -302,6 +317,12 @@ fn is_bidi_mark(c: char) -> bool {
 /// Chinese, Japanese and Korean, from U+2E80 on, have no apostrophes.
 fn continues_word(c: char) -> bool {
     c.is_alphanumeric() && c < '\u{2e80}'
+}
+
+/// Returns the quotation that `text` starts with, and the text after it.
+pub(super) fn split_quotation(text: &str) -> Option<(&str, &str)> {
+    let mut chars = text.trim_start().chars();
+    split_at_closing_mark(chars.next()?, chars.as_str())
 }
 
 /// Returns a write and the text after it. The write may contain apostrophes, and quotation marks of

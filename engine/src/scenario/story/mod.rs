@@ -10,6 +10,7 @@
 mod actions;
 mod alternative;
 mod card;
+mod control;
 mod cue;
 mod dialects;
 mod fields;

@@ -1,5 +1,5 @@
 //! Parses the `Show:` lines that choose what stands in the cluster's place: the tasks at one poll,
-//! several runs with their hashes, or the cluster again.
+//! several runs with their hashes, the messages so far, or the cluster again.
 
 use crate::scenario::problem::Problem;
 
@@ -12,6 +12,10 @@ const RUNS_MAX: usize = 3;
 pub(super) fn parse(line: &str, words: &[&str]) -> Option<Result<String, Problem>> {
     let (query, expected) = match words {
         ["cluster"] => return Some(Ok("picture=cluster".to_owned())),
+        ["messages", "from" | "since", "tick", tick] => {
+            let tick = tick.parse::<u32>().ok()?;
+            return Some(Ok(format!("picture=messages&from={tick}")));
+        }
         ["tasks", place @ ..] if are_known(place, &TASK_WORDS) => (
             tasks_query(place),
             "a poll from 1, such as \"Show: tasks, poll 2\" or \"Show: tasks, before poll 1 of the next tick\"",

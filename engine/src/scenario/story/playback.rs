@@ -4,6 +4,7 @@
 
 use serde::Serialize;
 
+use super::control::{CardFuzz, CardInput, parse_button};
 use super::marks::{self, MarkedCard, Marks};
 use super::subject;
 use super::values::normalize_typography;
@@ -42,6 +43,9 @@ pub(super) enum PlaybackLine {
     Subject(String, Marks),
     Marks(Marks),
     Decider(u8),
+    Input(CardInput),
+    Button(String),
+    Fuzz(CardFuzz),
     Write(WriteStep),
 }
 
@@ -51,6 +55,9 @@ impl PlaybackLine {
         match self {
             Self::Subject(_, subject) => card.subject = Some(subject.clone()),
             Self::Marks(marks) => card.marks.get_or_insert_default().extend(marks),
+            Self::Input(input) => card.input = Some(input.clone()),
+            Self::Button(label) => card.button = Some(label.clone()),
+            Self::Fuzz(fuzz) => card.fuzz = Some(fuzz.clone()),
             Self::Decider(replica) => card.decider = Some(*replica),
             Self::Write(step) => card.write = Some(step.clone()),
             Self::Wait(..) | Self::Setting(_) => {}
@@ -70,6 +77,9 @@ pub(super) fn parse(line: &str) -> Option<Result<PlaybackLine, Problem>> {
             let subject = subject::parse(line, value)?;
             return Some(subject.map(|(text, marks)| PlaybackLine::Subject(text, marks)));
         }
+        "input" => return Some(Ok(PlaybackLine::Input(CardInput::parse(written)?))),
+        "button" => return Some(Ok(PlaybackLine::Button(parse_button(written)?))),
+        "fuzz" => return Some(Ok(PlaybackLine::Fuzz(CardFuzz::parse(value)?))),
         "marks" => return Some(Ok(PlaybackLine::Marks(Marks::parse(written)?))),
         "decider" => return Some(Ok(PlaybackLine::Decider(marks::parse_decider(value)?))),
         "write" => return Some(Ok(PlaybackLine::Write(WriteStep::parse(written)?))),

@@ -8,6 +8,7 @@ use serde::Serialize;
 use super::ParsedStory;
 use super::alternative::{self, Alternative};
 use super::card::{Card, Formatted};
+use super::control;
 use super::cue::Cue;
 use super::language::Language;
 use super::marks::{MarkedCard, StoryTerm, check_node};
@@ -157,7 +158,8 @@ impl Staging {
                 &PlaybackLine::Decider(id) => {
                     advice.check(*line, check_node(ReplicaId(id).into(), cluster))
                 }
-                PlaybackLine::Wait(..) | PlaybackLine::Setting(_) | PlaybackLine::Write(_) => None,
+                PlaybackLine::Input(input) => problems.check(*line, input.check(&story.run)),
+                _ => None,
             };
             let PlaybackLine::Wait(triggers, _) = content else {
                 continue;
@@ -218,6 +220,17 @@ impl Staging {
                 cards,
             }));
         }
+        let inputs = lines
+            .iter()
+            .filter(|it| matches!(it.content, PlaybackLine::Input(_)));
+        for input in inputs.filter(|it| it.card == 0 || it.card >= cover) {
+            let expected = "it in a card above \"If chosen:\" and \"Break it\"";
+            problems.add(input.line, "Input: outside the story's own cards", expected);
+        }
+        let mut own = Self::new(&story.cards, 0, cues, lines);
+        for card in &mut own.marked {
+            control::complete(card, story);
+        }
         story.problems = problems.0;
         story.problems.sort_by_key(|problem| problem.line);
         Self {
@@ -225,7 +238,7 @@ impl Staging {
             questions,
             alternatives,
             advice: advice.0,
-            ..Self::new(&story.cards, 0, cues, lines)
+            ..own
         }
     }
 
@@ -261,9 +274,7 @@ impl Staging {
                         write!(stops[index], "_b{lead}").ok();
                     }
                 }
-                (PlaybackLine::Wait(..), None)
-                | (PlaybackLine::Marks(_) | PlaybackLine::Decider(_) | PlaybackLine::Write(_), _) =>
-                    {}
+                _ => {}
             }
             line.content.mark(&mut marked[card]);
         }

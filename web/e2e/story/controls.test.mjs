@@ -1,0 +1,110 @@
+/** A card's slider, seed field, named button and fuzzer, through visible controls. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { after, before, test } from "node:test";
+import { packStory } from "../../pure/story/url.js";
+import { dist } from "../../tools/server.mjs";
+import { storyParser } from "../../tools/story-files.mjs";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+/** @type {import("../harness.mjs").Site} */
+let site;
+before(async () => {
+  site = await openSite();
+});
+after(() => site?.close());
+
+const FUZZING = { timeout: 240_000 };
+const heading = ({ page }, name) => page.getByRole("heading", { name, exact: true });
+
+test("one drag replays the write at each latency, the keys go on from there, and a reload keeps the value", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  await person.open("v=1&story=one-write&at=366");
+  const slider = page.getByRole("slider", { name: "Minimum latency" });
+  const { x, y, width, height } = await slider.boundingBox();
+  await page.mouse.move(x + 2, y + height / 2);
+  await page.mouse.down();
+  await page.getByRole("img", { name: /Reply at 2\.80?\ss/ }).waitFor();
+  await page.mouse.move(x + width, y + height / 2, { steps: 4 });
+  await page.getByRole("img", { name: /Reply at 3\.05\ss/ }).waitFor();
+  await page.mouse.up();
+  await page.keyboard.press("ArrowLeft");
+  await page.waitForURL(/delay-min=9&delay-mean=9/);
+  await page.reload();
+  assert.match(await slider.getAttribute("aria-valuetext"), /^90\sms$/);
+  await person.close();
+});
+
+test("on a phone, a typed seed runs, and a word gets an error", async () => {
+  const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
+  const { page } = person;
+  await person.open("v=1&story=your-seed&at=1", "?speed=100");
+  const field = page.getByRole("textbox", { name: "Seed" });
+  await field.fill("pear");
+  await page.getByRole("alert").getByText("Type a whole number").waitFor();
+  await field.clear();
+  await field.pressSequentially("4433");
+  await person.button("Run this seed").tap();
+  await heading(person, "The simulator takes over").waitFor();
+  await person.button("Next").tap();
+  await person.button("Run it again").tap();
+  await page.getByRole("img", { name: /^Seed 4433: .*Seed 4433 again: .*same hash/ }).waitFor();
+  await page.waitForFunction(() => history.state.pausedCard === 4);
+  await page.reload();
+  await heading(person, "The same seed, the same run").waitFor();
+  assert.equal(await field.inputValue(), "4433");
+  await person.close();
+});
+
+test("the tool that does what a card's button offers goes on with the story", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&story=view-change-lesson&at=115", "?speed=8");
+  await person.button("Crash R0").waitFor();
+  await person.page.getByRole("group", { name: "Fault tools" }).getByRole("button", { name: "Crash" }).click();
+  await person.replica(0).click();
+  await heading(person, "The rings are timers").waitFor();
+  assert.deepEqual((await person.place()).acts, []);
+  await person.close();
+});
+
+test("an author's story has its slider in an embed and in the editor, also at a setting's default", async () => {
+  const markdown = await readFile(new URL("../../../engine/stories/restart-lesson.md", import.meta.url), "utf8");
+  const { link } = (await storyParser(dist)).read(markdown);
+  const person = await Person.calm(site);
+  const { page } = person;
+  for (const query of ["embed.html?autoplay=1", ""]) {
+    await page.goto(`${site.url}${query}#${link}&at=348&text=${await packStory(markdown)}`);
+    if (query === "") {
+      await person.stands();
+      await person.menu("Edit this story");
+      await page.locator("vsr-guided[preview]").waitFor();
+      await page.locator(".cm-content").press("Control+End");
+    }
+    const slider = page.getByRole("slider", { name: "Downtime" });
+    await slider.press("ArrowRight");
+    await page.getByRole("img", { name: /RequestStartView at 3\.8/ }).waitFor();
+    await slider.press("ArrowLeft");
+    await page.getByRole("img", { name: /RequestStartView at 3\.3/ }).waitFor();
+    assert.match(await slider.getAttribute("aria-valuetext"), /^3\ss$/);
+  }
+  await person.close();
+});
+
+test("the fuzzer finds a rare bug, shrinks it and retests it, within its lesson", async () => {
+  const person = await Person.calm(site);
+  const fuzzer = person.page.getByRole("region", { name: "Fuzzer" });
+  await person.open("v=1&story=fuzz-it&at=129");
+  await person.button("Fuzz 1,000 seeds").click();
+  await fuzzer.getByText(/^\s*\d+ of [\d,]+ seeds failed/).waitFor(FUZZING);
+  await person.button("Shrink a failure").click();
+  await fuzzer.getByText(/Shrunk: \d faults are enough/).waitFor(FUZZING);
+  await person.button("Next").click();
+  await fuzzer.getByRole("listitem").getByText("log wins by being").waitFor(FUZZING);
+  await person.button("Fix it, and fuzz again").click();
+  await heading(person, "The same seeds, with the fix").waitFor();
+  await fuzzer.getByText(/\d{3} seeds passed/).waitFor(FUZZING);
+  await person.close();
+});

@@ -1,0 +1,132 @@
+/** One stage of “Plant a bug”, which a story card's `Fuzz:` line shows in the cluster's place. */
+
+import { css, html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
+import { BUGS } from "../../pure/bugs/ladder.js";
+import { counted } from "../../pure/format.js";
+import { Planter } from "../../state/analysis/planter.js";
+import { branchOf, cardFuzz } from "../../state/store.js";
+import { shared } from "../panel.js";
+import { emptyField, seedField } from "./field.js";
+import "./selected-run.js";
+import { Task } from "./task.js";
+
+/** @import { Sweep } from "../../state/analysis/fuzzer.js" */
+/** @import { State } from "../panel.js" */
+
+/** Every reader gets the same seeds, also after a reload. */
+const FIRST_SEED = 1;
+
+const styles = css`
+  :host {
+    display: grid;
+    min-width: 0;
+    contain: size;
+    grid-template: minmax(0, 1fr) / minmax(0, 960px);
+    justify-content: center;
+  }
+  section {
+    display: flex;
+    flex-direction: column;
+    justify-content: safe center;
+    gap: 8px;
+    padding: 4px 14px;
+    overflow: auto;
+    outline-offset: -2px;
+  }
+  [role="status"] {
+    font-size: 17px;
+    font-weight: 600;
+    text-align: center;
+  }
+  .field {
+    flex: 0 1 auto;
+    min-height: 0;
+  }
+  svg {
+    width: 100%;
+    height: 100%;
+  }
+  ol {
+    display: grid;
+    gap: 8px;
+    max-width: 720px;
+    margin: 0 auto;
+    padding-left: 24px;
+    font-size: clamp(14px, 1.3vw, 17px);
+  }
+`;
+
+export class CardFuzz extends Task {
+  /** @override */
+  static styles = [shared, styles];
+
+  get #planter() {
+    return this.app.jobs.get(Planter);
+  }
+
+  /** @override */
+  get isRunning() {
+    return this.#planter.sweep?.isRunning ?? false;
+  }
+
+  /** @override @param {Readonly<State>} state */
+  watched(state) {
+    const { jobs } = state;
+    return [cardFuzz(state), jobs.planted, jobs.plantedSweep, jobs.selected.bug];
+  }
+
+  /** @override */
+  connectedCallback() {
+    super.connectedCallback();
+    this.#planter.follow(isEmbed);
+  }
+
+  /** The search must not slow down the next story. @override */
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    if (!branchOf(this.state)?.telling?.marked.some(({ fuzz }) => fuzz)) this.#planter.stop();
+  }
+
+  /** @override */
+  willUpdate() {
+    const fuzz = this.isConnected && cardFuzz(this.state);
+    if (!fuzz) return;
+    const bug = BUGS.find(({ rule }) => rule === fuzz.rule)?.id ?? fuzz.rule;
+    this.app.store.jobs.plant({ bug, first: FIRST_SEED, isFixed: fuzz.stage === "fixed" });
+  }
+
+  /** @override */
+  render() {
+    return html`<section aria-label="Fuzzer" tabindex="0">${this.#stage()}</section>`;
+  }
+
+  #stage() {
+    const stage = cardFuzz(this.state)?.stage;
+    const { sweep } = this.#planter;
+    const failure = sweep && this.state.jobs.selected.bug;
+    if (stage === "steps" && failure?.replay) {
+      return html`<p role="status">Seed ${failure.number}, shrunk</p>
+        <ol>${failure.replay.steps.map(({ title, text }) => html`<li><b>${title}.</b> ${text}</li>`)}</ol>`;
+    }
+    if (failure && (stage === "shrink" || stage === "steps")) {
+      return html`<vsr-selected-run .app=${this.app} task="bug" bare></vsr-selected-run>`;
+    }
+    const isStopped = sweep && !sweep.isRunning && sweep.done < sweep.seeds;
+    const again = () => this.#planter.plant(this.state.jobs.planted?.bug ?? "", FIRST_SEED);
+    return html`<p role="status" class="num" aria-busy=${this.isRunning}>
+        ${sweep ? resultText(sweep) : "Starting…"}
+        ${isStopped ? html`<button @click=${again}>Fuzz again</button>` : nothing}
+      </p>
+      ${sweep ? seedField(sweep, undefined, undefined) : emptyField()}`;
+  }
+}
+
+/** @param {Sweep} sweep */
+function resultText({ error, done, found, isRunning }) {
+  const seeds = counted(done, "seed");
+  const result = found.length > 0 ? `${found.length} of ${seeds} failed` : `${seeds} passed`;
+  return error || `${result}${isRunning ? " so far" : ""}.`;
+}
+
+customElements.define("vsr-card-fuzz", CardFuzz);
