@@ -71,7 +71,7 @@ export class Hand {
     // A move during a lesson's setup would not count.
     const { run, story } = this.#store.state;
     const start = lessonOf(this.#store.state) ? (story.ruling?.start ?? 0) : 0;
-    if (run.shown.tick < start) await this.#travel.go(run.branch, { tick: start, step: 0 });
+    if (run.shown.tick < start && !(await this.#travel.go(run.branch, { tick: start, step: 0 }))) return "";
     const branch = branchOf(this.#store.state);
     const { sim } = this.#travel;
     if (!branch || !sim || this.#store.state.run.trap) return "";

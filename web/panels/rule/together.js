@@ -38,7 +38,8 @@ const seedsOf = (catalog) => catalog.reduce((sum, { seeds }) => sum + seeds, 0);
 export function togetherStatus(catalog, check) {
   const seeds = countText(seedsOf(catalog));
   const headline = "Your three rules together";
-  if (!check) return { headline, sentence: `One cluster runs all three, through ${seeds} seeds of crashes and partitions.` };
+  const sentence = `One cluster runs all three, through ${seeds} seeds of crashes and partitions.`;
+  if (!check) return { headline, sentence };
   if (check.isRunning) return { ...checkStatus(check), headline };
   if (check.outcome?.kind !== "passed") return checkStatus(check);
   return { headline: `Your rules survived ${seeds} seeds`, sentence: "Share the URL, and anyone can run the same check." };
@@ -51,7 +52,7 @@ export function ruleButton({ lead }, text, edit) {
   </button>`;
 }
 
-/** The scripted cases of three rules are too many to list. @param {RuleInfo[]} catalog @param {RuleCheck | undefined} check */
+/** Their cases are too many to list. @param {RuleInfo[]} catalog @param {RuleCheck | undefined} check */
 export function togetherStages(catalog, check) {
   const progress = check?.progress;
   const cases = progress?.steps.slice(0, -1) ?? [];

@@ -60,12 +60,13 @@ export class AttackPanel extends Panel {
         <bdi class=${text ? "" : "soft"}>${text ?? "And then…"}</bdi>
       </li>`;
     });
+    const hintText = paragraphs(hint ?? "", story.formatted ?? [], null);
     const needsHelp = phase === "attacking" || phase === "refused";
     return html`<div class="goal">
         <h3>${fix ? "What your attack needs" : "Your goal"}</h3>
         <ol aria-live="polite">${items}</ol>
         <p class="status ${phase}">${this.#status()}</p>
-        ${needsHelp && hint ? html`<div class="hint" dir="auto">${paragraphs(hint, story.formatted ?? [], null)}</div>` : nothing}
+        ${needsHelp && hint ? html`<div class="hint" dir="auto">${hintText}</div>` : nothing}
       </div>
       ${needsHelp ? this.#help() : nothing}`;
   }
