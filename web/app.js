@@ -17,6 +17,7 @@ import { guardSliders } from "./browser/slider-swipes.js";
 import { isOnPlayButton, listenToTouches } from "./browser/touches.js";
 import { SCREENS } from "./pure/routes.js";
 import { limitCheckpoints } from "./sim/engine.js";
+import { isReturning } from "./state/course/progress-keys.js";
 import { draftBeforeReload } from "./state/editor/draft-keys.js";
 import { makeParts } from "./state/parts.js";
 import { followTheme } from "./browser/theme.js";
@@ -59,6 +60,7 @@ class App extends HTMLElement {
     };
     const draft = isEmbed ? null : draftBeforeReload();
     if (draft) store.route.openEditor({ kind: "restore", id: draft });
+    else if (!isEmbed && isReturning()) history.replaceState(null, "", "?view=stories");
     let wasEarlier = false;
     const redraw = store.subscribe(({ run: { earlier } }) => {
       if ((earlier !== null) === wasEarlier) return;

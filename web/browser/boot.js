@@ -4,10 +4,11 @@ import { downloadEarly } from "./early-download.js";
 import { initialTheme } from "./saved-theme.js";
 import { BROWSERS } from "../pure/browsers.js";
 import { refreshCachedScripts } from "../sim/refresh-cache.js";
+import { isReturning } from "../state/course/progress-keys.js";
 
 document.documentElement.dataset.theme = initialTheme();
 // Hide the loading screen's card for a share URL. It shows the opening story, and would be mistaken for the shared run.
-document.documentElement.toggleAttribute("data-shared", location.hash.length > 1);
+document.documentElement.toggleAttribute("data-shared", location.hash.length > 1 || isReturning());
 
 window.earlyEngine = downloadEarly();
 

@@ -178,7 +178,7 @@ test("on a phone, a replica's card closes after an action, and the library opens
   await person.replica(0, "crashed").waitFor();
   assert.equal(await page.getByRole("toolbar", { name: "Actions" }).count(), 0);
   await person.library();
-  await page.getByRole("heading", { name: "Change the primary" }).waitFor();
+  await page.getByRole("heading", { name: "How it works" }).waitFor();
   assert.equal(await page.locator("input:focus").count(), 0);
   await person.close();
 });

@@ -4,6 +4,8 @@ import assert from "node:assert/strict";
 import { after } from "node:test";
 import { LESSONS } from "../../pure/story/course.js";
 import { sized, sweep, test } from "../../test/soak.mjs";
+import { dist } from "../../tools/server.mjs";
+import { builtInChallenges } from "../../tools/story-files.mjs";
 import { openHost, STORY } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 import { RandomInput } from "../random-input.mjs";
@@ -92,7 +94,8 @@ sweep("random input in a lesson and in free play leaves no stale translation", a
     addEventListener("click", (event) => event.composedPath().some(isLink) && event.preventDefault(), true);
   });
   await page.addInitScript(installTranslator, "font");
-  const lessons = LESSONS.map((id) => `v=1&story=${id}`);
+  const challenges = (await builtInChallenges(dist)).map(({ name }) => name);
+  const lessons = LESSONS.map((id) => (challenges.includes(id) ? `challenge=${id}` : `v=1&story=${id}`));
   let checked = 0;
   for (let seed = 1; seed <= sized(4, 100); seed += 1) {
     const link = seed % 2 === 0 ? `${FREE_PLAY}&seed=${seed}&faults=chaos&at=300` : lessons[(seed >> 1) % lessons.length];

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before } from "node:test";
+import { REPLACED_BY } from "../../pure/story/topics.js";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { openHost, pressPlay, replica } from "../host-page.mjs";
@@ -70,7 +71,8 @@ sweep(`${sized("the first three", "all")} built-in challenges are solved in orde
   await person.button("Challenges").click();
   await person.button(/Trigger a failover/).click();
   for (const [id, steps] of Object.entries(SOLUTIONS).slice(0, sized(3, undefined))) {
-    if (id !== "failover") await press(person, "Next challenge");
+    if (id in REPLACED_BY) await person.visit(`challenge=${id}`);
+    else if (id !== "failover") await press(person, "Next challenge");
     await shows(person, /^0 of \d/);
     assert.ok((await person.place()).link.endsWith(`&challenge=${id}`));
     await press(person, steps);

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after } from "node:test";
-import { LESSONS } from "../../pure/story/course.js";
+import { DEEPER, LESSONS } from "../../pure/story/course.js";
 import { encodeProgress } from "../../pure/story/progress.js";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
@@ -19,9 +19,26 @@ const withDone = (ids) => `?view=stories&progress=${encodeProgress(new Map(ids.m
 const hasDone = (page, count) => page.getByText(`${count} of ${LESSONS.length} done`, { exact: true }).waitFor();
 const isMain = (button) => button.evaluate(({ classList }) => classList.contains("main"));
 
+/** The run of an answer opens at its decision, which would undo an earlier seek. */
+async function goToEnd(person) {
+  await person.stands();
+  await person.steps.press("End");
+  await person.button("Next lesson").waitFor();
+}
+
+/** The fix of each lesson that has an attack. */
+const FIXES = {
+  "fix-commit": { rule: "2 * acks > replicas" },
+  "fix-retry": { rule: "last < request" },
+  "fix-read": { choice: /^Through the log/ },
+  "fix-fsync": { choice: /^Ack after fsync/ },
+  "fix-log": { rule: "(log.view, log.length)" },
+  "seed-144": { choice: /^Compare each/ },
+};
+
 /** The two take opposite answers, so the soak plays both of every decision. */
 const STUDENTS = [
-  { name: "touch", isTouch: true, answer: 0, sample: LESSONS.slice(3, 5) },
+  { name: "touch", isTouch: true, answer: 0, sample: ["fix-retry", "fix-read"] },
   { name: "keyboard", isTouch: false, answer: 1, sample: [LESSONS.at(-1)] },
 ];
 
@@ -36,28 +53,62 @@ for (const { name, isTouch, answer, sample } of STUDENTS) {
     await student.press(person.button(/^(Start|Continue): /));
     for (const id of lessons) {
       await page.getByText(`Lesson ${LESSONS.indexOf(id) + 1} of ${LESSONS.length}`).waitFor({ state: "attached" });
-      await student.finish(answer);
+      await (FIXES[id] ? student.breakAndFix(FIXES[id]) : student.finish(answer));
       await person.loaded();
-      const hasOtherEnding = await person.button(/^(Rewind|Now see it break)/).isVisible();
-      assert.equal(await isMain(student.exit), !hasOtherEnding, `${id} ends with one main button`);
-      const isLastOfSample = id === lessons.at(-1) && id !== LESSONS.at(-1);
-      await student.press(isLastOfSample ? person.button("Course") : student.exit);
+      const mains = page.locator("vsr-card, vsr-decision").locator("button.main");
+      assert.equal(await mains.count(), 1, `${id} ends with one main button`);
+      await student.press(student.exit);
     }
-    await page.getByRole("heading", { name: "You finished the course" }).waitFor();
-    await page.reload();
+    await person.button(lessons.includes(LESSONS.at(-1)) ? "Check my rules" : "Show me").waitFor();
+    await student.press(person.button("Course"));
     await hasDone(page, LESSONS.length);
+
+    await page.goto(host.site.url);
+    const rules = lessons.flatMap((id) => FIXES[id]?.rule ?? []);
+    await page.getByText(`${rules.length} of 3 rules written`).waitFor();
+    assert.deepEqual(await page.locator("vsr-course code").allInnerTexts(), rules);
+    await student.press(person.button("Continue: The finale"));
+    for (const rule of rules) await page.locator("vsr-write-rule").getByText(rule).waitFor();
+    if (rules.length === 3) {
+      await student.press(person.button("Check my rules"));
+      await person.button("See the recap").click({ timeout: 600_000 });
+      await page.getByRole("heading", { name: "You finished the course" }).waitFor();
+    }
     await person.close();
   });
 }
 
+test("progress of the earlier course continues at the bare address, and is made persistent", async () => {
+  const person = await Person.calm(host.site);
+  const { page } = person;
+  await page.addInitScript(() => {
+    const released = { rescue: 0, "split-it": 0, "clog-it": 0, "two-logs": 0, "what-to-report": 0, "lose-hi": 5 };
+    for (const [id, moves] of Object.entries(released)) localStorage.setItem(`vsr-course-1:${id}`, moves);
+    navigator.storage.persist = async () => document.documentElement.toggleAttribute("data-persisted", true);
+  });
+  await person.open("");
+  await hasDone(page, 4);
+  for (const name of ["Done: Two different logs", "What to report Done:", "Lose “hi” Done: 5 moves"]) {
+    await person.button(name).waitFor();
+  }
+  await page.locator("html[data-persisted]").waitFor();
+  await person.button("Continue: One write").click();
+  await page.getByText("Lesson 4 of").waitFor();
+  await person.open("", withDone([...LESSONS, "finale"]));
+  await page.getByRole("heading", { name: "You finished the course" }).waitFor();
+  await isClean(person, "the ending");
+  await person.close();
+});
+
 test("progress merges from a URL, shows in another tab, and comes back after a reset", async () => {
   const person = await Person.calm(host.site, { permissions: ["clipboard-read", "clipboard-write"] });
   const { page } = person;
-  await person.open("", withDone(LESSONS.slice(0, 2)));
+  const query = `${withDone(LESSONS.slice(0, 2))}&progress-commit=acks+%3E+1`;
+  await person.open("", query);
   await person.button("Copy progress URL").click();
   await page.getByText("URL copied.").waitFor();
   const url = await page.evaluate(() => navigator.clipboard.readText());
-  assert.equal(url, host.site.url + withDone(LESSONS.slice(0, 2)));
+  assert.equal(url, host.site.url + query);
   assert.doesNotMatch(page.url(), /progress/);
   await isClean(person, "the course");
   const other = await page.context().newPage();
@@ -67,13 +118,14 @@ test("progress merges from a URL, shows in another tab, and comes back after a r
   await hasDone(other, 0);
   await person.button("Undo reset").click();
   await hasDone(other, 3);
-  await page.goto(url.slice(0, -4));
+  await other.getByText("1 of 3 rules written").waitFor();
+  await page.goto(url.slice(0, url.lastIndexOf("&") - 4));
   await page.getByRole("alert").getByText("incomplete or damaged").waitFor();
   await hasDone(page, 3);
   await person.close();
 });
 
-test("with storage blocked, a unit leads to its challenge and back, and only the visitor's own work counts", async () => {
+test("with storage blocked, an optional lesson leads to its failure, and only the visitor's own work counts", async () => {
   const person = await Person.calm(host.site);
   const { page } = person;
   await page.addInitScript(() => {
@@ -83,31 +135,35 @@ test("with storage blocked, a unit leads to its challenge and back, and only the
     Object.defineProperties(window, { localStorage: { get }, sessionStorage: { get } });
   });
   await person.open(`v=1&story=${LESSONS.at(-1)}&at=9000`);
-  await person.button("Finish").waitFor();
+  await person.button("Go to the finale").waitFor();
   await person.visit("challenge=two-primaries&replicas=5&act=100.cut.04-123&at=2000");
   await person.button("Back to the course").click();
   await hasDone(page, 0);
   assert.equal(await person.button(/Done:/).count(), 0);
 
-  await person.button(/^15 /).click();
-  await person.steps.press("End");
-  await person.button("Try a challenge").click();
-  await person.button(/^Reply too early/).click();
-  await page.getByRole("heading", { name: /^\d+ of [\d,]+ clusters?/ }).waitFor({ timeout: 60_000 });
-  await person.button("Course").click();
-  await hasDone(page, 1);
-  await person.button("Challenge: Plant a bug Done: Found").waitFor();
-  assert.equal(await person.button(/^16 /).getAttribute("aria-current"), "step");
+  for (const title of ["A blank disk", "A sleeping shard"]) {
+    await person.button(title).click();
+    await page.locator("vsr-card").getByRole("heading", { name: title }).waitFor();
+    await goToEnd(person);
+    assert.ok(await isMain(person.button("Now see it break")));
+    await person.button("Now see it break").click();
+    await person.button("Next lesson").waitFor({ state: "hidden" });
+    await person.button(/^(Next|Skip ahead)$/).waitFor();
+    await goToEnd(person);
+    assert.ok(await isMain(person.button("Next lesson")));
+    await person.button("Course").click();
+    await person.button(`${title} Done:`).waitFor();
+  }
   await page.getByRole("alert").getByText("not saving your progress").waitFor();
   await person.close();
 });
 
 test("an embedded lesson stores nothing, and does not lead into the course", async () => {
-  const { embed, close } = await host.post(`<vsr-playground id="v" story="${LESSONS[5]}"></vsr-playground>`);
+  const { embed, close } = await host.post(`<vsr-playground id="v" story="${DEEPER[0]}"></vsr-playground>`);
   await pressPlay(embed);
   await embed.getByRole("slider", { name: "Steps" }).press("End");
   await embed.getByRole("button", { name: "Replay" }).waitFor();
-  assert.equal(await embed.getByText(/Next lesson|Lesson \d/).count(), 0);
+  assert.equal(await embed.getByText(/Next lesson|Lesson \d|Go deeper/).count(), 0);
   const isProgressLoaded = () => performance.getEntriesByType("resource").some(({ name }) => /saved-progress/.test(name));
   assert.equal(await embed.locator("body").evaluate(isProgressLoaded), false);
   await close();

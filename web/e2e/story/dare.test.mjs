@@ -69,7 +69,7 @@ for (const [how, options] of Object.entries({ click: {}, tap: PHONE })) {
     await page.goto(await page.evaluate(() => navigator.clipboard.readText()));
     await page.getByText("0 moves. Your friend needed 4.").waitFor();
     await person.library();
-    await person.button("Challenge: Lose “hi” Done: 4 moves").waitFor();
+    await person.button("Lose “hi” Done: 4 moves").waitFor();
     await person.close();
   });
 }

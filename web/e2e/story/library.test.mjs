@@ -24,8 +24,8 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
     await person.open("");
     await person.library();
     const shelf = page.locator("vsr-library");
-    await shelf.getByRole("heading", { name: "Break it" }).waitFor();
-    assert.equal(await shelf.getByRole("listitem").count(), 18);
+    await shelf.getByRole("heading", { name: "Try to break it" }).waitFor();
+    assert.equal(await shelf.getByRole("listitem").count(), 15);
     await person.picture(`shelf-${form}`);
     await page.getByRole("searchbox").focus();
     await page.keyboard.type("unclean leader election");

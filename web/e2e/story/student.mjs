@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-const EXIT = /^(Next lesson|Finish)$/;
+const EXIT = /^(Next lesson|Go to the finale)$/;
 const TABS_MAX = 80;
 const STEP_TIMEOUT_MS = 180_000;
 const POLL_MS = 100;
@@ -44,6 +44,26 @@ export class Student {
       }
       if (control === this.exit) return;
       await this.press(control);
+    }
+  }
+
+  /** Takes a lesson that has an attack. @param {{ rule: string } | { choice: RegExp }} fix */
+  async breakAndFix(fix) {
+    await this.#pressInTurn("Show me", "Now fix it");
+    if ("rule" in fix) {
+      await this.page.getByRole("region", { name: "Write a rule" }).getByRole("textbox").fill(fix.rule);
+      await this.#pressInTurn("Check my rule", "Replay your attack");
+    } else await this.#pressInTurn(fix.choice);
+    await this.exit.waitFor({ timeout: STEP_TIMEOUT_MS });
+  }
+
+  /** @param {(string | RegExp)[]} names */
+  async #pressInTurn(...names) {
+    for (const name of names) {
+      await this.person.button(name).waitFor({ timeout: STEP_TIMEOUT_MS });
+      await this.page.locator("vsr-card article[aria-busy=false]").waitFor({ state: "attached" });
+      await this.press(this.person.button(name));
+      await this.person.stands();
     }
   }
 

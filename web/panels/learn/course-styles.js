@@ -21,6 +21,7 @@ export const courseStyles = css`
     text-underline-offset: 3px;
   }
   .lead {
+    text-wrap: pretty;
     margin-bottom: 4px;
     font-size: clamp(16px, 1.4vw, 20px);
   }
@@ -62,13 +63,13 @@ export const courseStyles = css`
   }
   .units {
     display: grid;
-    grid-template-columns: repeat(auto-fill, minmax(min(310px, 100%), 1fr));
+    grid-template-columns: repeat(4, minmax(0, 1fr));
     gap: clamp(10px, 2.1dvh, 19px);
   }
   section {
     display: flex;
     flex-direction: column;
-    padding: clamp(12px, 2dvh, 18px) 23px 4px;
+    padding: clamp(12px, 2dvh, 18px) 20px 12px;
     border: 1px solid var(--rule);
     border-radius: 14px;
     background: var(--sheet);
@@ -78,18 +79,28 @@ export const courseStyles = css`
     font-size: 22px;
   }
   ol {
-    flex: 1;
-    margin: 8px 0 4px;
-    padding: 0 0 8px;
-    border-bottom: 1px solid var(--rule);
+    margin: 10px 0 0;
+    padding: 0;
     list-style: none;
   }
-  section button {
+  li {
+    min-height: clamp(36px, 6dvh, 54px);
+  }
+  .recap {
+    margin: -4px 0 4px 38px;
+    font-size: 14px;
+    line-height: 1.3;
+    overflow-wrap: anywhere;
+  }
+  code {
+    font-size: 13px;
+  }
+  li button {
     display: flex;
     gap: 10px;
     align-items: center;
     width: calc(100% + 18px);
-    min-height: clamp(32px, 4.3dvh, 38px);
+    min-height: 32px;
     margin-inline: -9px;
     padding: 1px 8px;
     text-align: left;
@@ -97,7 +108,7 @@ export const courseStyles = css`
   }
   li button.quiet {
     color: var(--ink);
-    font-size: 18px;
+    font-size: 17px;
     line-height: 1.2;
   }
   .mark {
@@ -128,19 +139,71 @@ export const courseStyles = css`
     stroke: currentColor;
     stroke-width: 1.8;
   }
-  .challenge b {
-    margin-left: auto;
+  .half {
+    grid-column: span 2;
+    gap: 4px;
+  }
+  .half > p:not(.progress), .ending :is(a, .link) {
+    color: var(--ink);
+    font-size: 16px;
+  }
+  .ending {
+    border-color: var(--quorum);
+  }
+  .finale .progress {
+    margin-top: auto;
+    padding-top: 2px;
+  }
+  h3 small {
+    margin-left: 8px;
+    color: var(--soft);
+    font: 400 14px var(--sans);
+  }
+  .extras {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: baseline;
+    margin-inline: -7px;
+    color: var(--soft);
+  }
+  .extras > span {
+    padding-inline: 7px 2px;
+  }
+  .extras button.quiet {
+    min-height: 28px;
+    padding: 0 6px;
+    color: var(--ink);
+    text-decoration: underline var(--rule);
+    text-underline-offset: 3px;
+  }
+  b {
+    display: inline-block;
     color: var(--quorum);
     font-weight: 600;
     white-space: nowrap;
   }
   @media (pointer: coarse) {
-    section button {
+    section button, li button, .extras button.quiet {
       min-height: 42px;
+    }
+    .recap {
+      margin-top: -8px;
+      pointer-events: none;
+    }
+  }
+  @media (width < 1080px) {
+    .units {
+      grid-template-columns: repeat(2, minmax(0, 1fr));
+    }
+    .half {
+      grid-column: auto;
+    }
+    li {
+      min-height: 40px;
     }
   }
   @media (width < 720px) {
-    .top {
+    .top, .units {
       grid-template-columns: minmax(0, 1fr);
     }
     .continue {

@@ -1,34 +1,20 @@
-/** The course: its units, the visitor's progress, Continue and the ending. */
+/** The course page, which is also its recap: the units, the visitor's progress and rules, Continue and the ending. */
 
 import { html, nothing } from "lit";
 import { counted } from "../../pure/format.js";
-import { CHALLENGES, isAtEnd, LESSONS, lessonNumber, lessonTitle, UNITS } from "../../pure/story/course.js";
-import { lessonToContinue } from "../../pure/story/progress.js";
+import { RULE_NAMES } from "../../pure/rule/exercise.js";
+import { CHALLENGES, DEEPER, FINALE_ID, LESSONS, lessonTitle, UNITS } from "../../pure/story/course.js";
+import { isDone, lessonToContinue } from "../../pure/story/progress.js";
+import { requestPersistence } from "../../state/course/persist.js";
 import { savedProgress } from "../../state/course/saved-progress.js";
-import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import { courseStyles } from "./course-styles.js";
+import { LESSON_TEXTS, UNIT_TEXTS } from "./course-texts.js";
 import { ProgressControls } from "./progress-controls.js";
 
 /** @import { Progress } from "../../pure/story/progress.js" */
-/** @import { State } from "../panel.js" */
 
-/** The title, summary and challenge of each of `UNITS`. They are here because the first visit does not need them. */
-const UNIT_TEXTS = [
-  ["Break it", "What a cluster survives.", "Two primaries at once"],
-  ["Change the primary", "You decide for a replica.", "Make R2 the primary"],
-  ["Late and lost messages", "What to ignore, and what to remember.", "Read stale data"],
-  ["Disks", "What a restart can trust.", "Lose “hi”"],
-  ["The simulator", "How one number replays everything.", "Plant a bug"],
-  ["Apache Iggy’s bugs", "Three real ones, from a message broker.", "Iggy’s repair loop"],
-];
 const CHECK = html`<svg viewBox="0 0 12 12" role="img" aria-label="Done:"><path d="m2 6.5 2.8 2.8L10 3" /></svg>`;
-
-/** @param {Readonly<State>} state @returns {boolean} whether the visitor comes from the end of the last lesson */
-export function isAfterLastLesson(state) {
-  const { caption } = state.story;
-  return lessonNumber(branchOf(state)?.telling) === LESSONS.length && caption !== null && isAtEnd(caption);
-}
 
 export class CoursePage extends Panel {
   /** @override */
@@ -36,9 +22,14 @@ export class CoursePage extends Panel {
 
   #controls = new ProgressControls(this);
 
-  /** @override @param {Readonly<State>} state */
-  watched(state) {
-    return [this.app.places.lastStory?.title, isAfterLastLesson(state)];
+  /** @override */
+  watched() {
+    return [this.app.places.lastStory?.title];
+  }
+
+  /** An earlier release saved progress without asking. @override */
+  firstUpdated() {
+    if (savedProgress.read().size > 0) requestPersistence();
   }
 
   /** @override */
@@ -51,42 +42,50 @@ export class CoursePage extends Panel {
   render() {
     const progress = savedProgress.read();
     const next = lessonToContinue(progress, this.app.places.lastStory?.id);
-    const done = LESSONS.filter((id) => progress.has(id)).length;
-    const hasEnding = !next || (done > 0 && isAfterLastLesson(this.state));
+    const done = LESSONS.filter((id) => isDone(progress, id)).length;
+    const hasEnding = progress.has(FINALE_ID);
     return html`<div class="top">
-        <div class="intro">${hasEnding ? this.#ending(progress, LESSONS.length - done) : introduction()}</div>
+        <div class="intro">${hasEnding ? farewell(LESSONS.length - done) : introduction()}</div>
         <div class="continue">
-          ${this.#mainButton(next, done)}
+          ${this.#mainButton(next ?? (hasEnding ? undefined : FINALE_ID), progress.size > 0)}
           <p class="progress"><span class="num">${done} of ${LESSONS.length} done</span>${this.#controls.buttons()}</p>
           ${this.#otherStory()}
         </div>
       </div>
       ${this.#controls.messages()}
-      <div class="units">${UNITS.map((_, index) => this.#unit(index, progress, next))}</div>`;
+      <div class="units">
+        ${hasEnding ? this.#ending() : nothing} ${UNITS.map((_, index) => this.#unit(index, progress, next))}
+        ${this.#finale(hasEnding)} ${this.#deeper(progress)}
+      </div>`;
   }
 
-  /** @param {Progress} progress @param {number} left the number of unfinished lessons */
-  #ending(progress, left) {
-    const { places, store } = this.app;
-    const unsolved = CHALLENGES.filter((id) => !progress.has(id)).length;
-    const remaining = [left && counted(left, "lesson"), unsolved && counted(unsolved, "challenge")].filter(Boolean);
-    return html`<h2>${left > 0 ? "That was the last lesson" : "You finished the course"}</h2>
-      <p class="lead">Each rule prevents a failure, and a simulator finds the rule that you forgot.</p>
-      <p>
-        ${remaining.length > 0 ? `You have ${remaining.join(" and ")} left.` : "You solved every challenge, too."}
-        You can also <button class="link" @click=${() => places.go("bugs")}>fuzz for bugs</button>,
-        <button class="link" @click=${() => store.route.openEditor({ kind: "new" })}>write a lesson</button>, or
-        <a href="docs/library.html" target="_blank">run the simulator from Rust</a>.
-      </p>`;
+  #ending() {
+    const { audience, store } = this.app;
+    const write = () => store.route.openEditor({ kind: "new" });
+    return html`<section class="half ending" aria-label="VSR in three sentences">
+        <h3>VSR in three sentences</h3>
+        <p>The primary numbers each request once, and replies when a quorum has it on disk.</p>
+        <p>If it falls silent, the next replica in turn collects a quorum’s logs, and keeps the latest.</p>
+        <p>Any two quorums share a replica, so that log has every acknowledged write.</p>
+      </section>
+      <section class="half ending" aria-label="What next">
+        <h3>What next</h3>
+        <p><button class="link" @click=${() => audience.plantBug()}>Plant another bug</button>, and fuzz for it.</p>
+        <p><button class="link" @click=${write}>Write a lesson</button> for your own post or class.</p>
+        <p>
+          Read <a href="docs/protocol.html" target="_blank">the whole protocol</a>, or
+          <a href="docs/library.html" target="_blank">run the simulator from Rust</a>.
+        </p>
+      </section>`;
   }
 
-  /** @param {string | undefined} next @param {number} done */
-  #mainButton(next, done) {
+  /** @param {string | undefined} next @param {boolean} hasBegun */
+  #mainButton(next, hasBegun) {
     const { places, course } = this.app;
     if (!next) return html`<button class="main" @click=${() => places.go("free")}>Break your own cluster</button>`;
     const isOpen = places.lastStory?.id === next && !this.#controls.wasReset;
     const open = () => (isOpen ? places.resume("learn") : course.open(next));
-    const verb = isOpen || done > 0 ? "Continue" : "Start";
+    const verb = isOpen || hasBegun ? "Continue" : "Start";
     return html`<button class="main" @click=${open}>${verb}: ${this.#titleOf(next)}</button>`;
   }
 
@@ -101,41 +100,75 @@ export class CoursePage extends Panel {
 
   /** @param {number} index @param {Progress} progress @param {string | undefined} next */
   #unit(index, progress, next) {
-    const { lessons, challenge } = UNITS[index];
-    const [title, summary, challengeTitle] = UNIT_TEXTS[index];
-    const moves = progress.get(challenge);
-    const score = html`<b class="num">${CHECK} ${moves ? counted(moves, "move") : "Found"}</b>`;
+    const [title, summary] = UNIT_TEXTS[index];
     return html`<section aria-label=${title}>
       <h3>${title}</h3>
       <p>${summary}</p>
-      <ol>${lessons.map((id) => this.#lesson(id, progress.has(id), id === next))}</ol>
-      <button class="quiet challenge" @click=${() => this.app.course.open(challenge)}>
-        Challenge: ${challengeTitle} ${moves === undefined ? nothing : score}
-      </button>
+      <ol>${UNITS[index].map((id) => this.#lesson(id, isDone(progress, id), id === next))}</ol>
     </section>`;
   }
 
-  /** @param {string} id @param {boolean} isDone @param {boolean} isNext */
-  #lesson(id, isDone, isNext) {
+  /** @param {string} id @param {boolean} isFinished @param {boolean} isNext */
+  #lesson(id, isFinished, isNext) {
+    const { recap, rule = "" } = LESSON_TEXTS[id] ?? {};
+    const own = savedProgress.rules()[rule];
+    const learnt = own ? html`<code title="Your rule" translate="no">${own}</code>` : recap;
     return html`<li>
       <button class="quiet" aria-current=${isNext ? "step" : nothing} @click=${() => this.app.course.open(id)}>
-        <span class="mark num ${isDone ? "done" : ""}">${isDone ? CHECK : LESSONS.indexOf(id) + 1}</span>
+        <span class="mark num ${isFinished ? "done" : ""}">${isFinished ? CHECK : LESSONS.indexOf(id) + 1}</span>
         ${this.#titleOf(id)}
       </button>
+      ${isFinished ? html`<p class="recap">${learnt}</p>` : nothing}
     </li>`;
+  }
+
+  /** @param {boolean} hasPassed */
+  #finale(hasPassed) {
+    const written = `${Object.keys(savedProgress.rules()).length} of ${RULE_NAMES.length} rules written`;
+    return html`<section class="half finale" aria-label="Finale">
+      <h3>Finale: your protocol</h3>
+      <p>Your three rules together, against 1,000 seeds.<br />Then share the URL, and dare someone to break it.</p>
+      <p class="progress">
+        <button @click=${() => this.app.course.open(FINALE_ID)}>Open the finale</button>
+        ${hasPassed ? html`<b>${CHECK} Passed</b>` : html`<span class="num">${written}</span>`}
+      </p>
+    </section>`;
+  }
+
+  /** @param {Progress} progress */
+  #deeper(progress) {
+    const button = (/** @type {string} */ id) => {
+      const moves = progress.get(id);
+      const result = html`<b class="num">${CHECK} ${moves ? counted(moves, "move") : ""}</b>`;
+      return html`<button class="quiet" @click=${() => this.app.course.open(id)}>
+        ${this.#titleOf(id)} ${moves === undefined ? nothing : result}
+      </button>`;
+    };
+    return html`<section class="half" aria-label="Go deeper">
+      <h3>Go deeper <small>Optional</small></h3>
+      <div class="extras">${DEEPER.map(button)}</div>
+      <div class="extras" role="group" aria-label="Challenges"><span>Challenges:</span>${CHALLENGES.map(button)}</div>
+    </section>`;
   }
 
   /** @param {string} id */
   #titleOf(id) {
     const story = this.state.story.stories.find(({ name }) => name === id);
-    return story ? lessonTitle(story) : id;
+    return LESSON_TEXTS[id]?.title ?? (story ? lessonTitle(story) : id);
   }
 }
 
 function introduction() {
   return html`<h2>Learn consensus by breaking it</h2>
-    <p class="lead">${LESSONS.length} short lessons. Each one runs the real Rust code in this tab.</p>
+    <p class="lead">${LESSONS.length} short lessons. Each runs the real Rust code in this tab.</p>
     <p>Viewstamped Replication (VSR) is a consensus protocol like Raft, used by the message broker Apache Iggy.</p>`;
+}
+
+/** @param {number} left the number of unfinished lessons */
+function farewell(left) {
+  return html`<h2>${left > 0 ? "Your protocol passed" : "You finished the course"}</h2>
+    <p class="lead">Each rule prevents a failure, and a simulator finds the rule that you forgot.</p>
+    ${left > 0 ? html`<p>You have ${counted(left, "lesson")} left.</p>` : nothing}`;
 }
 
 customElements.define("vsr-course", CoursePage);

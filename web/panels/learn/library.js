@@ -6,14 +6,14 @@ import { pictureOf } from "../../pure/share/picture.js";
 import { readStill } from "../../pure/share/still-code.js";
 import { lessonNumber, lessonTitle } from "../../pure/story/course.js";
 import { StorySearch } from "../../pure/story/search.js";
-import { sectionsOf } from "../../pure/story/topics.js";
+import { isListed, sectionsOf } from "../../pure/story/topics.js";
 import { withSource } from "../../pure/story/url.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import "../editor/authoring.js";
 import { openReady } from "../bugs/open-ready.js";
 import { sourceLinks } from "../story/sources.js";
-import { isAfterLastLesson } from "./course.js";
+import "./course.js";
 import { libraryStyles } from "./styles.js";
 
 /** @import { Telling } from "../../pure/types.js" */
@@ -68,7 +68,6 @@ export class Library extends Panel {
 
   /** @override */
   firstUpdated() {
-    if (isAfterLastLesson(this.state)) place.scrollTop = 0;
     const isAtCourse = place.view === "stories" && place.scrollTop === 0;
     if (isAtCourse) /** @type {HTMLElement} */ (this.renderRoot.querySelector("vsr-course")).focus();
     if (isAtCourse || isTouch()) return;
@@ -110,7 +109,7 @@ export class Library extends Panel {
     };
     return html`<div class="shortcuts">
       <button class="quiet" @click=${() => this.app.course.open("from-raft")}>I know Raft</button>
-      ${toggle("topics", "All stories")} ${toggle("articles", "Two articles")} ${toggle("write", "Write your own")}
+      ${toggle("topics", "All stories")} ${toggle("articles", "Articles")} ${toggle("write", "Write your own")}
     </div>`;
   }
 
@@ -183,7 +182,7 @@ export class Library extends Panel {
     if (this.#download !== "done") return html`<p class="lazy" aria-busy="true">Loading the story library…</p>`;
     const sections = sectionsOf(this.#stories);
     const challengesIndex = sections.length;
-    sections.push({ ...CHALLENGES, stories: this.#challenges }, { title: "Experiments", stories: EXPERIMENTS });
+    sections.push({ ...CHALLENGES, stories: this.#challenges.filter(isListed) }, { title: "Experiments", stories: EXPERIMENTS });
     const shown = place.view === "challenges" ? challengesIndex : place.section;
     const { title, description, stories } = sections[shown];
     const choose = (/** @type {number} */ index) => {

@@ -3,20 +3,24 @@
 import { html, nothing } from "lit";
 import { publicUrl } from "../../browser/public-address.js";
 import { FRONT_PAGE } from "../../browser/site.js";
+import { RULE_NAMES } from "../../pure/rule/exercise.js";
 import { decodeProgress, encodeProgress } from "../../pure/story/progress.js";
 import { savedProgress } from "../../state/course/saved-progress.js";
 import { messageOf } from "../../state/errors.js";
 import { UrlCopier } from "../story/url-copier.js";
 
-/** @import { Progress } from "../../pure/story/progress.js" */
+/** @import { Progress, Rules } from "../../pure/story/progress.js" */
 /** @import { Panel } from "../panel.js" */
 
 const NOT_SAVED = "This browser is not saving your progress, so a reload loses it. Copy the progress URL to keep it.";
 
+/** @param {string} name */
+const ruleKey = (name) => `progress-${name}`;
+
 export class ProgressControls {
   #host;
   #copier;
-  /** What Undo restores. @type {Progress | null} */
+  /** What Undo restores. @type {{ results: Progress, rules: Rules } | null} */
   #removed = null;
   #importError = "";
   #render = () => this.#host.requestUpdate();
@@ -57,13 +61,14 @@ export class ProgressControls {
   }
 
   #resetOrUndo() {
-    if (this.#removed) savedProgress.merge(this.#removed);
-    this.#removed = this.#removed ? null : savedProgress.reset();
+    if (this.#removed) savedProgress.merge(this.#removed.results, this.#removed.rules);
+    this.#removed = this.#removed ? null : { rules: savedProgress.rules(), results: savedProgress.reset() };
     this.#copier.clear();
   }
 
   #copy() {
     const url = new URL(`${FRONT_PAGE}?view=stories&progress=${encodeProgress(savedProgress.read())}`, location.href);
+    for (const [name, text] of Object.entries(savedProgress.rules())) url.searchParams.set(ruleKey(name), text);
     return this.#copier.copy(publicUrl(url.href), "URL copied. Open it on another device to add your progress there.");
   }
 
@@ -71,11 +76,12 @@ export class ProgressControls {
     const url = new URL(location.href);
     const code = url.searchParams.get("progress");
     if (code === null) return;
+    const rules = RULE_NAMES.map((name) => [name, url.searchParams.get(ruleKey(name))]).filter(([, text]) => text);
     // Left in the address, it would undo a reset at the next reload, and be part of every share URL.
-    url.searchParams.delete("progress");
+    for (const key of ["progress", ...RULE_NAMES.map(ruleKey)]) url.searchParams.delete(key);
     try {
       history.replaceState(history.state, "", url);
-      savedProgress.merge(decodeProgress(code));
+      savedProgress.merge(decodeProgress(code), { ...Object.fromEntries(rules), ...savedProgress.rules() });
       this.#host.app.store.notices.notify("The progress in this URL was added to yours.", "good");
     } catch (error) {
       this.#importError = `${messageOf(error)} Your progress here is unchanged.`;

@@ -4,7 +4,7 @@ import { css } from "lit";
 
 export const libraryStyles = css`
   :host {
-    padding: clamp(16px, 12dvh - 66px, 44px) max(14px, 3%, 50% - 590px) 12px;
+    padding: clamp(16px, 12dvh - 66px, 44px) max(14px, 3%, 50% - 640px) 12px;
     overflow: hidden auto;
   }
   .reference {

@@ -3,7 +3,7 @@
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { PLACES } from "../../pure/routes.js";
-import { LESSONS, lessonNumber, lessonTitle, UNITS } from "../../pure/story/course.js";
+import { DEEPER, FINALE_ID, isInCourse, LESSONS, lessonNumber, UNITS } from "../../pure/story/course.js";
 import { DARE_ID } from "../../pure/story/library.js";
 import { hasUnseenEnding } from "./seen-endings.js";
 
@@ -14,26 +14,33 @@ import { hasUnseenEnding } from "./seen-endings.js";
 const OTHER_PLACES = /** @type {const} */ (["free", "bugs"]);
 
 /** @param {Telling | null | undefined} story */
-export const isLesson = (story) => !isEmbed && lessonNumber(story) > 0;
+export const isLesson = (story) => !isEmbed && isInCourse(story);
 
 /** @param {Telling} story @param {{ number: number, prediction: string }} card */
 export function kicker(story, { number, prediction }) {
-  const detail = prediction ? `You predicted: ${prediction}` : lessonTitle(story);
+  const lesson = lessonNumber(story);
+  const parts = [lesson > 0 ? `Lesson ${lesson} of ${LESSONS.length}` : "Go deeper"];
+  if (prediction) parts.push(`You predicted: ${prediction}`);
+  // This is the front page, and a phone's header has no room for the site's name.
+  else if (lesson === 1) parts.push("VSR consensus");
   // The cover has the title as its headline.
-  return html`<span>Lesson ${lessonNumber(story)} of ${LESSONS.length}${number > 0 ? ` · ${detail}` : ""}</span>`;
+  else if (number > 0) parts.push(story.title);
+  return html`<span>${parts.join(" · ")}</span>`;
 }
 
 /** @param {App} app @param {Telling} story @returns {CardButton[]} where the lesson's end leads */
-export function lessonExits({ course }, story) {
-  const number = lessonNumber(story);
-  const next = LESSONS.at(number);
-  const unit = UNITS.find(({ lessons }) => lessons.at(-1) === story.name);
+export function lessonExits({ course, audience }, story) {
+  const order = lessonNumber(story) > 0 ? [...LESSONS, FINALE_ID] : DEEPER;
+  const next = order.at(order.indexOf(story.name ?? "") + 1);
   const exit = (/** @type {string} */ label, id = next) => ({ label, work: () => course.moveOn(id) });
+  const onward = next ? exit(next === FINALE_ID ? "Go to the finale" : "Next lesson") : exit("Back to the course");
+  if (story.broken && !story.isBrokenRun) {
+    return [{ label: "Now see it break", work: () => audience.breakIt(), isMain: true }, onward];
+  }
   return [
     // Until both endings are seen, the decision's panel has the main button.
-    { ...exit(next ? "Next lesson" : "Finish"), isMain: !hasUnseenEnding(story) },
-    ...(number === 1 ? [exit("Try to lose it", DARE_ID)] : []),
-    ...(unit ? [exit("Try a challenge", unit.challenge)] : []),
+    { ...onward, isMain: !hasUnseenEnding(story) },
+    ...(lessonNumber(story) === 1 ? [exit("Try to lose it", DARE_ID)] : []),
   ];
 }
 
@@ -43,7 +50,7 @@ export function lessonExits({ course }, story) {
  * @param {App} [app] without it, the buttons only reserve their room
  */
 export function placeButtons(story, app) {
-  if (isEmbed || story.name !== UNITS[0].lessons.at(-1)) return nothing;
+  if (isEmbed || story.name !== UNITS[0].at(-1)) return nothing;
   const buttons = OTHER_PLACES.map((place) => {
     const { label } = PLACES[place];
     if (!app) return html`<button data-text=${label}></button>`;

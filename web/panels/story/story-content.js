@@ -17,6 +17,7 @@ import { InputControl, inputRoom } from "./card-input.js";
 import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
 import { isLesson, kicker, lessonExits, placeButtons } from "./lesson.js";
 import { proseOf } from "./prose.js";
+import { hasUnseenEnding } from "./seen-endings.js";
 import { sourceLinks } from "./sources.js";
 
 /** @import { StoryAnswer, Telling } from "../../pure/types.js" */
@@ -156,8 +157,11 @@ export class StoryContent extends CardSource {
     const breakIt = hasRules && !isLesson(story) ? [{ label: "Break it", work: () => audience.breakIt() }] : [];
     const compare = { label: "Show side by side", hint: "With and without the rule", work: () => this.app.beside.openRules(), isMain: true };
     const broke = withMain(beside ? [mend, ...next] : [compare, mend, ...next]);
+    const closing = [...breakIt, ...next, again];
+    const hasMainElsewhere = step === "end" && story && hasUnseenEnding(story);
+    const usualEnd = hasMainElsewhere ? closing : withMain(closing);
     /** @type {CardButton[]} */
-    const endButtons = this.#afterBug() ?? (story?.isBrokenRun ? broke : withMain([...breakIt, ...next, again]));
+    const endButtons = this.#afterBug() ?? (story?.isBrokenRun ? broke : usualEnd);
     const isQuizOpen = answers.length > 0 && chosen === null;
     if (isWaiting && isReplay)
       return withMain([

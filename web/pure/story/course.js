@@ -1,18 +1,40 @@
-/** The order of the course's lessons and challenges, and when a lesson is over. The lessons are ordinary stories. */
+/**
+ * The order of the course's lessons, and when one is over. They are ordinary stories and challenges.
+ * Saved progress and progress URLs contain their ids.
+ */
 
-export const PLANT_ID = "plant-a-bug";
-
-/** Saved progress and progress URLs contain these ids. */
 export const UNITS = [
-  { lessons: ["rescue", "split-it", "clog-it"], challenge: "two-primaries" },
-  { lessons: ["when-to-reply", "what-to-report", "two-logs"], challenge: "choose-primary" },
-  { lessons: ["late-prepare", "retried-payment", "quick-read"], challenge: "stale-read" },
-  { lessons: ["when-to-ack", "pull-the-plug", "unreadable-entry"], challenge: "lose-hi" },
-  { lessons: ["one-seed", "mid-await", "sleeping-shard"], challenge: PLANT_ID },
-  { lessons: ["same-length", "endless-view-change", "rolling-restart"], challenge: "repair-loop" },
+  ["rescue", "split-it", "clog-it"],
+  ["one-write", "view-change-lesson", "restart-lesson"],
+  ["fix-commit", "fix-retry", "fix-read", "fix-fsync", "fix-log"],
+  ["your-seed", "fuzz-it", "seed-144", "rolling-bug"],
 ];
-export const LESSONS = UNITS.flatMap(({ lessons }) => lessons);
-export const CHALLENGES = UNITS.map(({ challenge }) => challenge);
+export const LESSONS = UNITS.flat();
+export const FINALE_ID = "finale";
+/** The optional lessons of “Go deeper”. */
+export const DEEPER = ["what-to-report", "late-prepare", "pull-the-plug", "unreadable-entry", "m13", "mid-await", "sleeping-shard", "endless-view-change"];
+/** Those whose best score the course page shows. */
+export const CHALLENGES = ["lose-hi", "two-primaries", "choose-primary", "repair-loop"];
+/**
+ * What an earlier release's course had, and the lesson that inherits its progress.
+ * @type {Record<string, string>}
+ */
+export const SUCCESSORS = {
+  "when-to-reply": "fix-commit",
+  "retried-payment": "fix-retry",
+  "quick-read": "fix-read",
+  "stale-read": "fix-read",
+  "when-to-ack": "fix-fsync",
+  "two-logs": "fix-log",
+  "one-seed": "your-seed",
+  "plant-a-bug": "fuzz-it",
+  "same-length": "seed-144",
+  "rolling-restart": "rolling-bug",
+};
+export const COURSE_IDS = [...LESSONS, FINALE_ID, ...DEEPER, ...CHALLENGES, ...Object.keys(SUCCESSORS)];
+
+/** @param {{ name: string | null } | null | undefined} story @returns {boolean} whether it is any kind of lesson */
+export const isInCourse = (story) => [...LESSONS, ...DEEPER].includes(story?.name ?? "");
 
 /** @param {{ name: string | null } | null | undefined} story @returns {number} from 1; 0 if it is not a lesson */
 export const lessonNumber = (story) => LESSONS.indexOf(story?.name ?? "") + 1;

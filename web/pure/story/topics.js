@@ -1,11 +1,12 @@
 /** The reference of all stories by topic. It leaves out the lessons, and the stories that others replace. */
 
-import { lessonNumber } from "./course.js";
+import { isInCourse, SUCCESSORS } from "./course.js";
 
 /** @import { StoryEntry } from "../types.js" */
 
 /** The lesson or story that takes each story's place in the lists and the search. @type {Record<string, string>} */
 export const REPLACED_BY = {
+  ...SUCCESSORS,
   opening: "rescue",
   survive: "rescue",
   m01: "when-to-reply",
@@ -25,6 +26,9 @@ export const REPLACED_BY = {
   iggy4433: "rolling-restart",
   raft: "from-raft",
   m21: "paper-bug",
+  "duplicate-write": "fix-retry",
+  "lost-write": "fix-fsync",
+  dare: "lose-hi",
 };
 
 /** The first sections. A story's `Topic:` line names its own. */
@@ -54,7 +58,13 @@ export const COLLECTIONS = [
 const LEVELS = ["beginner", "intermediate", "advanced"];
 
 /** @param {StoryEntry} story @returns {string | undefined} the id of the lesson or story that replaces it */
-export const replacementOf = ({ name }) => REPLACED_BY[name ?? ""];
+export function replacementOf({ name }) {
+  const next = REPLACED_BY[name ?? ""];
+  return REPLACED_BY[next] ?? next;
+}
+
+/** @param {StoryEntry} story or challenge */
+export const isListed = (story) => !isInCourse(story) && !replacementOf(story);
 
 /** Sorts the easiest first. @param {StoryEntry} a @param {StoryEntry} b */
 export function byLevel(a, b) {
@@ -67,7 +77,7 @@ export function byLevel(a, b) {
  * @returns {{ title: string, description?: string, stories: Story[] }[]} the non-empty sections, in display order
  */
 export function sectionsOf(stories) {
-  const listed = stories.filter((story) => lessonNumber(story) === 0 && !replacementOf(story));
+  const listed = stories.filter(isListed);
   const collections = COLLECTIONS.map(({ ids, ...heading }) => ({
     ...heading,
     stories: ids.flatMap((id) => listed.find(({ name }) => name === id) ?? []),

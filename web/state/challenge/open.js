@@ -1,6 +1,7 @@
 /** Prepares a challenge for the page: finds a built-in one, has the engine check it, and picks the tick to open at. */
 
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
+import { isListed } from "../../pure/story/topics.js";
 import { builtInChallenges } from "../../sim/stories.js";
 import { findFix, lessonError } from "./lesson-setup.js";
 import { judge, Referee } from "./referee.js";
@@ -36,8 +37,8 @@ export async function prepareChallenge(story, link) {
   const fix = await findFix(story, link);
   // A fix is checked against the attack as it was.
   const terms = fix ? { ...judged.terms, tools: [] } : judged.terms;
-  const all = story.name ? (await builtInChallenges()).filter(({ lesson }) => !lesson) : [];
-  const next = all[all.findIndex(({ name }) => name === story.name) + 1] ?? null;
+  const all = story.name ? await builtInChallenges() : [];
+  const next = all.slice(all.findIndex(({ name }) => name === story.name) + 1).find(isListed) ?? null;
   return {
     story: { ...story, challenge: { ...terms, idle, fix, next, makeReferee: (store) => new Referee(store) } },
     link: Number(valueIn(link, "at")) > 0 ? link : mergeLink(link, { at: idle.start, hash: null }),

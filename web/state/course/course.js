@@ -1,7 +1,8 @@
 /** Opens the course's lessons and challenges, and records those that the visitor finishes. */
 
 import { onDemand } from "../../pure/on-demand.js";
-import { CHALLENGES, isAtEnd, LESSONS, PLANT_ID } from "../../pure/story/course.js";
+import { COURSE_IDS, FINALE_ID, isAtEnd } from "../../pure/story/course.js";
+import { lessonResult, openFinale } from "../challenge/lesson-result.js";
 import { messageOf } from "../errors.js";
 import { branchOf } from "../store.js";
 
@@ -9,20 +10,19 @@ import { branchOf } from "../store.js";
 /** @import { State, Store } from "../store.js" */
 /** @import { StoryNavigation } from "../story/navigation.js" */
 
-/**
- * @param {State} state
- * @returns {{ id: string, isDone: boolean, moves: number } | null} the lesson or challenge on screen
- */
+/** @typedef {{ id: string, isDone: boolean, moves: number, rule?: { name: string, text: string } | null }} Task */
+
+/** @param {State} state @returns {Task | null} the lesson or challenge on screen */
 function taskOf(state) {
-  const { route, jobs, run } = state;
+  const { route, run } = state;
   const { caption, ruling, isJudging } = state.story;
-  if (route.screen === "bugs" && route.task === "bug") {
-    return { id: PLANT_ID, isDone: Boolean(jobs.plantedSweep?.found.length), moves: 0 };
-  }
-  const id = branchOf(state)?.telling?.name ?? "";
+  const result = lessonResult(state);
+  const id = result?.id ?? branchOf(state)?.telling?.name ?? "";
+  if (!COURSE_IDS.includes(id)) return null;
+  if (result) return { ...result, moves: 0 };
   if (route.screen !== "guided" || !caption) return null;
-  if (LESSONS.includes(id)) return { id, isDone: isAtEnd(caption), moves: 0 };
-  if (!CHALLENGES.includes(id) || !ruling || isJudging) return null;
+  if (caption.step !== "challenge") return { id, isDone: isAtEnd(caption), moves: 0 };
+  if (!ruling || isJudging) return null;
   const moves = ruling.spent.findLast(([tick]) => tick <= ruling.tick)?.[1] ?? 0;
   return { id, isDone: ruling.outcome === "solved" && ruling.tick <= run.shown.tick, moves };
 }
@@ -33,7 +33,7 @@ export class Course {
   #places;
   /** The task that the visitor has worked on. A URL of its end, or of a friend's solution, must not count. */
   #attempted = "";
-  #hasOpenedPlant = false;
+  #hasOpenedFinale = false;
 
   /** @param {Store} store @param {StoryNavigation} audience @param {Places} places */
   constructor(store, audience, places) {
@@ -44,7 +44,7 @@ export class Course {
 
   /** Whether Find bugs should lead back to the course. Every visit opens the first lesson, so that does not count. */
   get isInProgress() {
-    return this.#hasOpenedPlant || LESSONS.indexOf(this.#places.lastStory?.id ?? "") > 0;
+    return this.#hasOpenedFinale || COURSE_IDS.indexOf(this.#places.lastStory?.id ?? "") > 0;
   }
 
   /** Starts recording, which an embed never does. @returns {() => void} stops it */
@@ -52,7 +52,7 @@ export class Course {
     return this.#store.subscribe((state) => {
       const task = taskOf(state);
       if (!task) return;
-      if (task.isDone && task.id === this.#attempted) void this.#record(task.id, task.moves);
+      if (task.isDone && task.id === this.#attempted) void this.#record(task);
       if (task.isDone || task.id !== this.#attempted) this.#attempted = "";
     });
   }
@@ -68,13 +68,14 @@ export class Course {
     this.#store.route.showView("stories");
   }
 
-  /** @param {string} id of a built-in story, or of a unit's challenge */
+  /** @param {string} id of a built-in story or challenge, or of the finale */
   async open(id) {
     const story = this.#store.state.story.stories.find(({ name }) => name === id);
-    this.#hasOpenedPlant = id === PLANT_ID;
-    if (this.#hasOpenedPlant) this.#attempted = id;
-    if (story) await this.#audience.open(story);
-    else if (id === PLANT_ID) this.#audience.plantBug();
+    this.#hasOpenedFinale = id === FINALE_ID;
+    if (story) {
+      await this.#audience.open(story);
+      this.#audience.waitForReader();
+    } else if (id === FINALE_ID) openFinale(this.#store, (await this.#saved())?.rules() ?? {});
     else await this.#audience.openChallenge(id);
   }
 
@@ -84,18 +85,22 @@ export class Course {
    */
   async moveOn(id) {
     const task = taskOf(this.#store.state);
-    if (task?.isDone) await this.#record(task.id, task.moves);
+    if (task?.isDone) await this.#record(task);
     if (id) await this.open(id);
     else this.show();
   }
 
-  /** @param {string} id @param {number} moves */
-  async #record(id, moves) {
+  /** @param {Task} task */
+  async #record({ id, moves, rule }) {
+    (await this.#saved())?.merge([[id, moves]], rule ? { [rule.name]: rule.text } : {});
+  }
+
+  async #saved() {
     try {
-      const { savedProgress } = await onDemand("your progress", () => import("./saved-progress.js"));
-      savedProgress.merge([[id, moves]]);
+      return (await onDemand("your progress", () => import("./saved-progress.js"))).savedProgress;
     } catch (error) {
       this.#store.notices.notify(messageOf(error), "warn");
+      return null;
     }
   }
 }

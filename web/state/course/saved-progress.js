@@ -3,17 +3,23 @@
  * never overwrite each other's lessons, damage costs one result, and the keys of other versions are left alone.
  */
 
-import { COURSE_IDS, parseMoves } from "../../pure/story/progress.js";
+import { RULE_NAMES } from "../../pure/rule/exercise.js";
+import { COURSE_IDS } from "../../pure/story/course.js";
+import { parseMoves } from "../../pure/story/progress.js";
+import { requestPersistence } from "./persist.js";
+import { KEY_PREFIX } from "./progress-keys.js";
 
-/** @import { Progress } from "../../pure/story/progress.js" */
+/** @import { Progress, Rules } from "../../pure/story/progress.js" */
 
-const KEY_PREFIX = "vsr-course-1:";
+const RULE_PREFIX = `${KEY_PREFIX}rule:`;
 
 /** Dispatches `change` after every change made in this tab. */
 export class SavedProgress extends EventTarget {
   #storage;
   /** @type {Progress} */
   #unsaved = new Map();
+  /** @type {Map<string, string>} */
+  #unsavedRules = new Map();
 
   /** @param {() => Storage} storage throws if it is blocked */
   constructor(storage) {
@@ -22,7 +28,7 @@ export class SavedProgress extends EventTarget {
   }
 
   get isSaved() {
-    return this.#unsaved.size === 0;
+    return this.#unsaved.size + this.#unsavedRules.size === 0;
   }
 
   /** @returns {Progress} */
@@ -31,22 +37,42 @@ export class SavedProgress extends EventTarget {
     return new Map(done.map((id) => [id, this.#best(id)]));
   }
 
-  /** Keeps the better score of each, and retries what could not be saved. @param {Iterable<[string, number]>} results */
-  merge(results) {
+  /** @returns {Rules} */
+  rules() {
+    const entries = RULE_NAMES.map((name) => {
+      return [name, this.#unsavedRules.get(name) ?? this.#attempt((storage) => storage.getItem(RULE_PREFIX + name))];
+    });
+    return Object.fromEntries(entries.filter(([, text]) => text));
+  }
+
+  /**
+   * Keeps the better score of each, and retries what could not be saved.
+   * @param {Iterable<[string, number]>} results
+   * @param {Rules} rules these replace the stored ones
+   */
+  merge(results, rules = {}) {
+    for (const [name, text] of Object.entries(rules)) this.#unsavedRules.set(name, text);
     for (const [id, moves] of results) if (moves < this.#best(id)) this.#unsaved.set(id, moves);
     this.#attempt((storage) => {
       for (const id of this.#unsaved.keys()) {
         storage.setItem(KEY_PREFIX + id, String(this.#best(id)));
         this.#unsaved.delete(id);
+        requestPersistence();
+      }
+      for (const [name, text] of this.#unsavedRules) {
+        storage.setItem(RULE_PREFIX + name, text);
+        this.#unsavedRules.delete(name);
       }
     });
     this.dispatchEvent(new Event("change"));
   }
 
-  /** @returns {Progress} what was removed */
+  /** Also removes the rules. @returns {Progress} the results that were removed */
   reset() {
     const removed = this.read();
     this.#unsaved.clear();
+    this.#unsavedRules.clear();
+    for (const name of RULE_NAMES) this.#attempt((storage) => storage.removeItem(RULE_PREFIX + name));
     for (const id of COURSE_IDS) this.#attempt((storage) => storage.removeItem(KEY_PREFIX + id));
     this.dispatchEvent(new Event("change"));
     return removed;

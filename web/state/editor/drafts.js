@@ -4,6 +4,7 @@
  */
 
 import { isMinorLoss, leastNeeded, removedLength } from "../../pure/editor/versions.js";
+import { requestPersistence } from "../course/persist.js";
 import { DRAFT_PREFIX } from "./draft-keys.js";
 
 /** @typedef {{ id: string, text: string, savedAt: number, epoch: number }} Draft a draft, or an earlier version of one */
@@ -172,6 +173,7 @@ export class Drafts {
     for (;;) {
       try {
         this.#storage().setItem(prefix + id, JSON.stringify(fields));
+        requestPersistence();
         return null;
       } catch (error) {
         if (!(error instanceof DOMException && error.name === "QuotaExceededError")) return "blocked";

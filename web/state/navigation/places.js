@@ -4,7 +4,7 @@ import { actsOf, runOf, valueIn } from "../../pure/link.js";
 import { freePlayLink } from "../../pure/new-run.js";
 import { FREE_PLAY_SEED, SCREENS, timelineView } from "../../pure/routes.js";
 import { plantedBugOf } from "../../pure/story/library.js";
-import { withSource } from "../../pure/story/url.js";
+import { splitChallenge, withSource } from "../../pure/story/url.js";
 import { branchOf, linkShown } from "../store.js";
 
 /** @import { Place, UrlView } from "../../pure/routes.js" */
@@ -66,8 +66,8 @@ export class Places {
 
   /** The story that Learn remembers. Only a built-in one has an id. */
   get lastStory() {
-    const { title, run } = this.#bookmarks.learn ?? {};
-    return title ? { title, id: valueIn(String(run), "story") } : null;
+    const { title, run, link } = this.#bookmarks.learn ?? {};
+    return title ? { title, id: splitChallenge(String(link)).id ?? valueIn(String(run), "story") } : null;
   }
 
   /** Within Learn, its button leads to the course. @param {Place} place */

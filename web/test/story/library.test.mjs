@@ -3,13 +3,14 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { LESSONS } from "../../pure/story/course.js";
+import { LESSON_TEXTS } from "../../panels/learn/course-texts.js";
+import { CHALLENGES, DEEPER, LESSONS } from "../../pure/story/course.js";
 import { parseSources } from "../../pure/story/sources.js";
 import { StorySearch } from "../../pure/story/search.js";
 import { SYNONYMS } from "../../pure/story/synonyms.js";
-import { COLLECTIONS, REPLACED_BY, sectionsOf, storyAfter } from "../../pure/story/topics.js";
+import { COLLECTIONS, isListed, REPLACED_BY, replacementOf, sectionsOf, storyAfter } from "../../pure/story/topics.js";
 import { dist } from "../../tools/server.mjs";
-import { builtInStories } from "../../tools/story-files.mjs";
+import { builtInChallenges, builtInStories } from "../../tools/story-files.mjs";
 
 // Older Node versions do not load a .js file in dist/ as a module.
 const glue = await import(`data:text/javascript;base64,${await readFile(`${dist}sim-wasm.js`, "base64")}`);
@@ -19,9 +20,10 @@ glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
 const stories = await builtInStories(dist);
 /** @type {import("../../pure/types.js").Frame} */
 const frame = new glue.Playground(glue.default_link()).frame();
-const search = new StorySearch(stories, frame);
+const challenges = await builtInChallenges(dist);
+const search = new StorySearch([...stories, ...challenges.filter(({ name }) => LESSONS.includes(name))], frame);
 const find = (/** @type {string} */ query) => search.find(query).stories.map(({ name }) => name);
-const listedAs = (id) => REPLACED_BY[id] ?? id;
+const listedAs = (id) => replacementOf({ name: id }) ?? id;
 const realBugs = sectionsOf(stories).find(({ title }) => title === "Real bugs").stories;
 
 /** Story id → queries that must rank it in the top three. The relevance judgements are model-labelled. */
@@ -70,7 +72,7 @@ test("common terms rank a relevant story in the top three", () => {
 
 test("the number of Iggy's pull request finds the story of its test first", () => {
   for (const query of ["4433", "#4433", "iggy#4433", "PR 4433", "https://github.com/apache/iggy/pull/4433"])
-    assert.equal(find(query)[0], "rolling-restart", query);
+    assert.equal(find(query)[0], listedAs("rolling-restart"), query);
 });
 
 test("case, hyphens, plurals and zero padding do not change the results", () => {
@@ -101,8 +103,11 @@ test("unknown words give no results, or results marked as partial", () => {
 
 test("every story is a lesson, is replaced, or is listed once, and Next story follows the list", () => {
   const listed = sectionsOf(stories).flatMap((section) => section.stories.map(({ name }) => name));
-  assert.deepEqual([...LESSONS, ...Object.keys(REPLACED_BY), ...listed].sort(), stories.map(({ name }) => name).sort());
-  assert.ok(Object.values(REPLACED_BY).every((id) => [...LESSONS, ...listed].includes(id)));
+  const all = [...stories, ...challenges].map(({ name }) => name);
+  const shown = [...LESSONS, ...DEEPER, ...listed, ...challenges.filter(isListed).map(({ name }) => name)];
+  const replaced = Object.keys(REPLACED_BY).filter((id) => id !== "plant-a-bug");
+  assert.deepEqual([...shown, ...replaced].sort(), all.sort());
+  assert.ok([...replaced.map(listedAs), ...CHALLENGES].every((id) => shown.includes(id)));
   const collected = COLLECTIONS.flatMap(({ ids }) => ids);
   assert.deepEqual(listed.slice(-collected.length), collected);
   assert.ok(realBugs.every(({ sources }) => /Iggy|TigerBeetle/.test(sources.join())));
@@ -143,4 +148,11 @@ test("sources are read in the usual spellings, and only HTTP(S) URLs become link
     parseSources("[x](javascript:alert(1))").map((source) => source.url),
     [null],
   );
+});
+
+test("the course page has a recap of every lesson, and the title of each that is a challenge", () => {
+  for (const id of LESSONS) {
+    assert.ok(LESSON_TEXTS[id].recap, id);
+    assert.equal(LESSON_TEXTS[id].title, challenges.find(({ name }) => name === id)?.title, id);
+  }
 });

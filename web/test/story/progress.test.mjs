@@ -2,8 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { LESSONS } from "../../pure/story/course.js";
-import { COURSE_IDS, decodeProgress, encodeProgress, lessonToContinue } from "../../pure/story/progress.js";
+import { CHALLENGES, COURSE_IDS, DEEPER, LESSONS, UNITS } from "../../pure/story/course.js";
+import { decodeProgress, encodeProgress, isDone, lessonToContinue } from "../../pure/story/progress.js";
 import { SavedProgress } from "../../state/course/saved-progress.js";
 
 const progressOf = (results) => new Map(Object.entries(results));
@@ -68,6 +68,39 @@ test("Continue goes on from where the visitor is, and then to the lessons that w
   assert.equal(lessonToContinue(done([]), null), LESSONS[0]);
   assert.equal(lessonToContinue(done([]), LESSONS[5]), LESSONS[5]);
   assert.equal(lessonToContinue(done([LESSONS[5]]), LESSONS[0]), LESSONS[6]);
-  assert.equal(lessonToContinue(done([LESSONS[0], LESSONS[17]]), "a5"), LESSONS[1]);
+  assert.equal(lessonToContinue(done([LESSONS[0], LESSONS.at(-1)]), "a5"), LESSONS[1]);
   assert.equal(lessonToContinue(done(LESSONS), null), undefined);
+});
+
+/** The whole course of 18 lessons and six challenges, as its release wrote it. */
+const RELEASED = [
+  "1.rescue.split-it.clog-it.when-to-reply.what-to-report.two-logs.late-prepare.retried-payment.quick-read.when-to-ack",
+  "pull-the-plug.unreadable-entry.one-seed.mid-await.sleeping-shard.same-length.endless-view-change.rolling-restart",
+  "two-primaries_1.choose-primary_4.stale-read_3.lose-hi_5.plant-a-bug.repair-loop_7.24",
+].join(".");
+
+test("released progress opens whole, from a URL and from storage, and counts for the lessons that replace it", () => {
+  const released = decodeProgress(RELEASED);
+  const storage = new FakeStorage([...released].map(([id, moves]) => [`vsr-course-1:${id}`, `${moves}`]));
+  const progress = new SavedProgress(() => storage).read();
+  assert.deepEqual([progress.size, progress], [24, released]);
+  const shown = [...LESSONS, ...DEEPER, ...CHALLENGES];
+  const left = shown.filter((id) => !isDone(progress, id));
+  assert.deepEqual(left, [...UNITS[1], "m13"]);
+  for (const old of released.keys()) assert.equal(shown.filter((id) => isDone(done([old]), id)).length, 1, old);
+  assert.equal(lessonToContinue(done([...released.keys()].slice(0, 8)), "rescue"), UNITS[1][0]);
+});
+
+test("the visitor's latest rules are kept, also while storage is full, until a reset", () => {
+  const storage = new FakeStorage();
+  const saved = new SavedProgress(() => storage);
+  saved.merge([], { commit: "acks > 1", log: "log.view" });
+  storage.isFull = true;
+  saved.merge([], { commit: "2 * acks > replicas" });
+  assert.deepEqual([saved.rules(), saved.isSaved], [{ commit: "2 * acks > replicas", log: "log.view" }, false]);
+  storage.isFull = false;
+  saved.merge([]);
+  assert.deepEqual(new SavedProgress(() => storage).rules(), saved.rules());
+  saved.reset();
+  assert.deepEqual([saved.rules(), storage.size], [{}, 0]);
 });
