@@ -173,10 +173,16 @@ function* play(sim, { group, story, asked, isDetailed, picture }, to, detours) {
   let previous = store.state.playback.milestone;
   /** Whether the clip is about to end on a view's first commit, which a closing status line would only repeat. */
   const endsOnCommit = () => !isDetailed && previous?.kind === "first-commit" && to - previous.row.tick <= CLOSING_TICKS && frame.diagnosis.cause === null;
+  /** Between two cards, the words are those of the one that the motion leads to, as on the page. */
+  const upcoming = () => {
+    const next = cardsAt(ticks, frame.tick).before + 1;
+    const hasOwnWords = isFlowing || stops.includes(frame.tick) || asked?.ticks?.some((tick) => tick <= frame.tick);
+    return !hasOwnWords && ticks[next] <= to ? captionsAt(next)[0] : undefined;
+  };
   const current = (milestone = store.state.playback.milestone) => {
     previous = milestone ?? previous;
     const shown = endsOnCommit() ? previous : milestone;
-    const narration = frame.tick <= narratedUntil ? card : undefined;
+    const narration = frame.tick <= narratedUntil ? (upcoming() ?? card) : undefined;
     return faultCaption(shown) ?? narration ?? statusCaption(frame, shown, !isDetailed);
   };
   /** @param {number} ms @param {Caption} [caption] @returns {Shot} */

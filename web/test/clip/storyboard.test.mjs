@@ -128,13 +128,14 @@ test("a slow machine gets the same shots", async (context) => {
   assert.deepEqual(await plan(), quick);
 });
 
-test("the longest story fits into a clip, with every card at its tick and no other caption but its quiz's answer", async () => {
-  const { telling, ticks, starts } = await wholeStory("iggy4433");
+test("the longest story fits into a clip, with every card up to its tick and no other caption but its quiz's answer", async () => {
+  const { telling, ticks, starts, shots } = await wholeStory("iggy4433");
+  const ends = byCaption(shots).map((group) => group.at(-1));
   const answer = starts.findIndex(({ caption }) => caption.title === "Answer");
   assert.match(starts[answer - 1].caption.text, /\n\(A\)\sAt op 5.* \(B\)\sAt op 1/);
   assert.match(starts[answer].caption.text, /^\(B\)\sAt op 1, the first not executed$/);
   assert.deepEqual(
-    starts.filter((_, index) => index !== answer).map(({ frame, caption }) => [frame.tick, caption.title]),
+    ends.filter((_, index) => index !== answer).map(({ frame, caption }) => [frame.tick, caption.title]),
     cardsOf(telling).map(({ title }, index) => [ticks[index], title]),
   );
 });
@@ -166,14 +167,14 @@ test("a clip answers a card in the middle of a story, and goes on without that a
 });
 
 test("a card's shots have the picture that it asks for", async () => {
-  const logsAt = ({ starts }, title) => starts.find(({ caption }) => caption.title.startsWith(title)).logs;
+  const logsAt = ({ shots }, title) => shots.findLast(({ caption }) => caption.title.startsWith(title)).logs;
   const raft = await wholeStory("raft");
   assert.equal(logsAt(raft, "Difference 1"), null, "the drawing has the logs");
   const words = logsPicture(logsAt(raft, "Difference 4"), FORM).replace(/(<.*?>)+/g, "|");
   assert.match(words, /nack\|R1.*abstain.*nack\|R3.*New log.*\|waiting\|/);
   const iggy = await wholeStory("iggy4433");
   assert.match(logsPicture(logsAt(iggy, "R0 fetches"), FORM), />op 4<.*>op 5</);
-  assert.ok((await wholeStory("a24")).starts.some(({ logs }) => logs?.disks?.length === 3));
+  assert.ok((await wholeStory("a24")).shots.some(({ logs }) => logs?.disks?.length === 3));
 });
 
 test("a clip has the chosen picture, and each level of the timeline up to the shot's tick", async () => {

@@ -97,6 +97,7 @@ test("a clip shows each card's picture", async () => {
   const { ticks, texts } = await play(telling);
   const run = { link: telling.link, group: null, story: { telling, ticks, quietUntil: 0 } };
   const { shots } = await storyboardOf(run, { from: ticks[1], to: ticks.at(-1) }, always);
-  const shown = telling.cards.map(({ title }) => shots.find(({ caption }) => caption.title === title).picture?.text);
+  const atCards = shots.filter(({ frame }) => ticks.includes(frame.tick));
+  const shown = telling.cards.map(({ title }) => atCards.find(({ caption }) => caption.title === title).picture?.text);
   assert.deepEqual(shown, texts.slice(1));
 });
