@@ -127,7 +127,7 @@ export class CoursePage extends Panel {
     const written = `${Object.keys(savedProgress.rules()).length} of ${RULE_NAMES.length} rules written`;
     return html`<section class="half finale" aria-label="Finale">
       <h3>Finale: your protocol</h3>
-      <p>Your three rules together, against 1,000 seeds.<br />Then share the URL, and dare someone to break it.</p>
+      <p>Your three rules together, against 1,000 seeds. Then share the URL, and dare someone to break it.</p>
       <p class="progress">
         <button @click=${() => this.app.course.open(FINALE_ID)}>Open the finale</button>
         ${hasPassed ? html`<b>${CHECK} Passed</b>` : html`<span class="num">${written}</span>`}

@@ -184,7 +184,7 @@ export class StoryContent extends CardSource {
     const tryAgain = { label: "Try again", work: () => audience.comeBack() };
     const retry = choices.length > 0 ? [] : [tryAgain];
     if (step === "outcome" && !isFinished && story && isWalkthrough(questionAt(story, number))) {
-      if (choices.length > 0) return withMain([...choices, ...(outcome?.pauses ? back : [tryAgain])]);
+      if (choices.length > 0) return withMain(outcome?.pauses ? [...choices, ...back] : [tryAgain, ...choices]);
       if (isHeld) return withMain([{ label: "Next", work: goOn }, ...back]);
       if (ahead === "nothing") return withMain([...retry, ...back]);
     }
