@@ -24,7 +24,7 @@ const styles = css`
   }
   slot[name="title"] {
     grid-area: title;
-    margin-right: 14px;
+    margin-inline: 6px 10px;
   }
   slot[name="levels"] {
     grid-area: levels;

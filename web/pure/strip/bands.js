@@ -32,7 +32,7 @@ function textsOf({ links, word, label: sentence }, id) {
   if (own.length === 0) return [word || sentence];
   if (senders.some((lane) => receivers.includes(lane))) return [sentence, word || sentence];
   const [from, to] = [namesOf(senders), namesOf(receivers)];
-  return [sentence, `${from} → ${to}`, senders.includes(String(id)) ? `→ ${to}` : `${from} →`];
+  return [sentence, `${from} → ${to}`, senders.includes(String(id)) ? `to ${to}` : `from ${from}`];
 }
 
 /**
@@ -53,7 +53,10 @@ export function drawBands(bands, id, axis, row, covers) {
   // A short band has the least choice, so it is labelled first.
   for (const band of bands.toReversed()) {
     const { span } = band;
-    const worded = fitLabel(band.bar, taken, textsOf(span, id), size, ICON_ROOM + TEXT_PADDING);
+    // The tags of faults that began together stand in a row, which must not read as one after the other.
+    const prefix = tags.some((tag) => tag.span.from === span.from) ? "and " : "";
+    const texts = textsOf(span, id).map((text) => prefix + text);
+    const worded = fitLabel(band.bar, taken, texts, size, ICON_ROOM + TEXT_PADDING);
     const place = worded ?? fitLabel(band.bar, taken, [""], size, ICON_ROOM);
     if (!place) continue;
     const width = ICON_ROOM + (worded ? textWidth(place.text, size) + TEXT_PADDING : 0);
@@ -82,10 +85,11 @@ export function drawAsides(tags, bands, id, { x, from, until, colours }, covers)
   let markup = "";
   for (const { span, bar: tag } of tags.filter(({ bar }) => bar.right - bar.left < ICON_ROOM + 1)) {
     const { left, right } = bands.find((band) => band.span === span)?.bar ?? tag;
-    const places = textsOf(span, id).flatMap((text) => {
-      const width = textWidth(text, TEXT_SIZE) + TEXT_PADDING;
-      return [right, left - width - 1].map((start) => ({ ...tag, text, left: start, right: start + width }));
+    const after = textsOf(span, id).map((text) => {
+      return { ...tag, text, left: right, right: right + textWidth(text, TEXT_SIZE) + TEXT_PADDING };
     });
+    const before = after.map((it) => ({ ...it, left: left - (it.right - it.left), right: left }));
+    const places = [...after, ...before];
     const isFree = (/** @type {Bar} */ it) => taken.every((bar) => bar.right <= it.left || bar.left >= it.right);
     const place = places.find((it) => it.left >= x(from) && it.right <= x(until) && isFree(it));
     if (!place) continue;

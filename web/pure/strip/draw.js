@@ -237,7 +237,8 @@ function drawRow(strip, views, id, axis, row, covers) {
   const waits = strip.timeouts.filter(({ lane }) => (id === null ? lane.startsWith("c") : lane === String(id)));
   const inLane = bare.faults.filter(({ span }) => !row.hasTagRow || !isBand(span));
   const bars = [...primaries, ...changes, ...inLane].map(({ bar }) => bar);
-  const timeouts = drawTimeouts(waits, axis, row, [...bars, ...covers]);
+  const solid = primaries.filter(({ span }) => span.role === "primary").map(({ bar }) => bar);
+  const timeouts = drawTimeouts(waits, axis, row, [...bars, ...covers], solid);
   const lane = timeouts.labels.length > 0 ? drawLane(strip, id, axis, row, [...covers, ...timeouts.labels]) : bare;
   const targets = [
     ...[...primaries, ...changes].map(({ span, bar }) => entryTarget(roleEntry(span, views, axis.live), bar, axis)),

@@ -66,7 +66,10 @@ export function drawLane(strip, id, axis, row, covers = []) {
   const stack = [...[...named, ...downtimes].map(({ bar }) => bar), ...covers];
   const { colours } = axis;
   const drawn = named.map((role, index) => {
-    return (isPrimary(role.span) ? drawPrimary : drawViewChange)(role, stack.slice(index + 1), colours);
+    const above = stack.slice(index + 1);
+    if (isPrimary(role.span)) return drawPrimary(role, above, colours);
+    const isAbandoned = changes[index + 1]?.span.from === role.span.until;
+    return drawViewChange(role, isAbandoned, above, colours);
   });
   const markup = [
     ...lines.map(({ span, bar }) => roleMark(span.role, bar, colours.views[hueIndex(span.view)], colours)),
@@ -143,12 +146,20 @@ function drawPrimary({ span, bar }, covers, colours) {
   return { markup: tight ? mark + crown((tight.left + tight.right) / 2, bar.y, ink) : mark, essential: bar };
 }
 
-/** @param {Lane["roles"][number]} change @param {Bar[]} covers @param {Colours} colours @returns {DrawnRole} */
-function drawViewChange({ span, bar }, covers, colours) {
+/**
+ * @param {Lane["roles"][number]} change
+ * @param {boolean} isAbandoned whether the replica went straight on to the next view change
+ * @param {Bar[]} covers
+ * @param {Colours} colours
+ * @returns {DrawnRole}
+ */
+function drawViewChange({ span, bar }, isAbandoned, covers, colours) {
   const hue = colours.views[hueIndex(span.view)];
   const size = Math.min(12, bar.height - 1);
   const mark = roleMark(span.role, bar, hue, colours);
-  const place = fitLabel(bar, covers, [`changing to ${span.name}`, `to ${span.name}`], size, 2 * VIEW_CHANGE_WIDTH_MIN);
+  const failed = [`failed change to ${span.name}`, `${span.name} failed`, "failed"];
+  const texts = isAbandoned ? failed : [`changing to ${span.name}`, `to ${span.name}`];
+  const place = fitLabel(bar, covers, texts, size, 2 * VIEW_CHANGE_WIDTH_MIN);
   if (!place) return { markup: mark, essential: bar };
   const left = place.left + VIEW_CHANGE_WIDTH_MIN;
   const plate = { ...bar, left, right: left + textWidth(place.text, size) + 2, height: bar.height - 2 };

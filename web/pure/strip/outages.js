@@ -81,5 +81,6 @@ function labelsOf({ title, who, length, ticks, until }) {
   const tenths = Math.round(ticks / 10);
   const compact = [`${(tenths / 10).toFixed(1)}s`, `${Math.round(tenths / 10)}s`];
   const lengths = until === null ? [`${length} so far`, length] : [length, ...compact];
-  return [title, ...(who ? lengths.map((each) => `${who}: ${each}`) : []), ...lengths];
+  const named = who ? [`no reply, ${lengths[0]}`, ...lengths].map((each) => `${who}: ${each}`) : [];
+  return [title, ...named, ...lengths];
 }

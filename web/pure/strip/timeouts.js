@@ -61,9 +61,10 @@ export function distinctTimeouts({ timeouts, faults }, axis) {
  * @param {Axis} axis
  * @param {Row} row
  * @param {Bar[]} bars what else is on the lane
+ * @param {Bar[]} solid the bars of a primary, which a plate would seem to interrupt
  * @returns {Part & { arrows: string, labels: Bar[] }} the arrows go under the lane, and the markup over it
  */
-export function drawTimeouts(waits, axis, row, bars) {
+export function drawTimeouts(waits, axis, row, bars, solid) {
   const { colours } = axis;
   const size = Math.min(12.5, row.height - 1);
   const covers = bars.map((bar) => ({ ...bar, right: Math.min(bar.right, bar.left + BAR_LABEL_WIDTH) }));
@@ -85,8 +86,9 @@ export function drawTimeouts(waits, axis, row, bars) {
     part.labels.push(plate);
     part.targets.push(targetOf(plate, { kind: "wait", wait }, sentence, span));
     part.arrows += drawArrow(wait, bar, axis);
-    part.markup += box(plate, { fill: colours.sheet, stroke: colours.rule, rx: row.height / 2 });
-    part.markup += label(centre, row.y, place.text, size, colours.ink, { "text-anchor": "middle" });
+    const isOnBar = solid.some(({ left, right }) => left <= plate.left && right >= plate.right);
+    if (!isOnBar) part.markup += box(plate, { fill: colours.sheet, stroke: colours.rule, rx: row.height / 2 });
+    part.markup += label(centre, row.y, place.text, size, isOnBar ? colours.on : colours.ink, { "text-anchor": "middle" });
   }
   return part;
 }

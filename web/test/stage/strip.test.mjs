@@ -75,6 +75,12 @@ test("a one-way fault says its direction on a replica's lane, however brief it i
   }
 });
 
+test("a view change whose primary is cut off is marked as failed, once the next has begun", () => {
+  const labelsAt = (tick) => labelsOf(draw(stripOf("replicas=5&act=100.cut.01-234", tick), 1300)).join();
+  assert.match(labelsAt(1000), /changing to view 1/);
+  assert.match(labelsAt(1500), /failed change to view 1/);
+});
+
 test("nine replicas fit a low window", () => {
   assert.ok(draw(stripOf(`replicas=9&${FAILOVER}`, 1000), 820, 145).height <= 145);
 });
