@@ -2441,7 +2441,6 @@ export type RuleInfo = {
   /** The names of its scripted cases. */
   cases: Array<string>,
   seeds: number,
-  length_max: number,
 };
 
 export type RuleInput = {

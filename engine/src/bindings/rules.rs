@@ -5,7 +5,7 @@ use serde::Serialize;
 use crate::error::InputError;
 use crate::fuzz::rule_check::{case_names, default_seeds};
 pub use crate::scenario::written::WrittenRule;
-use crate::scenario::written::{CHARACTERS_MAX, parse};
+use crate::scenario::written::parse;
 use crate::trace::labels::capitalised;
 use crate::vsr::mutation::Mutation;
 use crate::vsr::written::RuleName;
@@ -34,7 +34,6 @@ pub struct RuleInfo {
     /// The names of its scripted cases.
     cases: Vec<&'static str>,
     seeds: u32,
-    length_max: usize,
 }
 
 #[derive(Serialize)]
@@ -77,7 +76,7 @@ const NEW_REQUEST: Exercise = Exercise {
     note: "A client’s numbers rise, and may skip. A retry keeps its number.",
     meanings: &[
         "the number that the client gave this request",
-        "the highest number executed for this client, or 0",
+        "the highest number executed in this session, or 0",
     ],
     symbols: "> >= == != < + - && || 0 1",
     mutations: &[Mutation::ExecuteDuplicates],
@@ -91,12 +90,12 @@ const NEW_REQUEST: Exercise = Exercise {
 
 const LOG: Exercise = Exercise {
     question: "Which log does a new primary take?",
-    note: "Later values break ties.",
+    note: "In (a, b), b breaks ties.",
     meanings: &[
         "how many ops it has",
-        "the last view that its replica saw start",
-        "the view of its last op: Raft’s term",
-        "how many ops it knows to be committed",
+        "the last view whose log it installed",
+        "its last op’s view: Raft’s lastLogTerm",
+        "its commit number; a restart can lower it",
     ],
     symbols: "( , ) + - *",
     mutations: &[
@@ -132,7 +131,6 @@ pub fn rule_catalog() -> Vec<RuleInfo> {
             answer: exercise.answer,
             cases: case_names(name),
             seeds: default_seeds(name),
-            length_max: CHARACTERS_MAX,
         }
     };
     RuleName::ALL

@@ -9,7 +9,7 @@ import { inputStyles } from "./input-styles.js";
 /** @import { Line } from "../../pure/rule/typing.js" */
 /** @import { ParsedRule, RuleInfo } from "../../pure/types.js" */
 
-/** Well above the engine's limit, so that a long rule gets its error, but a pasted book does not fill the URL. */
+/** The engine's limit, so that a pasted book does not fill the URL. */
 const TYPED_MAX = 1000;
 const EMPTY = { text: "", start: 0, end: 0 };
 

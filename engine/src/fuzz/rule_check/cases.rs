@@ -162,7 +162,7 @@ fn skipped_numbers() -> Vec<String> {
     ]
 }
 
-// The `log` rule. A tie goes to the lower replica, so each case has the log that must win on either side.
+// The `log` rule. A tie goes to the higher replica, so each case has the log that must win on either side.
 
 /// The primaries of three replicas step down in turn, until this view has started.
 fn in_view(view: u8) -> String {
@@ -209,11 +209,18 @@ fn logs_of_one_view() -> Vec<String> {
         script(3, 1, &actions)
     };
     // During a pause, a heartbeat tells the other backup of the commit.
-    let mut links: Vec<String> = [(1, 0, 0), (2, 0, 0), (1, 1, 0), (1, 0, 100), (1, 110, 0)]
-        .iter()
-        .map(variant)
-        .collect();
-    let both_uncommitted = "0.warm.1 a0.filter.0to1.Prepare.op6 a0.send.c0.fig a1.send.c1.plum";
+    let mut links: Vec<String> = [
+        (1, 0, 0),
+        (2, 0, 0),
+        (2, 1, 0),
+        (1, 0, 100),
+        (2, 0, 100),
+        (2, 110, 0),
+    ]
+    .iter()
+    .map(variant)
+    .collect();
+    let both_uncommitted = "0.warm.1 a0.filter.0to2.Prepare.op6 a0.send.c0.fig a1.send.c1.plum";
     links.push(script(
         3,
         2,

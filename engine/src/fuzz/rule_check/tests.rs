@@ -129,10 +129,10 @@ fn a_failure_shows_the_logs_and_what_the_rule_gave() {
     let summary = |row: &RuleRow| (row.reads[0].value, row.gives.clone(), row.is_chosen);
     assert_eq!(
         [summary(&rows[0]), summary(&rows[1])],
-        [(2, "0".into(), true), (3, "0".into(), false)]
+        [(3, "0".into(), false), (2, "0".into(), true)]
     );
-    let lost = rows[1].tiles[1].as_ref().unwrap();
-    assert!(rows[0].tiles[1].is_none() && lost.is_lost && lost.text.as_deref() == Some("plum"));
+    let lost = rows[0].tiles[1].as_ref().unwrap();
+    assert!(rows[1].tiles[1].is_none() && lost.is_lost && lost.text.as_deref() == Some("plum"));
 }
 
 #[test]
@@ -221,6 +221,17 @@ fn right_rules_decide_as_the_built_in_ones_do() {
         view_changes += written.totals().view_changes;
     }
     assert!(view_changes > 12);
+}
+
+#[test]
+fn the_starting_log_rule_breaks_a_tie_as_its_planted_bug_does() {
+    // R2's stale log is as long as that of R1, which has “plum”.
+    let attack = "v=1&clients=2&load=0&retry=100&heartbeat-wait=200&mutations=M06&do=a20.step-down.0\
+        _a0.expect-r1-primary_a20.step-down.1_a0.expect-r2-primary_a0.warm.1_a0.cut.2c1-01c0_a0.send.c1.pear\
+        _when-r0-primary.send.c0.plum_when-replied-c0-2.crash.0_a0.join.2-1_a0.expect-r1-primary";
+    assert!(simulate(attack, 3_000).check_invariants().is_err());
+    let found = failure(check(&rules("log", "len"), Some(attack), None)).unwrap();
+    assert_eq!(found.stage, RuleStage::Attack);
 }
 
 #[test]

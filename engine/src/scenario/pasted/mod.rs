@@ -6,6 +6,7 @@ mod continuation;
 mod keys;
 mod messages;
 mod pairs;
+mod rules;
 mod scan;
 pub(super) mod unescape;
 
@@ -15,6 +16,7 @@ use super::run::Run;
 use crate::error::InputError;
 pub(super) use pairs::normalize_action_case;
 use pairs::{RepairedUrl, repair};
+pub(super) use rules::with_url_rules;
 use scan::{BYTES_MAX, UrlMatch, find_matches};
 pub use unescape::text_from_bytes;
 
@@ -54,7 +56,9 @@ fn best_candidate(text: &str) -> Result<Candidate, InputError> {
         let expected = format!("at most {TEXT_BYTES_MAX}");
         return Err(InputError::new("URL", found, expected));
     }
-    let text = unescape::unescape_all(&messages::with_hex_messages(text));
+    let text = messages::with_hex_messages(text);
+    // What does not parse as a rule may be prose after the URL.
+    let text = unescape::unescape_all(&with_url_rules(&text).unwrap_or(text));
     let text = join_listed_pairs(&text).unwrap_or(text);
     let matches = find_matches(&text).take(URLS_MAX);
     let mut candidates = Vec::from_iter(matches.map(|url_match| Candidate {

@@ -21,7 +21,7 @@ pub(super) enum Token {
 }
 
 /// The spellings besides those of [`Operator::TABLE`], separated by spaces.
-const SPELLINGS: [(Token, &str); 15] = [
+const SPELLINGS: [(Token, &str); 17] = [
     (Token::Operand(Term::Bool(true)), "true"),
     (Token::Operand(Term::Bool(false)), "false"),
     (Token::Not, "! not ¬"),
@@ -38,6 +38,8 @@ const SPELLINGS: [(Token, &str); 15] = [
     (Token::Operator(Operator::Subtract), "− –"),
     (Token::Operator(Operator::Multiply), "× ·"),
     (Token::Operator(Operator::Divide), "÷ //"),
+    (Token::Operator(Operator::Min), "math.min"),
+    (Token::Operator(Operator::Max), "math.max"),
 ];
 
 /// For each name, without underscores: the words that mean it, and those for which it is only suggested.
@@ -80,7 +82,7 @@ pub(super) type Spanned = (Token, Range<usize>);
 
 /// Returns the tokens with their ranges. The last one is [`Token::End`].
 pub(super) fn tokens(rule: RuleName, text: &str) -> Result<Vec<Spanned>, RuleError> {
-    let is_padding = |c: char| c.is_whitespace() || "`\u{200b}\u{feff}".contains(c);
+    let is_padding = |c: char| c.is_whitespace() || "`'\"‘’“”\u{200b}\u{feff}".contains(c);
     let lowercase = text.to_ascii_lowercase();
     let whole = lowercase.trim_end_matches(|c| is_padding(c) || ";.".contains(c));
     let mut rest = whole.trim_start_matches(is_padding);
@@ -169,6 +171,15 @@ fn number(text: &str, start: usize) -> Result<(Term, usize), RuleError> {
             "a whole number: write a half as x / 2",
         ));
     }
+    // It would be read as a tuple.
+    if rest.starts_with(",000") {
+        let comma = start + length;
+        return Err(RuleError::new(
+            comma..comma + 1,
+            "a comma within a number",
+            "only digits, such as 1000",
+        ));
+    }
     let number = text[..length].replace('_', "").parse::<u64>().ok();
     match number.and_then(|it| i64::try_from(it).ok()) {
         Some(number) => Ok((Term::Number(number), length)),
@@ -181,12 +192,21 @@ fn number(text: &str, start: usize) -> Result<(Term, usize), RuleError> {
 }
 
 fn name(rule: RuleName, text: &str, start: usize) -> Result<(Term, usize), RuleError> {
+    if let Some(rest) = strip_token(text.trim_start_matches("math."), "ceil") {
+        let range = start..start + text.len() - rest.len();
+        return Err(RuleError::new(
+            range,
+            "there is no ceil",
+            "(x + 1) / 2, which is half of x rounded up",
+        ));
+    }
     // A phone's keyboard adds a space after a dot.
     let field = text.strip_prefix("log.").map_or(text, str::trim_start);
     let rest = &field[word_at(field).len()..];
     let rest = rest
         .strip_prefix("()")
         .or(rest.strip_prefix("(log)"))
+        .or(strip_token(rest, ".number"))
         .unwrap_or(rest);
     let length = text.len() - rest.len();
     let word = word_at(field).replace('_', "");

@@ -3,7 +3,7 @@
 use super::parse;
 use crate::bindings::rules::{ParsedRule, parse_rule};
 use crate::prng::{Purpose, Rng};
-use crate::scenario::{Run, decode, encode, find_link};
+use crate::scenario::{ParsedStory, Run, decode, encode, find_link};
 use crate::vsr::written::RuleName;
 use crate::vsr::written::expression::{ArithmeticError, Expression, Value};
 
@@ -240,6 +240,8 @@ fn common_spellings_are_accepted() {
         ("log", "view, len;", "(log.view, log.length)"),
         ("log", "`[Log. View, log.len(),]`", "(log.view, log.length)"),
         ("log", "log_view, then len(log)", "(log.view, log.length)"),
+        ("log", "“Math.max(view, 1)”", "max(log.view, 1)"),
+        ("new-request", "request.number > last", "request > last"),
         ("log", "(lastOpView)", "log.last_op_view"),
         (
             "log",
@@ -297,6 +299,13 @@ fn errors_mark_their_place_and_suggest_a_name() {
         ("log", "(view, len«»", "not closed", Some(")")),
         ("log", "view «len»", "a comma", None),
         ("log", "«view > 1»", "rank the log", None),
+        ("log", "view * 1«,»000 + len", "only digits", None),
+        (
+            "commit",
+            "acks >= «Math.ceil»(replicas / 2)",
+            "rounded up",
+            None,
+        ),
         ("log", "«»", "missing", None),
         ("commit", "acks ≥ «n» / 2", "Did you mean", Some("replicas")),
         ("commit", "acks >= «quorum»", "acks, replicas", None),
@@ -350,6 +359,34 @@ fn length_and_depth_are_limited() {
         let error = parse(RuleName::Log, &text).unwrap_err();
         assert!(error.problem.expected.contains(limit), "{error:?}");
     }
+}
+
+#[test]
+fn a_rule_typed_into_a_url_or_a_story_is_read_whole() {
+    let story = |settings: &str| {
+        let text = format!("# T\n\nSettings: `{settings}`\n\n## One\n\n    1.warm.1\n\nText.\n");
+        ParsedStory::read(&text).unwrap()
+    };
+    for (pair, standard) in [
+        ("rule-log=view,length", "(log.view, log.length)"),
+        ("rule-log=(log.view, log.length)", "(log.view, log.length)"),
+        ("rule-commit=acks%20%3E%3D%202", "acks >= 2"),
+        (
+            "rule-commit=acks > 1 && replicas==3",
+            "acks > 1 && replicas == 3",
+        ),
+    ] {
+        for run in [
+            find_link(&format!("v=1&{pair}&seed=7")).unwrap().run,
+            find_link(&format!("v=1&seed=7&{pair}")).unwrap().run,
+            story(&format!("seed=7&{pair}")).run,
+            story(&format!("{pair}, seed=7")).run,
+        ] {
+            assert_eq!(run.written_rules()[0].text, standard);
+            assert_eq!(run.seed, 7, "{pair}");
+        }
+    }
+    assert!(!story("rule-log=view, lenght").problems.is_empty());
 }
 
 #[test]

@@ -218,10 +218,10 @@ fn mutated_rank(log: &DoViewChange, mutations: Mutations) -> Option<(View, Op)> 
     }
 }
 
-/// The index of the log that a written rule ranks highest. A tie goes to the first, that of the lowest replica.
+/// The index of the log that a written rule ranks highest. A tie goes to the last, as it does with M06 and M07.
 pub(crate) fn written_winner(rule: &Expression, logs: &[&DoViewChange]) -> Option<usize> {
     let rank = |&index: &usize| rule.evaluate(&log_values(logs[index])).ok();
-    (0..logs.len()).rev().max_by_key(rank)
+    (0..logs.len()).max_by_key(rank)
 }
 
 /// The DoViewChange messages being merged, and values derived from all of them.
