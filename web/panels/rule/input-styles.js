@@ -97,14 +97,14 @@ export const inputStyles = css`
     margin-top: 6px;
   }
   .symbols button {
-    flex: 1 0 max(26px, 9%);
+    flex: 0 0 max(26px, 9%);
     padding: 0;
     border-color: var(--edge);
     font: 14px var(--mono);
     font-variant-ligatures: none;
   }
   .symbols .word {
-    flex-basis: 46px;
+    flex: 1 0 46px;
     font-family: var(--sans);
   }
   @container (width < 660px) {
