@@ -29,6 +29,7 @@ const ATTACKS = {
   "fix-read": `${CUT_OFF}, from C1, Send, ${SKIP}, from C0, Read, ${SKIP}`,
   "fix-fsync": `Send, ${SKIP}, Crash, R0, Crash, R1, Crash, R2`,
   "fix-log": `Restart, R2, Partition, R2, Apply partition, ${SKIP}`,
+  "seed-144": `${CUT_OFF}, from C0, Send, from C1, Send, ${SKIP}, Heal, ${SKIP}`,
 };
 
 /** @param {Person} person @param {string} name */

@@ -75,13 +75,16 @@ test("an author's story has its slider in an embed and in the editor, also at a 
   const { link } = (await storyParser(dist)).read(markdown);
   const person = await Person.calm(site);
   const { page } = person;
-  for (const query of ["embed.html?autoplay=1", ""]) {
-    await page.goto(`${site.url}${query}#${link}&at=348&text=${await packStory(markdown)}`);
+  for (const query of ["embed.html", ""]) {
+    await page.goto(`${site.url}${query}#${link}&at=19&text=${await packStory(markdown)}`);
     if (query === "") {
       await person.stands();
       await person.menu("Edit this story");
       await page.locator("vsr-guided[preview]").waitFor();
       await page.locator(".cm-content").press("Control+End");
+    } else {
+      await person.button(/Play/).first().click();
+      await person.steps.press("End");
     }
     const slider = page.getByRole("slider", { name: "Downtime" });
     await slider.press("ArrowRight");

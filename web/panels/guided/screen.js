@@ -2,7 +2,7 @@
 
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
-import { cueAt, decisionAt } from "../../pure/story/playback.js";
+import { cueAt, decisionAt, isReaderLed } from "../../pure/story/playback.js";
 import { lessonOf, branchOf } from "../../state/store.js";
 import { cardExercise } from "../../state/story/exercise.js";
 import { attack, freePlay, timeline, writeRule } from "../shell/secondary.js";
@@ -57,9 +57,7 @@ export function guidedScreen(app, size, { picture, words, tabs, table, details, 
   </div>`;
   const panel = html`<div class="guided-decision">${freePlay(html`<vsr-decision .app=${app} size=${size}></vsr-decision>`)}</div>`;
   const decision = hasDecision(app.store.state) ? panel : goal;
-  const { alternatives, marked } = branchOf(app.store.state)?.telling ?? {};
-  const isReaderLed = alternatives?.length || marked?.some(({ button }) => button);
-  const decides = isOnSteps(caption) && isReaderLed ? "decides" : "";
+  const decides = isOnSteps(caption) && isReaderLed(branchOf(app.store.state)?.telling) ? "decides" : "";
   const editor = details ? null : cardEditor(app);
   const pictures = html`${picture}${table ?? nothing}${hasTimeline ? lanes : nothing}${details ?? decision}`;
   // The card comes first, so that its buttons are early tab stops.

@@ -394,7 +394,7 @@ export const guidedStyles = css`
   }
   /* The card and the decision's panel are the only narrators, and they leave room for one picture. */
   .decides :is(vsr-disabled-rules, .narrated),
-  .decides:has(.guided-decision) :is(vsr-narration, vsr-latest-requests),
+  .decides:has(.guided-decision, .guided-table) :is(vsr-narration, vsr-latest-requests),
   .decides:not(.with-details) .guided-picture:has(.guided-table) > :first-child {
     display: none;
   }

@@ -6,7 +6,7 @@
 import { deciderAt } from "../focus/card.js";
 import { isDownRole } from "../replica-state.js";
 import { NO_MARKS } from "../story/marks.js";
-import { decisionAt, subjectAt } from "../story/playback.js";
+import { decisionAt, isReaderLed, subjectAt } from "../story/playback.js";
 import { RANK, startsOf } from "./columns.js";
 import { NARROW } from "./layout.js";
 import { drawTile, GAP } from "./tiles.js";
@@ -26,7 +26,7 @@ export function focusOf(cue) {
   if (!cue) return {};
   const { story, card, subject } = cue;
   const { ops: named, nodes } = subject ?? subjectAt(story, card) ?? NO_MARKS;
-  return { named, nodes, you: deciderAt(story, decisionAt(story, card)), isBrief: Boolean(story.alternatives?.length) };
+  return { named, nodes, you: deciderAt(story, decisionAt(story, card)), isBrief: isReaderLed(story) };
 }
 
 /** @param {Grid} whole @param {LogsData} data @param {number} width @returns {Grid} */

@@ -102,6 +102,9 @@ export function markedAt(story, card) {
   return Object.assign({}, ...(story?.marked ?? []).filter((each) => each.card === card));
 }
 
+/** A story with a decision or a `Button:` shows one plain picture at a time. @param {Telling | null | undefined} story */
+export const isReaderLed = (story) => Boolean(story?.alternatives?.length || story?.marked?.some(({ button }) => button));
+
 /** @param {Telling | null | undefined} story @param {number} card */
 export const subjectAt = (story, card) => subjectIn(markedAt(story, card));
 

@@ -41,6 +41,7 @@ const EVIDENCE = {
   "Two replicas act as primary": (frame) => primaries(frame).length > 1,
   "A primary lacks an acknowledged write": (frame) => acked(frame).some((write) => primaries(frame).some((it) => !has(it, write))),
   "A read misses that write": ({ violations }) => violations.some(({ property }) => property === "I6"),
+  "Two replicas execute different writes as one op": ({ violations }) => violations.some(({ property }) => property === "I1"),
   "No disk has it": (frame) => acked(frame).some((write) => running(frame).every((it) => !has(it, write) || it.writes_pending > 0)),
   "The cluster forgets it": isLost,
   "R0 joins a view change": ({ replicas }) => replicas[0].view >= 2,
