@@ -59,7 +59,8 @@ export function columnsOf({ ops, kept, replicas, subject }, log) {
   const newestFirst = indexes.slice(0, indexes.findLastIndex(isUsed) + 1).reverse();
   const keptIndexes = kept.map((op) => ops.indexOf(op)).filter((index) => index >= 0);
   const hasWord = (/** @type {number} */ index) => replicas.some(({ cells }) => cells[index]?.request?.text);
-  const tileOp = subject?.op ?? kept[0] ?? ops[indexes.findLastIndex(hasWord)];
+  const hasDamage = (/** @type {number} */ index) => replicas.some(({ cells }) => cells[index]?.isDamaged);
+  const tileOp = subject?.op ?? kept[0] ?? ops[indexes.findLastIndex((index) => hasWord(index) || hasDamage(index))];
   const chosen = [];
   let room = log.width - log.gap;
   for (const index of new Set([...keptIndexes.slice(0, 1), ...newestFirst.slice(0, 1), ...keptIndexes, ...newestFirst])) {
