@@ -1,13 +1,25 @@
 /** Free play's headline: the situation now, in at most two clauses. The status line has the reasons and countdowns. */
 
+import { listText } from "./format.js";
+
 /** @import { WaitCause } from "./engine-types.js" */
 /** @import { Frame } from "./types.js" */
 
-/** @type {Record<WaitCause, (primary: string) => string>} */
+/** A longer list of replicas would not fit on the line. */
+const NAMES_MAX = 3;
+
+/** The other backups may still hear from it. @param {string} primary @param {number[]} waiting */
+function silenceText(primary, waiting) {
+  if (waiting.length === 0) return `The cluster is waiting for ${primary}.`;
+  const who = waiting.length > NAMES_MAX ? `${waiting.length} replicas` : listText(waiting.map((id) => `R${id}`));
+  return `${who} ${waiting.length === 1 ? "has" : "have"} stopped hearing from ${primary}.`;
+}
+
+/** @type {Record<WaitCause, (primary: string, involved: number[]) => string>} */
 const WAITS = {
   "no-quorum": () => "There is no quorum, so new writes must wait.",
   recovering: () => "The replicas are looking for a primary.",
-  "primary-silent": (primary) => `The backups have stopped hearing from ${primary}.`,
+  "primary-silent": silenceText,
   "view-change": (primary) => `The view is changing, with ${primary} as the next primary.`,
   "untrusted-replicas": () => "The view change needs more logs.",
   "undecided-op": () => "The view change can neither keep nor truncate an op.",
@@ -23,8 +35,8 @@ const WAITS = {
 };
 
 /** @param {Frame} frame */
-export function headlineOf({ diagnosis, violations, quorums }) {
-  const { cause, phase, quorum, stale_primaries: stale, may_miscount: mayMiscount } = diagnosis;
+export function headlineOf({ diagnosis, violations, quorums, lost_ops: lost }) {
+  const { cause, phase, quorum, stale_primaries: stale, involved } = diagnosis;
   const primary = `R${diagnosis.primary}`;
   if (violations.length > 0) return "The cluster has broken an invariant.";
   const hasQuorum = quorum.length >= quorums.replication;
@@ -33,8 +45,9 @@ export function headlineOf({ diagnosis, violations, quorums }) {
   }
   if (cause === "primary-silent" && phase === "votes") return `A vote to replace ${primary} has begun.`;
   if (cause === "primary-silent" && phase === "do-view-change") return `The view change is waiting for ${primary}.`;
-  if (cause !== null) return WAITS[cause](primary);
-  if (mayMiscount && !hasQuorum) return `${primary} is the primary, and commits without a quorum.`;
+  if (cause === "no-quorum" && lost > 0) return "Acknowledged data is lost, and there is no quorum.";
+  if (cause !== null) return WAITS[cause](primary, involved);
+  if (!hasQuorum) return `${primary} is the primary, and needs no quorum to commit.`;
   return `${primary} is the primary, and has a quorum.`;
 }
 

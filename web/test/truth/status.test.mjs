@@ -16,6 +16,7 @@ import { open } from "./runs.mjs";
 
 const LOST = "seed=9&load=0&act=50.lie.0_50.lie.1_50.lie.2_60.send.c0.pay_200.crash.0_200.crash.1_200.crash.2_210.restart.0_210.restart.1_210.restart.2";
 const TWO_DOWN = "load=1&act=100.crash.1_100.crash.2_1500.restart.1_1500.restart.2";
+const WIPED = "load=1&act=100.crash.0_100.crash.1_100.crash.2_101.wipe.0_101.wipe.1_101.wipe.2_110.heal";
 const HALTED = "story=spin&mutations=M72";
 const SHORT_TIMEOUT = "regions=3&region-latency=100&view-change-wait=3&act=500.crash.0_600.restart.0";
 const THREE_OF_SEVEN = "seed=5&replicas=7&act=51.cut.056-1234";
@@ -126,7 +127,11 @@ test("the headline gives the situation, and the status line is left out only whe
   for (const [link, tick, headline, isRepeated] of /** @type {const} */ ([
     ["load=1", 100, "R0 is the primary, and has a quorum.", true],
     ["load=1&act=50.crash.2", 400, "R0 is the primary, and has a quorum.", false],
-    ["load=1&act=50.crash.0", 200, "The backups have stopped hearing from R0.", false],
+    ["load=1&act=50.crash.0", 200, "R1 and R2 have stopped hearing from R0.", false],
+    ["replicas=5&act=50.cut.01-234", 200, "R2, R3 and R4 have stopped hearing from R0.", false],
+    ["replicas=9&act=50.crash.0", 200, "8 replicas have stopped hearing from R0.", false],
+    ["load=0&mutations=M01&act=50.cut.0-12", 200, "R0 is the primary, and needs no quorum to commit.", false],
+    [WIPED, 200, "Acknowledged data is lost, and there is no quorum.", false],
     ["load=1&act=50.cut.0-12", 800, "Two primaries, but only R1 has a quorum.", false],
     [TWO_DOWN, 1000, "There is no quorum, so new writes must wait.", false],
     ["story=unheard&mutations=M71", 700, "The cluster has broken an invariant.", false],
