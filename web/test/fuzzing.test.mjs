@@ -20,6 +20,13 @@ test("fuzzing keeps the cluster, its disabled rules and the user's actions", () 
   assert.equal(fuzzedRun("v=1&seed=211&story=a9", { ...cluster, mutations: [] }, "here"), "v=1&replicas=5&clients=2");
 });
 
+test("no kept action ends the chosen faults, or needs a story's regions", () => {
+  const acts = "9.crash.0_9.set.crash.0_9.profile.none_20.skew.1.500_30.settle";
+  assert.ok(fuzzedRun(`v=1&act=${acts}`, cluster, "storm").endsWith("act=9.crash.0_20.skew.1.500"));
+  assert.ok(fuzzedRun(`v=1&act=${acts}`, cluster, "here").endsWith(acts));
+  assert.ok(fuzzedRun("v=1&story=a9&act=5.fail-region.a_9.heal", cluster, "here").endsWith("act=9.heal"));
+});
+
 test("the fault phase outlasts the last action", () => {
   const lengths = ["v=1", "v=1&act=9.crash.0", "v=1&act=9.crash.0_5000.heal"].map((run) => faultPhaseTicks(run, 4000));
   assert.deepEqual(lengths, [4000, 4000, 6000]);

@@ -81,7 +81,8 @@ export class Fuzz extends Task {
 
   get #hasActions() {
     const branch = branchOf(this.state);
-    return Boolean(branch && keptActions(linkOf(branch, null)).length > 0) && !this.#isAnyCluster;
+    const { faults } = this.#form.values;
+    return Boolean(branch && keptActions(linkOf(branch, null), faults).length > 0) && !this.#isAnyCluster;
   }
 
   #keptText() {

@@ -24,8 +24,23 @@ const UNKEPT_VERBS = ["luck", "pick", "omit", "end-story", "mutate"];
 /** The fault phase goes on for at least this long after the last action, which is time for a failover. */
 const AFTERMATH_TICKS = 1000;
 
-/** @param {string} link @returns {string[]} the user's actions that every seed repeats */
-export const keptActions = (link) => actsOf(link).filter((act) => !UNKEPT_VERBS.includes(act.split(".")[1]));
+/** A change of the fault profile consists of these, in one tick. */
+const PROFILE_VERBS = ["profile", "set", "skew"];
+
+/** @param {string} act */
+const verbOf = (act) => act.split(".")[1];
+
+/** @param {string} link @param {string} faultMode @returns {string[]} the user's actions that every seed repeats */
+export function keptActions(link, faultMode) {
+  // A story's regions are not kept.
+  const unkept = valueIn(link, "story") === null ? UNKEPT_VERBS : [...UNKEPT_VERBS, "fail-region"];
+  const acts = actsOf(link).filter((act) => !unkept.includes(verbOf(act)));
+  if (faultMode !== "storm") return acts;
+  // Another profile, or quiescing, would end the faults that the user asked for.
+  const changes = acts.filter((act) => verbOf(act) === "profile").map(tickOf);
+  const isChange = (/** @type {string} */ act) => changes.includes(tickOf(act)) && PROFILE_VERBS.includes(verbOf(act));
+  return acts.filter((act) => verbOf(act) !== "settle" && !isChange(act));
+}
 
 /** @param {string} run @param {number} ticks as chosen @returns {number} a length that includes every action */
 export function faultPhaseTicks(run, ticks) {
@@ -47,7 +62,7 @@ export function fuzzedRun(link, { replicas, clients, mutations }, faultMode) {
   // A story's link implies its settings through the story id, so start from the defaults instead.
   const isStory = valueIn(link, "story") !== null;
   const run = isStory ? mergeLink("v=1", { replicas, clients }) : mergeLink(clusterOf(link), { seed: null });
-  const act = keptActions(link).join("_") || null;
+  const act = keptActions(link, faultMode).join("_") || null;
   return mergeLink(run, { ...(faultMode === "storm" ? HEAVY_FAULTS : {}), ...rules, act });
 }
 
