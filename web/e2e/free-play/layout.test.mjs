@@ -165,6 +165,7 @@ test("on paper that is narrower than the window, every replica is printed", asyn
     return found;
   });
   assert.ok(margins.length >= 5 && Math.min(...margins) >= 0, margins.join());
+  assert.match((await page.pdf({ format: "A4" })).toString("latin1"), /\/Count 1\b/, "on one sheet");
 });
 
 sweep("opening a card moves no replica in an embed", async () => {

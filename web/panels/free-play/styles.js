@@ -42,6 +42,11 @@ export const freePlayStyles = css`
     grid-area: goals;
     min-width: 0;
   }
+  @media print {
+    .goals {
+      display: none;
+    }
+  }
   .status {
     --requests-inset: 0;
     grid-area: status;
