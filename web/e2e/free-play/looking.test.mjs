@@ -113,6 +113,7 @@ test("after Why?, Tasks and Messages, there is a way back, and the next action k
   await person.view("Messages");
   assert.deepEqual(await person.place(), before);
   await person.button("Back to 2.95 s").click();
+  await person.page.locator("vsr-timeline .targets:focus").waitFor({ state: "attached" });
   await person.page.locator("vsr-timeline .surface .hand").waitFor();
   await person.view("Tasks");
   await person.view("Overview");

@@ -178,8 +178,13 @@ export class Timeline extends Panel {
   }
 
   #wayBack() {
+    const goBack = () => {
+      // Move the focus first, because the button is about to disappear.
+      /** @type {HTMLElement} */ (this.renderRoot.querySelector(".targets")).focus({ preventScroll: true });
+      this.viewport.showPlayhead();
+    };
     return html`<div class="away">
-      <button @click=${() => this.viewport.showPlayhead()}>Back to ${secondsText(this.state.run.shown.tick)}</button>
+      <button @click=${goBack}>Back to ${secondsText(this.state.run.shown.tick)}</button>
     </div>`;
   }
 
