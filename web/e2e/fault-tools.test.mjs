@@ -88,7 +88,8 @@ for (const hasTouch of [false, true]) {
     }
     assert.equal((await person.place()).acts.at(-1), "301.cut.234c0-01");
     await person.replica(4, ".*side 1").waitFor();
-    await person.acts(person.button("Rejoin: R2 R3 R4 C0 | R0 R1"));
+    await person.page.getByRole("group", { name: "partitioned: R2 R3 R4 C0 | R0 R1" }).waitFor();
+    await person.acts(person.button("Rejoin: R0 and R1 cut off"));
     await person.page.getByText("No active faults.").waitFor();
     await person.close();
   });

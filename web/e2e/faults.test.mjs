@@ -39,7 +39,7 @@ test("0 cut from 1 and 2: the others go on without it, and after Heal it follows
   await person.open(RUNNING.replace("abdicate=120", "abdicate=6000"));
   await person.replica(0, "primary, view 0").click();
   assert.equal(await person.acts(person.button("Isolate R0")), "205.cut.0-12");
-  await person.button("Rejoin: R0 | R1 R2").waitFor();
+  await person.button("Rejoin: R0 cut off").waitFor();
   await person.playUntil(person.replica(1, "primary, view 1"));
   await person.replica(0, "stale primary, view 0").waitFor();
   assert.match(await person.acts(person.button("Heal")), /\.heal$/);

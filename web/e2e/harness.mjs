@@ -31,7 +31,7 @@ const quietFlags = [
 /** No test compares screenshots, so they are taken only on request. */
 export const takesScreenshots = Boolean(process.env.VSR_SCREENSHOTS);
 
-/** Benchmarks and the golden table use this harness too, but keep Chromium's defaults. */
+/** Benchmarks and the golden table use this harness too, but without `testFlags`. */
 const isTest = process.argv[1]?.endsWith(".test.mjs");
 const disabledFeatures = [
   // Each context would load the address bar's popups, which costs more than loading the page.

@@ -60,7 +60,7 @@ test("crash, restart, cut and heal by the page's keys", async () => {
   await person.replica(0, "crashed").waitFor();
   assert.equal(await actsBy(person, "c"), "205.restart.0");
   assert.equal(await actsBy(person, "Escape", "1", "Shift+Digit2", "x"), "205.cut.01-2");
-  await person.button("Rejoin: R2 | R0 R1").waitFor();
+  await person.button("Rejoin: R2 cut off").waitFor();
   assert.equal(await actsBy(person, "h"), "205.heal");
   await person.link(0, 2, "$").waitFor();
   await person.close();

@@ -1,6 +1,7 @@
 /** Turns the engine's active faults into labelled undo buttons, and network partitions into script actions. */
 
-import { arrangeLike } from "./partition/order.js";
+import { listText } from "./format.js";
+import { arrangeLike, replicasIn } from "./partition/order.js";
 import { nodesIn, regionOf } from "./stage/regions.js";
 import { isClient, isWalled, nodeLabel, nodeNames, splitOf, splitText, walledSplitOf } from "./stage/sides.js";
 import { clusterOf } from "./share/still.js";
@@ -148,7 +149,15 @@ export function activeFaults(frame, drawn) {
   if (random) return [{ ...faultOf(random), label: `Random partition ${splitText(split)}` }, ...others];
   const undo = joinActs(wall.flatMap(linksOf).filter(crosses));
   const incident = wall.at(-1)?.incident ?? null;
-  return [{ label: splitText(split), verb: "Rejoin", undo, incident, control: "partition", ...(split.sides.length === 2 && { split }) }, ...others];
+  return [{ label: partitionLabel(split), verb: "Rejoin", undo, incident, control: "partition", ...(split.sides.length === 2 && { split }) }, ...others];
+}
+
+/** @param {Split} split @returns {string} `R0 and C0 cut off` for a minority, and otherwise every side */
+function partitionLabel(split) {
+  const size = (/** @type {string[]} */ side) => replicasIn(side).length;
+  const [smaller, larger, third] = split.sides.toSorted((a, b) => size(a) - size(b));
+  const isMinority = split.flow === "both" && !split.bridge && !third && size(smaller) < size(larger);
+  return isMinority ? `${listText(smaller.map(nodeLabel))} cut off` : splitText(split);
 }
 
 /** @param {FaultSpan} span @returns {Fault} */

@@ -37,7 +37,7 @@ test("each preset replaces the partition before it", () => {
   const labels = partitionPresets(withCacheFaults(run.frame())).map(({ split }) =>
     activeFaults(withCacheFaults(apply(run, partitionActs(withCacheFaults(run.frame()), split)).frame())).map(({ label }) => label),
   );
-  assert.deepEqual(labels, [["R0 | R1 R2 R3 R4"], ["R0 R4 | R1 R2 R3"], ["R0 ← R1 R2 R3 R4 cut"], ["R0 R4 | R1 R2, bridge R3"]]);
+  assert.deepEqual(labels, [["R0 cut off"], ["R0 and R4 cut off"], ["R0 ← R1 R2 R3 R4 cut"], ["R0 R4 | R1 R2, bridge R3"]]);
 });
 
 test("each undo removes its own fault and no other, and Heal removes all", () => {

@@ -87,7 +87,7 @@ for (const [input, options] of Object.entries(SCREENS)) {
     const [first, second] = await centres(person);
     await drag(first, second, "Release to move R0 to R1’s side", "R2 | R0 R1");
     await person.button(/^Undo/).click();
-    await person.button("Rejoin: R0 R2 | R1").waitFor();
+    await person.page.getByRole("group", { name: "partitioned: R0 R2 | R1" }).waitFor();
     assert.deepEqual((await person.place()).acts, ["201.cut.1-02"]);
     await person.close();
   });
