@@ -65,6 +65,8 @@ export class Person {
     person.close = async () => {
       await person.page.keyboard.press("Escape");
       assert.deepEqual(person.complaints, [], "the page complained");
+      // With progress, the bare address would open the course.
+      if (person.page.url().startsWith(person.url)) await person.page.evaluate(() => localStorage.clear());
       await idle.get(site)?.page.context().close();
       idle.set(site, person);
     };

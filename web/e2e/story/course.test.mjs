@@ -78,10 +78,29 @@ for (const { name, isTouch, answer, sample } of STUDENTS) {
   });
 }
 
+sweep("the optional lessons lead to each other and back to the course, after either answer", async () => {
+  for (const { isTouch, answer } of STUDENTS.slice(0, sized(1, 2))) {
+    const lessons = sized(DEEPER.slice(-1), DEEPER);
+    const person = await Person.hasty(host.site, isTouch ? PHONE : {});
+    const student = new Student(person, { isTouch, reloadsEvery: sized(5, 3) });
+    await person.open(`v=1&story=${lessons[0]}`, "?speed=1");
+    for (const id of lessons) {
+      await person.page.waitForURL(new RegExp(`story=${id}`));
+      await person.stands();
+      await student.finish(answer);
+      await student.press(student.exit);
+    }
+    await hasDone(person.page, 0);
+    assert.equal(await person.button(/Done:/).count(), lessons.length);
+    await person.close();
+  }
+});
+
 test("progress of the earlier course continues at the bare address, and is made persistent", async () => {
   const person = await Person.calm(host.site);
   const { page } = person;
   await page.addInitScript(() => {
+    if (location.href === "about:blank") return;
     const released = { rescue: 0, "split-it": 0, "clog-it": 0, "two-logs": 0, "what-to-report": 0, "lose-hi": 5 };
     for (const [id, moves] of Object.entries(released)) localStorage.setItem(`vsr-course-1:${id}`, moves);
     navigator.storage.persist = async () => document.documentElement.toggleAttribute("data-persisted", true);

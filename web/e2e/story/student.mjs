@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 
-const EXIT = /^(Next lesson|Go to the finale)$/;
+const EXIT = /^(Next lesson|Go to the finale|Back to the course)$/;
 const TABS_MAX = 80;
 const STEP_TIMEOUT_MS = 180_000;
 const POLL_MS = 100;
@@ -43,7 +43,9 @@ export class Student {
         await this.#waitForStep(answer, (shown) => shown === text);
       }
       if (control === this.exit) return;
+      const isQuiz = await this.page.locator("vsr-card").getByRole("group", { name: "Answers" }).isVisible();
       await this.press(control);
+      if (isQuiz) await this.press(this.page.locator("vsr-card .row button.main"));
     }
   }
 

@@ -1,7 +1,6 @@
 /** Remembers which endings of a decision the reader has seen, so that the main button leads to the other one. */
 
 import { chosenAnswer } from "../../pure/story/consequences.js";
-import { lessonNumber } from "../../pure/story/course.js";
 import { decisionAt } from "../../pure/story/playback.js";
 
 /** @import { Telling } from "../../pure/types.js" */
@@ -23,7 +22,5 @@ export function hasUnseenEnding(story) {
   if (card < 0) return false;
   const { answers } = story.cards[card - 1];
   const other = !answers[chosenAnswer(story, card)].is_right;
-  // A numbered lesson shows its failure before it asks.
-  if (!other && lessonNumber(story) > 0) return false;
   return answers.some((answer) => answer.is_right === other) && !seen.has(keyOf(story, other));
 }
