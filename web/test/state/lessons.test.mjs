@@ -30,22 +30,22 @@ const running = ({ replicas }) => replicas.filter(({ up }) => up);
 const primaries = (frame) => running(frame).filter(({ id, view, status }) => status === "normal" && view % 3 === id);
 const isLost = (frame) => words(frame).some(({ state }) => state === "lost");
 
-/** What the drawn frame must show while a part is ticked. The judge never reads a frame. */
+/** What the drawn frame must show while a part is ticked, by its label. The judge never reads a frame. */
 const EVIDENCE = {
   "A write is acknowledged": (frame) => acked(frame).length > 0,
-  "Only one replica has it": (frame) => acked(frame).some((write) => running(frame).filter((it) => has(it, write)).length < 2),
+  "Acknowledged, but on one replica only": (frame) => acked(frame).some((write) => running(frame).filter((it) => has(it, write)).length < 2),
   "A view starts without it": (frame) => isLost(frame) && frame.replicas.some(({ view }) => view > 0),
   "Your client sends a payment": (frame) => words(frame).length > 0,
   "It commits, but no reply arrives": (frame) => words(frame).some(({ state, entry }) => state === "pending" && entry),
   "The same request is executed again": ({ violations }) => violations.some(({ property }) => property === "I5"),
   "Two replicas act as primary": (frame) => primaries(frame).length > 1,
-  "A primary lacks an acknowledged write": (frame) => acked(frame).some((write) => primaries(frame).some((it) => !has(it, write))),
+  "A write commits without the old primary": (frame) => acked(frame).some((write) => primaries(frame).some((it) => !has(it, write))),
   "A read misses that write": ({ violations }) => violations.some(({ property }) => property === "I6"),
   "Two replicas execute different writes as one op": ({ violations }) => violations.some(({ property }) => property === "I1"),
-  "No disk has it": (frame) => acked(frame).some((write) => running(frame).every((it) => !has(it, write) || it.writes_pending > 0)),
+  "Acknowledged, but on no disk": (frame) => acked(frame).some((write) => running(frame).every((it) => !has(it, write) || it.writes_pending > 0)),
   "The cluster forgets it": isLost,
   "R0 joins a view change": ({ replicas }) => replicas[0].view >= 2,
-  "A view starts without “plum”": (frame) => words(frame).some(({ text, state }) => text === "plum" && state === "lost"),
+  "The chosen log lacks “plum”": (frame) => words(frame).some(({ text, state }) => text === "plum" && state === "lost"),
 };
 
 /** One visit to a lesson, with a PRNG of its own. */
