@@ -34,8 +34,8 @@ const JOBS_MIN: usize = 6;
 /// compiler's queue. While workers fill that queue with hot functions, the page would freeze.
 const RELEASE_FLAGS: [&str; 9] = [
     // Inline less than the default: browsers inline hot calls themselves.
-    "-Cllvm-args=-inline-threshold=110",
-    "-Cllvm-args=-inlinehint-threshold=325",
+    "-Cllvm-args=-inline-threshold=50",
+    "-Cllvm-args=-inlinehint-threshold=150",
     "-Cllvm-args=-inlinecold-threshold=0",
     "-Cllvm-args=-inline-cold-callsite-threshold=0",
     // Copy structs with loads and stores, since `memory.copy` is slow for a few bytes.
