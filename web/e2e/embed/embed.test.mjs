@@ -309,6 +309,8 @@ test("every piece of code in the manual does what it says", async () => {
       if (code.includes('type="range"')) {
         await page.getByRole("slider").press("End");
         await figure.getByText("waiting 6 s for a heartbeat").first().waitFor();
+      } else if (code.includes(" rule=")) {
+        assert.equal(await figure.getByRole("textbox").inputValue(), "log.view");
       } else await figure.getByRole("button", { name: /^Replica 0, / }).waitFor();
     }
     assert.ok((await page.locator("iframe").count()) > 0, code);
