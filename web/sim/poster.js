@@ -12,7 +12,7 @@ import { drawExercise } from "../pure/rule/draw.js";
 import { parseExercise } from "../pure/rule/exercise.js";
 import { writtenLabel } from "../pure/rule/written.js";
 import { figureViews } from "../pure/share/embed-views.js";
-import { figureOf, sentencesOf } from "../pure/share/figure.js";
+import { figureOf, sentencesOf, widened } from "../pure/share/figure.js";
 import { POSTER_SIZE, posterOf, STEPS, seedsPosterOf } from "../pure/share/figure-poster.js";
 import { detailedPictureOf } from "../pure/share/picture.js";
 import { isPicture, PICTURES, painterOf, recentScene } from "../pure/share/pictures.js";
@@ -117,7 +117,8 @@ function stepOf(glue, link, story, options) {
   const isWordless = options.has("words") && !isOn(options, "words");
   const shown = isWordless ? { title: "", text: "" } : card;
   const step = { shown, all: sentencesOf(story), answers, language: story.language };
-  return { step, tick: ticks[index], plan, cued, cue, range: { from: ticks[0], to: ticks[ticks.length - 1] }, marks: marksAt(story, index + 1) };
+  const range = widened(figureOf(options), { from: ticks[0], to: ticks[ticks.length - 1] });
+  return { step, tick: ticks[index], plan, cued, cue, range, marks: marksAt(story, index + 1) };
 }
 
 /** @param {Glue} glue @param {string} link @param {import("../pure/types.js").Telling} story @returns {number[]} without the cover */
@@ -199,8 +200,8 @@ function picture(view, subject) {
   if (shown && shown.from <= tick && shown.to <= TICKS_MAX) scene.range = shown;
   const runs = links.map((link) => replayPicture(new glue.Playground(link), view, scene, options.get("group")));
   const paint = painterOf(view, scene, runs, names);
-  const { hidesNames, hidesSessions, countsTicks } = figure;
-  return [{ draw: (form) => paint({ ...form, hidesNames, hidesSessions, countsTicks }) }];
+  const { hidesNames, hidesMinor, hidesSessions, countsTicks } = figure;
+  return [{ draw: (form) => paint({ ...form, hidesNames, hidesMinor, hidesSessions, countsTicks }) }];
 }
 
 /** @param {Subject} subject @returns {Pane[]} */

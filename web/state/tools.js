@@ -160,9 +160,11 @@ export class Tools {
    * @param {boolean} [extend] whether to add to the selection
    */
   pickNode(node, extend = false) {
+    const { playback, run } = this.#store.state;
     const { tool } = this.#store.state.selection;
     if (!tool) {
       if (isClient(node)) this.#store.selection.selectClient(Number(node.slice(1)));
+      else if (playback.figure?.togglesReplicas) this.#finish([`${run.frame?.replicas[Number(node)].up ? "crash" : "restart"}.${node}`]);
       else this.#store.selection.selectReplica(Number(node), extend);
     } else if (tool.kind === "replica") {
       if (this.accepts(node)) void this.inject(tool.fault, Number(node));

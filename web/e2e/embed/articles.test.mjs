@@ -83,14 +83,9 @@ const CLAIMS = {
       ["In 15 of the 54", "all: 54 crashes. 15 failed", (page) => page.getByLabel("Plant a bug: ack before fsync").check()],
     ],
     ticks: [["is due in tick 22", "all: tick, 20, 22, Request, Prepare, PrepareOk, Reply, !.*\\d m?s.*; R0: .*commits “hi”"]],
-    streams: [
-      ["seed 211 from the first figure", "all: 76 writes .*; R0: crashed; R1: crashed"],
-      ["another mean delay", "all: 108 writes .*; R0: crashed; R1: crashed", slide("Home")],
-      ["A slower network gives fewer replies", "all: 51 writes .*, outages?; R0: crashed; R1: crashed", slide("End")],
-    ],
     order: [
-      ["Two tasks are ready", "all: R0 pump, stores “pear” in g1, disk result, ready, !running"],
-      ["The append finishes", "all: finished, in poll 2, disk result ×2|2 messages, !fails", answer("Poll the append")],
+      ["Two tasks are ready", "all: R0 pump, stores “pear” in g1, disk result, ready, holds .*lock.*, !running"],
+      ["The append finishes", "all: finished, in poll 2, disk result ×2|2 messages, !holds .*, !fails", answer("Poll the append")],
       ["reads the first result", "all: disk result, .*commits op 3, !fails"],
       ["R0 halts", "all: fails, R0 halts, dropped", answer("Poll the pump")],
     ],
@@ -110,6 +105,7 @@ const CLAIMS = {
       ["many of the 120 seeds fail", "all: [3-9]\\d of 120 clusters lost an acknowledged write."],
       ["In seed 17, the first square", "all: op 5 acknowledged. then lost; R0: .*cut off.*", firstSeed],
     ],
+    rule: [],
     iggy: [
       ["have executed none", "R0: you, lime, missing, 0( executed)?; R1: fig, 6( executed)?"],
       ["You fetch ops 5 and 6", "all: .*5–6.*; R0: missing, fig, 0( executed)?", answer("missing")],
@@ -194,14 +190,10 @@ test("the reader crashes the first figure's servers by touch, and it is as they 
   await figure.getByText("Now press a server").waitFor();
   for (const [id, outcome] of ["R1 is the primary, and “hi” is safe", "Too few are left"].entries()) {
     await replica(figure, id, "primary").tap();
-    const crash = figure.getByRole("button", { name: "Crash replica" });
-    await crash.waitFor();
-    assert.equal(await figure.getByText("Page cache").count(), 0);
-    await crash.tap();
+    assert.equal(await figure.locator("vsr-details").count(), 0);
     await figure.getByText(outcome).waitFor({ timeout: 60_000 });
   }
   await replica(figure, 0).tap();
-  await figure.getByRole("button", { name: /^Restart/ }).tap();
   await figure.getByText("is the primary, and “hi” is safe").waitFor({ timeout: 60_000 });
   const frame = await show(page, "crash");
   await show(page, "split");

@@ -12,13 +12,18 @@ import { openFigureEditor } from "../share/figure-editor.mjs";
 /** The library behind Firefox's reader mode, which the project must depend on. */
 export const READER_MODE = { "@mozilla/readability": "0.6.0" };
 const VIEWS = ["cluster", "messages", "clients"];
+const STEPS_MAX = 25;
+/** What the caller and `openFigureEditor` do. */
+const FIRST_STEPS = ["install", "copy the site", "serve it", "open the run", "Share", "Embed", "Figure"];
 const PROSE = "When the primary crashes, the backups wait for its heartbeat, and then they change the view. ".repeat(3);
 
 /** @param {import("node:test").TestContext} t @param {string} folder */
 export async function checkPostFromShare(t, folder) {
   const site = await openSite({ root: folder });
   t.after(site.close);
-  const source = (await writeSource(site, folder)).replaceAll("Teh", "The");
+  const { source, steps } = await writeSource(site, folder);
+  t.diagnostic(`${steps.length} steps: ${steps.join(", ")}`);
+  assert.ok(steps.length <= STEPS_MAX, steps.join(", "));
   const head = '<!doctype html><meta charset="utf-8"><title>Failover</title><link rel="icon" href="data:,">';
   const body = new MarkdownIt({ html: true }).render(source);
   await writeFile(join(folder, "post.html"), `${head}<article style="max-width:700px">${body}</article>`);
@@ -43,21 +48,26 @@ export async function checkPostFromShare(t, folder) {
   }
 }
 
-/** @returns {Promise<string>} Markdown with a typo in each figure */
+/** @returns Markdown with Share's proposals, and the steps that it took. Rewording them is optional, and not counted */
 async function writeSource(site, folder) {
-  const { person, dialog, view, sentence, savePoster, copy } = await openFigureEditor(site, "vsr/");
-  await dialog.getByLabel("Public address").fill("/vsr/");
+  const { person, dialog, view, savePoster, copy } = await openFigureEditor(site, "vsr/");
+  const steps = [...FIRST_STEPS];
+  const step = (name, action) => {
+    steps.push(name);
+    return action();
+  };
+  await step("Public address", () => dialog.getByLabel("Public address").fill("/vsr/"));
   const parts = ["# Failover"];
   for (const name of VIEWS) {
-    await person.button("New figure").click();
-    await view.selectOption(name);
-    await sentence.fill(`Teh ${name} </vsr-playground>`);
-    const poster = await savePoster();
-    await poster.saveAs(join(folder, poster.suggestedFilename()));
-    parts.push(PROSE, await copy());
+    await step("View", () => view.selectOption(name));
+    const poster = await step("Save poster", savePoster);
+    await step("move the poster", () => poster.saveAs(join(folder, poster.suggestedFilename())));
+    const code = await step("Copy code", copy);
+    const reworded = code.replace(/^## .*/m, `## The ${name} \\&lt;/vsr-playground\\&gt;`);
+    step("paste", () => parts.push(PROSE, reworded));
   }
   await person.close();
-  return parts.join("\n\n");
+  return { source: parts.join("\n\n"), steps };
 }
 
 /** Runs in the page: whether that figure has its poster, is live, and has the corrected sentence at its first step. */

@@ -3,7 +3,10 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import MarkdownIt from "markdown-it";
-import { frameOf, openHost } from "../host-page.mjs";
+import { packStory } from "../../pure/story/url.js";
+import { parse } from "../../test/share/figures.mjs";
+import { frameOf, openHost, pressPlay } from "../host-page.mjs";
+import { Person } from "../person.mjs";
 import { openFigureEditor } from "./figure-editor.mjs";
 
 const host = await openHost();
@@ -38,6 +41,44 @@ test("each view has its own poster, which outlasts an edit, and the figure outla
   await view.selectOption("crashes");
   assert.match(await copy(), / link="[^"]*epoch=\d/);
   await person.close();
+});
+
+/** @returns {Promise<string[]>} the code of each part of Share, rendered as a Markdown post */
+async function postsOf(link, parts) {
+  const person = await Person.calm(host.site);
+  await person.page.goto(`${host.site.url}#${link}`);
+  await person.page.getByRole("article", { name: "Story" }).waitFor();
+  const posts = [];
+  for (const part of parts) {
+    const field = (await person.share(part)).getByLabel("Code", { exact: true });
+    await person.page.waitForFunction(({ value }) => value !== "", await field.elementHandle());
+    posts.push(new MarkdownIt({ html: true }).render(await field.inputValue()));
+  }
+  await person.close();
+  return posts;
+}
+
+test("a story's figure keeps its decision", async () => {
+  const [post] = await postsOf("v=1&story=late-prepare", ["Figure"]);
+  const { embed, close } = await host.post(post, { reducedMotion: "reduce" });
+  await embed.getByRole("slider").press("End");
+  await embed.getByRole("button", { name: "Store it" }).click();
+  await embed.getByRole("button", { name: "Store it", pressed: true }).waitFor();
+  await close();
+});
+
+test("both kinds of embed hold a story once, as Markdown, and its rule can be written", async () => {
+  const story = "# Mine\n\nSettings: `load=0`\n\n## Teh fix\n\n    0.warm.1\n\nWrite: commit\n\n## Done\n\nWait: 20 ticks";
+  const posts = await postsOf(`${parse(story).link}&text=${await packStory(story)}`, ["Playground", "Figure"]);
+  for (const [index, post] of posts.entries()) {
+    assert.deepEqual(post.match(/Teh|text=/g), ["Teh"]);
+    const { page, embed, close } = await host.post(post.replace("Teh", "The"), { reducedMotion: "reduce" });
+    if (index === 0) await pressPlay(embed);
+    await page.locator("vsr-playground").evaluate((element) => element.step(1));
+    await embed.getByText("The fix").first().waitFor();
+    await embed.getByRole("button", { name: "Check my rule" }).waitFor();
+    await close();
+  }
 });
 
 test("a sentence is corrected in an indented Markdown post and stays text, as it does in a packed link", async () => {

@@ -3,6 +3,7 @@
 import { css, html, nothing } from "lit";
 import { cursorOf } from "../../pure/analysis/poll-cursor.js";
 import { focusOf } from "../../pure/logs/brief.js";
+import { widened } from "../../pure/share/figure.js";
 import { PAGE_COLOURS } from "../../pure/strip/bar.js";
 import { PictureReader } from "../../state/analysis/picture-reader.js";
 import { tableChoice } from "../../state/store.js";
@@ -50,11 +51,11 @@ export class FigureView extends Panel {
     const { figure } = state.playback;
     if (!figure || !state.run.frame) return nothing;
     const polled = view === "executor" ? cursorOf(state)?.tick : undefined;
-    const range = polled ? { from: polled, to: polled } : figure.range;
+    const range = polled ? { from: polled, to: polled } : widened(figure, figure.range);
     const scene = { tick: polled ?? state.run.shown.tick, range, choice: tableChoice(state), focus: focusOf(shownCue(state)) };
     const paint = this.#reader.painter(app, view, scene) ?? this.#reader.latest;
-    const { hidesNames, hidesSessions, countsTicks } = figure;
-    const look = { colours, hidesNames, hidesSessions, countsTicks };
+    const { hidesNames, hidesMinor, hidesSessions, countsTicks } = figure;
+    const look = { colours, hidesNames, hidesMinor, hidesSessions, countsTicks };
     const draw = (/** @type {Form} */ form) => paint?.({ ...form, ...look }) ?? "";
     return html`<vsr-picture aria-busy=${!paint && this.#reader.isReading} .draw=${draw}></vsr-picture>`;
   }

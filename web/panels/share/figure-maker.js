@@ -16,11 +16,12 @@ import { SANS } from "../../pure/fonts.js";
 import { written } from "../../pure/messages.js";
 import { screenQuery, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
 import { LAYERS } from "../../pure/share/figure.js";
-import { frameName } from "../../pure/share/snippets.js";
+import { frameName, SMALL_COPY } from "../../pure/share/snippets.js";
 import { speedParameters } from "../../pure/speed.js";
 import { writeTable } from "../../pure/table/choice.js";
 import { FigureDraft } from "../../state/editor/figure-draft.js";
 import { messageOf } from "../../state/errors.js";
+import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import { exportStyles } from "./export-styles.js";
 import "./public-address.js";
@@ -32,6 +33,7 @@ const FIGURE_VIEWS = /** @type {const} */ (["cluster", "logs", "clients", "chart
 const TOOLS = ["crash", "restart", "partition", "clog", "heal"];
 const TEXT_MAX = 160;
 const HEIGHT = { min: 200, max: 900 };
+const ALTERNATIVE_MAX = 1000;
 const WRITES_OFFERED = 4;
 /** The preview reloads once typing has paused for this long. */
 const TYPING_MS = 500;
@@ -54,6 +56,21 @@ export class FigureMaker extends Panel {
       .preview {
         height: min(340px, 42vh);
         margin-top: 0;
+      }
+      @media (min-width: 960px) {
+        .columns {
+          display: grid;
+          grid-template-columns: repeat(2, minmax(0, 1fr));
+          gap: 24px;
+        }
+        .preview {
+          height: 440px;
+        }
+      }
+      li button {
+        height: auto;
+        text-align: start;
+        white-space: normal;
       }
       p,
       [role="group"],
@@ -87,7 +104,7 @@ export class FigureMaker extends Panel {
         margin-left: auto;
       }
       .code {
-        height: 12em;
+        height: 8em;
         margin-block: 0;
         white-space: pre;
       }
@@ -187,7 +204,7 @@ export class FigureMaker extends Panel {
 
   /** @override */
   render() {
-    const { recording, steps, isStepped } = this.#draft;
+    const { recording, steps, isStepped, keptStory } = this.#draft;
     const { options, format } = this.#draft.edits;
     const alert = this.#error ? html`<p role="alert">${this.#error}</p>` : nothing;
     if (!recording) return this.#error ? alert : html`<p class="soft">Replaying the run…</p>`;
@@ -197,9 +214,12 @@ export class FigureMaker extends Panel {
     const preview = html`<iframe class="preview" .style=${height ? `height:${height}px` : ""}
       name=${frameName(this.#preview)} src=${this.#preview} title="Preview" @load=${() => this.#showStep(this.#shownStep)}></iframe>`;
     return html`<vsr-public-address @change=${() => this.requestUpdate()}></vsr-public-address>
+      <div class="columns"><div>
       ${this.#viewFields()}
       ${this.#preview ? keyed(this.#preview, preview) : html`<div class="preview"></div>`}
-      <div ?hidden=${options.show === "experiment"}>
+      </div><div>
+      ${this.#storyFields()}
+      <div ?hidden=${options.show === "experiment" || keptStory !== null}>
         <p class="soft">Drag over the strip to choose the range, or press it to add a step.</p>
         <vsr-range-strip .recording=${recording} .ticks=${steps.map(({ tick }) => tick)} @range=${setRange} @step=${addStep}></vsr-range-strip>
         ${options.show === "cluster" ? this.#toggles("Emphasise", "highlight", this.#subjects(recording)) : nothing}
@@ -207,13 +227,26 @@ export class FigureMaker extends Panel {
         ${isStepped ? html`<p><button ?disabled=${steps.length === STEPS_MAX} @click=${() => this.#addStep(widestGap(steps, recording.axis))}>Add a step</button></p>` : nothing}
       </div>
       ${this.#fields()} ${alert}
-      <p class="soft">${FORMATS[format].hint}</p>
+      <p class="soft">${FORMATS[format].hint} ${SMALL_COPY}</p>
       <textarea class="code" readonly aria-label="Code" .value=${this.#code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
+      </div></div>
       <div class="row copy">
         <button @click=${this.#savePoster}>Save poster</button>
         <button class="main" @click=${this.#copy}>Copy code</button>
         <span role="status"><span>${this.#message}</span> <span class="soft">${this.#posterNote}</span></span>
       </div>`;
+  }
+
+  #storyFields() {
+    const { openStory, keptStory, edits, isStepped } = this.#draft;
+    if (!branchOf(this.state)?.telling || !isStepped) return nothing;
+    if (!openStory) return html`<p class="soft">This run is more than a story’s script, so the figure has steps of its own. Playground keeps the cards.</p>`;
+    const toggle = () => this.#edit(() => Object.assign(edits, { keepsStory: !edits.keepsStory }));
+    const cards = keptStory?.cards.map(
+      ({ title }, index) => html`<li><button class="quiet" dir="auto" @click=${() => this.#showStep(index + 1)}>${title}</button></li>`,
+    );
+    return html`<label class="check"><input type="checkbox" .checked=${edits.keepsStory} @change=${toggle} />Use the story’s cards as the steps</label>
+      ${cards ? html`<ol>${cards}</ol><p class="soft">The code holds them as Markdown, which you can reword in your post.</p>` : nothing}`;
   }
 
   /** @param {number} tick */
@@ -229,10 +262,10 @@ export class FigureMaker extends Panel {
     const [min, max] = [steps[index - 1] ? steps[index - 1].tick + 1 : recording.axis.from, steps[index + 1] ? steps[index + 1].tick - 1 : recording.axis.to];
     return html`<div class="step">
       <b class="num">${number}</b>
-      <input type="text" dir="auto" maxlength=${TEXT_MAX} aria-label="Sentence of step ${number}" placeholder=${proposedSentence(recording, tick)} ?disabled=${!hasSentence}
+      <input type="text" dir="auto" maxlength=${TEXT_MAX} aria-label="Sentence of step ${number}" placeholder=${proposedSentence(recording, steps[index])} ?disabled=${!hasSentence}
         .value=${live(sentence)} @focus=${() => this.#showStep(number)} @input=${(/** @type {Event} */ event) => change({ sentence: typed(event) })} />
       <input type="range" aria-label="Moment of step ${number}" aria-valuetext="tick ${tick}" min=${min} max=${max} .value=${live(String(tick))}
-        @focus=${() => this.#showStep(number)} @input=${(/** @type {Event} */ event) => change({ tick: Number(typed(event)) })} />
+        @focus=${() => this.#showStep(number)} @input=${(/** @type {Event} */ event) => change({ tick: Number(typed(event)), proposed: "" })} />
       <button class="quiet" aria-label="Remove step ${number}" ?disabled=${steps.length === 1} @click=${() => this.#edit(() => this.#draft.setSteps(steps.toSpliced(index, 1)))}>×</button>
     </div>`;
   }
@@ -250,7 +283,7 @@ export class FigureMaker extends Panel {
   /** @param {string} title @param {string} key of a list among the options @param {[string, string][]} choices */
   #toggles(title, key, choices) {
     const { options } = this.#draft.edits;
-    const chosen = options[key]?.split(" ").filter(Boolean) ?? [];
+    const chosen = (key === "hide" ? this.#draft.hide : options[key])?.split(" ").filter(Boolean) ?? [];
     const toggle = (/** @type {string} */ value) =>
       this.#set(key, (chosen.includes(value) ? chosen.filter((it) => it !== value) : [...chosen, value]).join(" "));
     return html`<div class="row" role="group" aria-label=${title}>
@@ -297,7 +330,7 @@ export class FigureMaker extends Panel {
     return html`<details>
         <summary>More options</summary>
         <div class="fields">
-          <label>Text alternative <input type="text" dir="auto" maxlength=${TEXT_MAX} .value=${options.caption} @change=${(/** @type {Event} */ event) => this.#set("caption", typed(event))} /></label>
+          <label>Text alternative <input type="text" dir="auto" maxlength=${ALTERNATIVE_MAX} .value=${this.#draft.caption} @change=${(/** @type {Event} */ event) => this.#set("caption", typed(event))} /></label>
           ${select(
             "Theme",
             [
@@ -340,7 +373,7 @@ export class FigureMaker extends Panel {
       address: embedUrl(new URL(`embed.html?${query}#${link}`, location.href).href),
       page: embedUrl(page.href),
       image: this.#savedPoster,
-      caption: edits.options.caption,
+      caption: this.#draft.caption,
       markdown: story?.words ?? "",
       height,
     });

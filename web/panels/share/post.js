@@ -14,11 +14,13 @@ import { comparisonOf } from "../../pure/comparison.js";
 import { CONTROLS, controlsIn, isFreeRun } from "../../pure/embed-options.js";
 import { EMBEDDABLE, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
 import { mergeLink, runOf, valueIn } from "../../pure/link.js";
+import { FORMATS, figureCode, intactStory } from "../../pure/figure/snippet.js";
+import { splitStory } from "../../pure/story/url.js";
 import { drawExercise } from "../../pure/rule/draw.js";
 import { writeExercise } from "../../pure/rule/exercise.js";
 import { isPicture } from "../../pure/share/pictures.js";
 import { experimentCode, pictureCoder, posterCode, SKETCH_LENGTH_MAX } from "../../pure/share/poster-code.js";
-import { codeFor, FILE_KINDS, frameName } from "../../pure/share/snippets.js";
+import { codeFor, FILE_KINDS, frameName, SMALL_COPY } from "../../pure/share/snippets.js";
 import { captionedStill } from "../../pure/share/picture.js";
 import { codeOf } from "../../pure/share/still-code.js";
 import { PictureReader } from "../../state/analysis/picture-reader.js";
@@ -38,6 +40,8 @@ import { sceneOf } from "./scenes.js";
 
 const HEIGHT = { min: 240, usual: 420, combined: 560, max: 900 };
 const CAPTION_MAX = 200;
+/** The formats that can hold a story as Markdown. @type {Partial<Record<FileKind, keyof typeof FORMATS>>} */
+const STORY_FORMATS = { element: "element", markdown: "element", mdbook: "element", mdx: "mdx", hugo: "hugo" };
 const THEMES = { auto: "Reader's setting", light: "Light", dark: "Dark" };
 
 export class Post extends Panel {
@@ -90,8 +94,15 @@ export class Post extends Panel {
     const task = this.#task;
     this.#caption = this.#defaultCaption().slice(0, CAPTION_MAX);
     this.#views = task ? [task] : viewsIn(this.#shownViews(), other !== null);
+    if (this.#ownStory) this.#kind = "element";
     this.#compare = other ? linkOf(other, null) : "";
     void this.#loadSecondRun();
+  }
+
+  /** A story that the author wrote. A built-in one needs only its id. */
+  get #ownStory() {
+    const story = intactStory(branchOf(this.state));
+    return story?.packed && !this.#task ? story : null;
   }
 
   /** The open tab of Find bugs, if an embed can show it. */
@@ -124,17 +135,21 @@ export class Post extends Panel {
     const isTall =
       this.#views.length > 1 || this.#views.some((view) => view === "executor" || VIEWS[view].hidesRun) || this.state.story.caption?.step === "challenge";
     const height = this.#height ?? (isTall ? HEIGHT.combined : HEIGHT.usual);
-    const code = codeFor(this.#kind, {
+    const embed = {
       address: embedUrl(address),
       page: embedUrl(shareUrl(this.app)),
       image: imageName(this.state, "png"),
       caption: this.#caption,
       height,
-    });
+    };
+    const story = this.#ownStory;
+    const format = story && STORY_FORMATS[this.#kind];
+    const readable = { ...embed, page: splitStory(embed.page).rest, image: "", markdown: story?.words ?? "" };
+    const code = format ? figureCode(format, readable) : codeFor(this.#kind, embed);
     return html`<vsr-public-address @change=${this.#edit(() => {})}></vsr-public-address>
       ${this.#isImage ? nothing : keyed(address, html`<iframe class="preview" name=${frameName(address)} src=${address} title="Preview" height=${height}></iframe>`)}
       ${this.#fields(height)}
-      <p class="soft">${FILE_KINDS[this.#kind].hint}</p>
+      <p class="soft">${format ? FORMATS[format].hint : FILE_KINDS[this.#kind].hint} ${SMALL_COPY}</p>
       <textarea class="code" readonly aria-label="Code" .value=${code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
       <div class="row copy">
         <button class="main" @click=${() => this.#copy(code)}>Copy code</button>
@@ -167,7 +182,7 @@ export class Post extends Panel {
     return html`<div class="fields">
       <label>Format
         <select @change=${this.#edit((value) => (this.#kind = /** @type {FileKind} */ (value)))}>
-          ${Object.entries(FILE_KINDS).map(([kind, { name }]) => html`<option value=${kind}>${name}</option>`)}
+          ${Object.entries(FILE_KINDS).map(([kind, { name }]) => html`<option value=${kind} ?selected=${kind === this.#kind}>${name}</option>`)}
         </select>
       </label>
       <label class="wide">Caption

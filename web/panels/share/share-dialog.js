@@ -27,6 +27,15 @@ export class ShareDialog extends Dialog {
         margin-top: var(--gap);
         padding: min(18px, 2vh) 0 0;
       }
+      @media (min-width: 960px) {
+        dialog:has(.figure) {
+          width: min(1320px, 100vw - 48px);
+        }
+        [role="tablist"] {
+          align-self: center;
+          width: 558px;
+        }
+      }
       .top {
         margin: 0 var(--side);
       }
@@ -66,7 +75,7 @@ export class ShareDialog extends Dialog {
     const { route } = this.app.store;
     const { tab } = PARTS[shareTab];
     const tabs = tabList("Ways to share", TABS, tab, (next) => next !== tab && route.share(partsOf(next)[0][0]));
-    const body = html`<vsr-share-tab role="tabpanel" aria-label=${TABS[tab].label} .app=${this.app}></vsr-share-tab>`;
+    const body = html`<vsr-share-tab class=${shareTab === "figure" ? "figure" : ""} role="tabpanel" aria-label=${TABS[tab].label} .app=${this.app}></vsr-share-tab>`;
     // A new body starts scrolled to its top.
     return this.frame(title, html`${tabs}${keyed(tab, body)}`);
   }

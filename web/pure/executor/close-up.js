@@ -26,6 +26,8 @@ import { itemsOf, readTasks, readTick } from "./trace.js";
  */
 
 const ROWS_MAX = 6;
+/** With this mutation, an append holds a lease on its group until it ends. */
+const LOCK_ACROSS_AWAIT = "M73";
 
 /**
  * @param {Source} source before `tick`, to whose end it advances
@@ -40,7 +42,8 @@ export function readCloseUp(source, tick, query, replicas) {
   const before = entriesOf(source);
   const traced = readTick(source, previous);
   if (!traced) return { title: "The run is over", rows: [] };
-  return closeUpOf(traced, query, replicas, new Map([...before, ...entriesOf(source)]));
+  const holdsLocks = source.frame().mutations.some(({ id, on }) => on && id === LOCK_ACROSS_AWAIT);
+  return closeUpOf(traced, query, replicas, new Map([...before, ...entriesOf(source)]), holdsLocks);
 }
 
 /** @param {Source} source @returns {Entries} */
@@ -57,8 +60,8 @@ function entriesOf(source) {
   return entries;
 }
 
-/** @param {Traced} traced @param {URLSearchParams} query @param {number[]} replicas @param {Entries} entries */
-function closeUpOf(traced, query, replicas, entries) {
+/** @param {Traced} traced @param {URLSearchParams} query @param {number[]} replicas @param {Entries} entries @param {boolean} holdsLocks */
+function closeUpOf(traced, query, replicas, entries, holdsLocks) {
   const cued = cuedEntry(traced, query);
   const place = { traced, entry: cued ?? traced.entries[traced.entries.length - 1] };
   const past = entriesUpTo(place);
@@ -71,7 +74,7 @@ function closeUpOf(traced, query, replicas, entries) {
   tasks.sort((a, b) => a.replica - b.replica || rank(a) - rank(b) || keyOf(a).localeCompare(keyOf(b), "en"));
   const all = tasks.map((task) => ({
     ...namesOf(task, traced, entries),
-    ...statusOf(task, past, running),
+    ...withLock(statusOf(task, past, running), holdsLocks && task.kind === "append" ? task.group : null),
     view: traced.context.views[task.replica],
     inbox: inboxOf(task, place),
   }));
@@ -80,6 +83,12 @@ function closeUpOf(traced, query, replicas, entries) {
   const count = rows.length > 0 ? `${rows.length} of ${all.length} tasks` : "No tasks";
   const subject = all.length > 0 && rows.length === all.length ? "Tasks" : count;
   return { title: `${subject} ${whenText(traced, query, cued !== undefined)}`, rows };
+}
+
+/** @param {Status} status @param {string | null} group that the task locks while it lives @returns {Status} */
+function withLock(status, group) {
+  if (!group || status.state !== "ready") return status;
+  return { ...status, notes: [`holds the lock on ${group}`, `holds ${group}’s lock`] };
 }
 
 /** @param {Row} row */

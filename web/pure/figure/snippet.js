@@ -42,6 +42,8 @@ function attributesOf({ address, markdown, image }) {
   const [, search, link] = /\?([^#]*)#(.*)/s.exec(address) ?? [];
   const options = new URLSearchParams(search);
   if (!markdown) options.set("link", link);
+  const epoch = new URLSearchParams(link).get("epoch");
+  if (markdown && epoch && !/\bepoch=/.test(markdown)) options.set("epoch", epoch);
   if (image) {
     options.delete("still");
     options.set("poster", image);
@@ -66,4 +68,18 @@ function preformatted(markdown) {
 }
 
 /** MDX reads Markdown even inside `<pre>`. @param {string} markdown */
-const fenced = (markdown) => `<div hidden>\n\n\`\`\`markdown\n${markdown}\n\`\`\`\n\n</div>`;
+function fenced(markdown) {
+  const longest = Math.max(2, ...(markdown.match(/`+/g) ?? []).map(({ length }) => length));
+  const fence = "`".repeat(longest + 1);
+  return `<div hidden>\n\n${fence}markdown\n${markdown}\n${fence}\n\n</div>`;
+}
+
+/**
+ * @param {{ telling?: import("../types.js").Telling | null, acts: string[] } | null | undefined} branch
+ * @returns its story, if the Markdown alone reproduces the run
+ */
+export function intactStory(branch) {
+  const story = branch?.telling;
+  if (!story || story.cards.length === 0 || story.challenge_fields || story.isBrokenRun) return null;
+  return branch?.acts.every((act) => story.given?.includes(act)) ? (story.answered?.story ?? story) : null;
+}

@@ -14,6 +14,7 @@ import { spanText } from "./repair.js";
 import { centreOf, drawKey, drawTile, fitting, spanLabels, wordsIn } from "./tiles.js";
 import { viewChangeGrid } from "./view-change.js";
 
+/** @import { StripFault } from "../engine-types.js" */
 /** @import { Palette } from "../stage/palette.js" */
 /** @import { Attributes } from "../draw/svg.js" */
 /** @import { Layout } from "./layout.js" */
@@ -52,12 +53,34 @@ export function drawLogs(data, form) {
   return { markup: parts.join(""), height, wantedHeight, name: grid.name, targets, columns, notes };
 }
 
-/** @param {LogsData} data @param {Form} form @returns {string} the picture, scaled down if it needs a taller box */
+/**
+ * A picture has no cluster beside it to show a network fault.
+ * @param {StripFault[]} cuts
+ * @param {Target[][]} rows
+ * @param {Palette} colours
+ */
+function drawCuts(cuts, rows, { ink, on }) {
+  const marks = rows.map(([heading, ...tiles]) => {
+    const cut = cuts.find(({ replicas }) => replicas.includes(heading.replica ?? -1));
+    if (!cut) return "";
+    const box = { ...heading, right: Math.max(heading.right, ...tiles.map(({ right }) => right)) };
+    const outline = band(box, 4, { fill: "none", stroke: ink, "stroke-width": 1.5, "stroke-dasharray": "6 4" });
+    return outline + at({ x: centreOf(box).x, y: box.bottom + 10 }, pill(0, cut.label, 11.5, ink, on));
+  });
+  return marks.join("");
+}
+
+/**
+ * @param {LogsData & { cuts?: StripFault[] }} data
+ * @param {Form} form
+ * @returns {string} the picture, scaled down if it needs a taller box
+ */
 export function logsPicture(data, form) {
   for (let scale = 1; ; scale *= 0.9) {
     const larger = { ...form, width: form.width / scale, height: Math.max(1, form.height) / scale };
-    const { markup, height } = drawLogs(data, larger);
-    if (!(height > larger.height)) return tag("g", { transform: `scale(${scale.toFixed(4)})` }, markup);
+    const { markup, height, targets } = drawLogs(data, larger);
+    const cuts = drawCuts(data.cuts ?? [], targets, form.colours);
+    if (!(height > larger.height)) return tag("g", { transform: `scale(${scale.toFixed(4)})` }, markup + cuts);
   }
 }
 

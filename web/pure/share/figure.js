@@ -8,6 +8,7 @@ import { stillOf } from "./still.js";
 import { isSession } from "../stage/subject.js";
 import { mergeMarks } from "../story/marks.js";
 import { marksInText } from "../story/prose-marks.js";
+import { parseRange } from "../timeline/range.js";
 
 /**
  * @typedef {import("./still.js").Still} Still
@@ -15,6 +16,9 @@ import { marksInText } from "../story/prose-marks.js";
  * @property {number | null} from null for the tick at which the run opens
  * @property {number} to Infinity if it never stops
  * @property {import("../figure/forms.js").Range} range the ticks that its picture has room for. Those of steps are known once the story is open
+ * @property {import("../figure/forms.js").Range | null} axis ticks that the time axis of steps also covers
+ * @property {boolean} hidesMinor messages
+ * @property {boolean} togglesReplicas whether a press crashes or restarts one, since its card would offer nothing else
  * @property {boolean} loops
  * @property {boolean} hidesNames of messages
  * @property {boolean} hidesSessions whether totals leave out registrations
@@ -65,6 +69,9 @@ export function figureOf(options) {
     from,
     to: (hasSteps ? null : to) ?? Number.POSITIVE_INFINITY,
     range: { from: from ?? 0, to: to ?? Number.POSITIVE_INFINITY },
+    axis: hasSteps ? parseRange(options.get("range")) : null,
+    togglesReplicas: hidden.includes("details") && controlsIn(options.get("controls"), false).toSorted().join() === "crash,restart",
+    hidesMinor: hidden.includes("minor"),
     hidesNames: hidden.includes("names"),
     hidesSessions: hidden.includes("sessions"),
     hidesDetails: hidden.includes("details"),
@@ -79,6 +86,11 @@ export function figureOf(options) {
     },
     error: errors[0] ?? "",
   };
+}
+
+/** @param {Figure} figure @param {Figure["range"]} range of its steps */
+export function widened({ axis }, range) {
+  return axis ? { from: Math.min(axis.from, range.from), to: Math.max(axis.to, range.to) } : range;
 }
 
 /** @param {import("../types.js").Telling} story @returns {{ title: string, text: string }[]} all that a step can say */

@@ -9,6 +9,7 @@ import { stripRange } from "../figure/forms.js";
 import { logsPicture } from "../logs/picture.js";
 import { readLogs } from "../logs/read.js";
 import { messagesPicture } from "../messages/draw.js";
+import { essentialsOf } from "../messages/essentials.js";
 import { readMessages } from "../messages/read.js";
 import { at, BOLD, fitted } from "../draw/svg.js";
 import { overviewPicture, readOverview } from "../strip/picture.js";
@@ -27,7 +28,7 @@ import { AUTOMATIC } from "../table/choice.js";
 /**
  * @typedef {"clients" | "charts" | "messages" | "executor" | "logs"} PictureName as in an embed's `show`
  * @typedef {TaskSource & LogSource & MessageSource & Parameters<typeof readOverview>[0]} Source a `Sim` fits
- * @typedef {{ hidesNames?: boolean, hidesSessions?: boolean, countsTicks?: boolean }} Layers
+ * @typedef {{ hidesNames?: boolean, hidesMinor?: boolean, hidesSessions?: boolean, countsTicks?: boolean }} Layers
  * @typedef {Layers & { width: number, height: number, colours: Palette }} Form
  *
  * @typedef {object} Scene
@@ -75,7 +76,10 @@ export const PICTURES = {
       // Heartbeats are all that an idle cluster has to show.
       return recording.arrows.length > 0 ? recording : readMessages(source, range, true);
     },
-    draw: (runs, { range, names, divergence, ...form }) => messagesPicture({ runs, range, names, divergence }, form),
+    draw(whole, { range, names, divergence, hidesMinor, ...form }) {
+      const runs = hidesMinor ? whole.map((run) => essentialsOf(run, range.to)) : whole;
+      return messagesPicture({ runs, range, names, divergence }, form);
+    },
   },
   executor: {
     pageTicks: TASK_PAGE_TICKS,
@@ -92,7 +96,11 @@ export const PICTURES = {
   },
   logs: {
     plan: ({ tick, range }) => ({ tick, range }),
-    read: (source, { frame, choice, focus }) => readLogs(source, frame, choice ?? AUTOMATIC, focus),
+    read(source, { frame, choice, focus }) {
+      const data = readLogs(source, frame, choice ?? AUTOMATIC, focus);
+      const { faults } = data ? source.strip(frame.tick, frame.tick, 1) : { faults: [] };
+      return data && { ...data, cuts: faults.filter(({ is_network, until }) => is_network && (until ?? Infinity) > frame.tick) };
+    },
     draw: (runs, context) => (runs.length > 1 ? stackedLogs(runs, context) : logsPicture(runs[0], context)),
   },
 };

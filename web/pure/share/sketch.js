@@ -12,6 +12,7 @@ const TAG = /<(\/?)(\w+)([^>]*)>([^<]*)/g;
 const LENGTH_MIN = 11;
 /** A fainter fill is a tint, and a fainter line is left out. */
 const SOLID = 0.45;
+const BARB = { length: 8, degrees: 28 };
 
 /** @param {string} markup written with `tag` of `pure/draw/svg.js` @returns {{ shapes: Shape[], words: Word[] }} */
 export function sketchOf(markup) {
@@ -83,6 +84,7 @@ function painted(corners, context) {
 function pathShapes(context) {
   const { d, fill = "none", stroke } = context.style;
   if (/[acqst]/i.test(d)) return [];
+  if (context.style.class === "arrow strong" && fill !== "none" && context.style.transform?.includes("rotate")) return barbsOf(context);
   const parts = polylinesOf(d).map((points) => points.map(({ x, y }) => place(context, x, y)));
   const [left, top, right, bottom] = boundsOf(parts.flat());
   if (Math.max(right - left, bottom - top) < LENGTH_MIN) return [];
@@ -90,6 +92,16 @@ function pathShapes(context) {
   if (context.opacity < SOLID) return [];
   const segments = parts.flatMap((points) => points.slice(1).map((end, index) => [...points[index], ...end]));
   return segments.map((corners) => ({ kind: "line", colour: stroke, corners }));
+}
+
+/** @param {Context} context of an arrowhead, which is rotated around its tip @returns {Shape[]} */
+function barbsOf({ x, y, style }) {
+  const degrees = Number(/rotate\((\S+?)\)/.exec(style.transform)?.[1]);
+  return [-BARB.degrees, BARB.degrees].map((spread) => {
+    const angle = ((degrees + spread) * Math.PI) / 180;
+    const corners = [x, y, x - BARB.length * Math.cos(angle), y - BARB.length * Math.sin(angle)];
+    return { kind: "line", colour: style.fill, corners };
+  });
 }
 
 /** @param {number[][]} points */

@@ -1,16 +1,19 @@
 /** The figure that an author is making in Share. It outlives the dialog and a reload, until another run opens. */
 
-import { defaultRange, findFocus, posterStep, scaleOf } from "../../pure/figure/ranges.js";
-import { ordered, proposeSteps, STEPS_MAX, storyOfSteps } from "../../pure/figure/steps.js";
+import { MOMENT_KINDS } from "../../pure/figure/events.js";
+import { axisOf, defaultSteps, findFocus, posterStep, scaleOf, textAlternative } from "../../pure/figure/ranges.js";
+import { intactStory } from "../../pure/figure/snippet.js";
+import { ordered, proposedSentence, proposeSteps, STEPS_MAX, storyOfSteps } from "../../pure/figure/steps.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
 import { figureOf } from "../../pure/share/figure.js";
 import { POSTER_SIZE, STEPS } from "../../pure/share/figure-poster.js";
 import { codeOf } from "../../pure/share/still-code.js";
 import { marksAt } from "../../pure/story/card-marks.js";
+import { isWalkthrough } from "../../pure/story/outcomes.js";
 import { packStory, withStory } from "../../pure/story/url.js";
 import { Engine } from "../../sim/engine.js";
 import { renderPoster } from "../../sim/poster.js";
-import { callParser, parseStory } from "../../sim/stories.js";
+import { builtInMarkdown, callParser, parseStory } from "../../sim/stories.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 import { currentEpoch } from "./epoch.js";
@@ -31,8 +34,12 @@ import { recordSamples } from "./record.js";
 
 /** How far the range can reach from the shown tick, and past the last action. */
 const REACH = { shown: 3000, action: 1100 };
+/** By view, the layers that a proposal hides. @type {Partial<Record<string, string>>} */
+const HIDDEN = { messages: "minor", clients: "sessions", charts: "sessions" };
 const STRIP_COLUMNS = 250;
 const CRASH_GRID_HEIGHT = 470;
+/** Cards have more words than steps, and may have answers or a rule editor. */
+const STORY_HEIGHT = 600;
 
 /** @type {WeakMap<object, FigureDraft>} */
 const drafts = new WeakMap();
@@ -41,6 +48,8 @@ export class FigureDraft {
   /** @type {Recording | null} */
   recording = null;
   edits = newEdits();
+  /** The open story, unless the author has left its script. @type {Telling | null} */
+  openStory = null;
 
   #run;
   #link = "";
@@ -83,14 +92,14 @@ export class FigureDraft {
     const { samples, sim } = recorded;
     const strip = sim.strip(axis.from, axis.to, STRIP_COLUMNS);
     // Steps are at fixed ticks, which hold only for this epoch.
-    const recording = { settings: `epoch=${await currentEpoch()}&${keys}`, samples, axis, strip };
+    const recording = { settings: `epoch=${await currentEpoch()}&${keys}`, samples, axis, strip, moments: sim.moments(0, MOMENT_KINDS) };
     const focus = await findFocus(recording, shown, async (tick) => {
       const copy = await copyAt(tick);
       copy?.selectGroup(source.group);
       return copy;
     });
     if (!isWanted()) return;
-    [this.recording, this.#focus] = [recording, focus];
+    [this.recording, this.#focus, this.openStory] = [focus.recording, focus, intactStory(branch)];
     [this.#link, this.#group] = [mergeLink(linkOf(branch, null), { hash: null }), state.run.group ?? ""];
   }
 
@@ -111,9 +120,31 @@ export class FigureDraft {
     const { steps, options } = this.edits;
     const edited = steps[scaleOf(options.show)];
     if (edited || !this.recording || !this.#focus) return edited ?? [];
-    const range = defaultRange(this.#focus, options.show, this.recording.axis);
+    const proposed = defaultSteps(this.#focus, options.show);
+    const range = { from: proposed[0].tick, to: proposed[proposed.length - 1].tick };
     const typed = Object.values(steps).findLast((others) => others.some(({ sentence }) => sentence)) ?? [];
-    return proposeSteps(this.recording, range, within(typed, range));
+    return ordered([...within(typed, range).filter(({ sentence }) => sentence), ...proposed].slice(0, STEPS_MAX));
+  }
+
+  /** The story whose cards take the place of `steps`. */
+  get keptStory() {
+    return this.edits.keepsStory && this.isStepped ? this.openStory : null;
+  }
+
+  /** The text alternative. A proposed one repeats nothing that the author typed, so a typo has only one place. */
+  get caption() {
+    const { recording, steps, keptStory } = this;
+    const { caption, show } = this.edits.options;
+    if (caption.trim() || !recording || !this.#focus) return caption.trim();
+    if (keptStory) return [keptStory.title, keptStory.hook].filter(Boolean).join(" – ");
+    const sentences = steps.map((step) => proposedSentence(recording, step));
+    return textAlternative(this.#focus, show, sentences);
+  }
+
+  /** The hidden layers. */
+  get hide() {
+    const { hide, show } = this.edits.options;
+    return hide ?? (this.keptStory ? "" : (HIDDEN[show] ?? ""));
   }
 
   /** Otherwise it plays from the first step's tick to the last's. */
@@ -123,6 +154,7 @@ export class FigureDraft {
 
   get height() {
     const { height, show } = this.edits.options;
+    if (this.keptStory) return Number(height) || STORY_HEIGHT;
     return Number(height) || (show === "crashes" ? CRASH_GRID_HEIGHT : this.#elementHeight);
   }
 
@@ -153,6 +185,7 @@ export class FigureDraft {
     if (!recording) return null;
     const { show, caption } = this.edits.options;
     const query = this.#query(more);
+    if (this.keptStory) return makeOfStory(this.keptStory, query);
     const poster = this.#planPoster(recording, query);
     const story = this.isStepped ? await parseStory(storyOfSteps(recording, steps, caption.trim() || "Figure")) : null;
     if (story) checkStory(story, steps);
@@ -167,7 +200,11 @@ export class FigureDraft {
     const range = edits.options.show === "experiment" ? {} : { from: steps[0].tick, to: steps[steps.length - 1].tick };
     const timing = this.isStepped ? { steps: 1, loop: "" } : range;
     const height = this.height === this.#elementHeight ? "" : this.height;
-    const options = Object.entries({ figure: 1, ...edits.options, ...timing, height, group: this.#group, ...more });
+    const axis = this.#focus && this.isStepped && !this.keptStory && axisOf(this.#focus, edits.options.show, steps);
+    // Otherwise the logs would give way to the table of a view change.
+    const table = edits.options.show === "logs" && !this.keptStory && "logs";
+    const proposed = { caption: this.caption, table, hide: this.hide, range: axis && `${axis.from}-${axis.to}` };
+    const options = Object.entries({ figure: 1, ...edits.options, ...proposed, ...timing, height, group: this.#group, ...more });
     return new URLSearchParams(options.flatMap(([key, value]) => (value ? [[key, String(value)]] : [])));
   }
 
@@ -195,6 +232,19 @@ export class FigureDraft {
     const run = { link: story?.link ?? this.#link, at: null, story };
     return (await Engine.make()).use((glue) => renderPoster(glue, run, poster.options, faces));
   }
+}
+
+/** @param {Telling} kept @param {URLSearchParams} query @returns {Promise<Made>} */
+async function makeOfStory(kept, query) {
+  const markdown = kept.words || (await builtInMarkdown(kept.name ?? ""));
+  const story = await parseStory(markdown);
+  const tools = query.get("controls") ?? (story.questions.some(isWalkthrough) ? "crash restart partition clog heal" : "");
+  query.set("controls", `decide ${tools}`.trim());
+  const options = new URLSearchParams(`${query}&step=1&words=no`);
+  options.delete("caption");
+  const poster = { name: `vsr-${query.get("show")}-${shortHash(story.link + options)}.svg`, options, link: kept.link };
+  const link = mergeLink(story.link, { epoch: await currentEpoch() });
+  return { link: withStory(link, await packStory(markdown)), query, story, poster };
 }
 
 /** @param {Step[]} steps @param {Range} range */

@@ -9,6 +9,7 @@ import { actsOf, mergeLink, runOf } from "../../pure/link.js";
  * @typedef {object} Edits
  * @property {Partial<Record<Scale, Step[]>>} steps only those that the author has changed
  * @property {boolean} hasSteps whether the figure rests on each
+ * @property {boolean} keepsStory whether the cards of an open story are the steps
  * @property {Record<string, string>} options the element's attributes, apart from those of the range
  * @property {Record<string, string>} posters by view, the name of the file that was last saved
  * @property {Format} format
@@ -19,8 +20,8 @@ const KEY = "vsr-figure";
 
 /** @returns {Edits} */
 export function newEdits() {
-  const options = { show: "", caption: "A Viewstamped Replication cluster" };
-  return { steps: {}, hasSteps: true, options, posters: {}, format: "element" };
+  const options = { show: "", caption: "" };
+  return { steps: {}, hasSteps: true, keepsStory: true, options, posters: {}, format: "element" };
 }
 
 /** @param {string} link of the run @param {Edits} edits */

@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import MarkdownIt from "markdown-it";
+import { axisOf, defaultSteps } from "../../pure/figure/ranges.js";
 import { figureCode } from "../../pure/figure/snippet.js";
 import { storyOfSteps } from "../../pure/figure/steps.js";
+import { sketchOf } from "../../pure/share/sketch.js";
 import { parse, record } from "./figures.mjs";
 
 const failover = await record("load=0.2&seed=1", "300.crash.0", 900);
@@ -15,6 +17,26 @@ test("each view's poster shows the failover, and the crash grid has one write", 
   for (const [view, words] of Object.entries(expected)) assert.match(wordsOf(await failover.posterOf(view)), words);
   const cells = Number(/(\d+) crashes/.exec(await failover.posterOf("crashes"))[1]);
   assert.ok(cells >= 20 && cells <= 80, `${cells} cells`);
+});
+
+test("a proposal runs from before the fault to the first reply, and each step states an event", () => {
+  const { focus, recording } = failover;
+  for (const view of ["cluster", "clients", "messages"]) {
+    const steps = defaultSteps(focus, view);
+    assert.ok((axisOf(focus, view, steps)?.from ?? steps[0].tick) < 300, view);
+    assert.ok(steps.at(-1).tick >= recording.strip.outages[0].until, view);
+    assert.match(steps.map(({ proposed }) => proposed).join(), /R0 crashed.*view 1.*C0 got its reply/);
+  }
+});
+
+test("Logs names a partition, and Messages leaves out what was not counted", async () => {
+  const { posterOf } = await record("load=0.2&retry=50", "300.cut.0-12", 900);
+  assert.match(wordsOf(await posterOf("logs")), /R0 cut from R1, R2/);
+  const [whole, brief] = [await posterOf("messages"), await posterOf("messages", "minor")];
+  const arrowsIn = (svg) => svg.match(/class="arrow/g).length;
+  assert.ok(arrowsIn(brief) <= 9 && arrowsIn(whole) > 9, `${arrowsIn(brief)} of ${arrowsIn(whole)}`);
+  const [arrow] = /<g class="arrow strong".*?<\/g><\/g>/.exec(brief);
+  assert.equal(sketchOf(arrow).shapes.length, 3, "a sketched arrow has a shaft and two barbs");
 });
 
 test("without a fault, the range is that of the latest write, however long ago", async () => {

@@ -1,8 +1,8 @@
 /** Test support: proposes a figure as Share does, without a browser. */
 
 import { readFile } from "node:fs/promises";
-import { defaultRange, findFocus, posterStep } from "../../pure/figure/ranges.js";
-import { proposeSteps } from "../../pure/figure/steps.js";
+import { MOMENT_KINDS } from "../../pure/figure/events.js";
+import { axisOf, defaultSteps, findFocus, posterStep } from "../../pure/figure/ranges.js";
 import { renderPoster } from "../../sim/poster.js";
 import { Engine } from "../../sim/engine.js";
 import { replayRun } from "../../sim/replay.js";
@@ -19,15 +19,15 @@ export async function record(settings, script, shown) {
   const copyAt = (tick) => replayRun(link, tick, () => true);
   const source = { copyAt, acts: script.split("_"), from: axis.from, end: axis.to, group: "g0", cards: [], stops: "" };
   const { samples, sim } = await recordSamples(source, () => true);
-  const recording = { settings, samples, axis, strip: sim.strip(axis.from, axis.to, 250) };
+  const recording = { settings, samples, axis, strip: sim.strip(axis.from, axis.to, 250), moments: sim.moments(0, MOMENT_KINDS) };
   const focus = await findFocus(recording, shown, copyAt);
   const engine = await Engine.make();
-  const posterOf = (show) => {
-    const range = defaultRange(focus, show, axis);
-    const steps = proposeSteps(recording, range, []);
+  const posterOf = (show, hide = "") => {
+    const steps = defaultSteps(focus, show);
+    const range = axisOf(focus, show, steps) ?? { from: steps[0].tick, to: steps.at(-1).tick };
     const at = steps[posterStep(recording, steps, show)].tick;
-    const options = new URLSearchParams({ show, ...range, at, width: 480, height: 400, theme: "light" });
+    const options = new URLSearchParams({ show, hide, ...range, at, width: 480, height: 400, theme: "light" });
     return engine.use((glue) => renderPoster(glue, { link, at: null, story: null }, options, ""));
   };
-  return { recording, posterOf };
+  return { recording, posterOf, focus };
 }

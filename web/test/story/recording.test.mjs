@@ -39,11 +39,11 @@ test("a late figure skips from action to action, and is the same as if it had no
   const axis = { from: 5000, to: 6000 };
   const [whole, late] = [await record("load=0", script, 1, axis.to), await record("load=0", script, axis.from, axis.to)];
   const storyOf = ({ samples, sim }) => {
-    const recording = { settings: "load=0", samples, axis, strip: sim.strip(axis.from, axis.to, 100) };
+    const recording = { settings: "load=0", samples, axis, strip: sim.strip(axis.from, axis.to, 100), moments: sim.moments(0, ["start-view"]) };
     return storyOfSteps(recording, proposeSteps(recording, axis, []), "Late");
   };
   assert.deepEqual(late.copied.slice(-2), [2499, 4999]);
-  assert.match(storyOf(late), /2500\.restart\.2.*R1 takes over/s);
+  assert.match(storyOf(late), /2500\.restart\.2.*R1 took over/s);
   assert.equal(storyOf(late), storyOf(whole));
 });
 

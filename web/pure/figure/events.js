@@ -1,0 +1,70 @@
+/** The events on which a figure can rest, each with the sentence that Share proposes for it. */
+
+import { changesBetween } from "../editor/captions.js";
+import { capitalised, durationText } from "../format.js";
+import { viewText } from "../views.js";
+
+/**
+ * @import { Moment, MomentKind } from "../types.js"
+ * @import { Recording } from "./steps.js"
+ * @typedef {MomentKind | "fault-end"} EventKind
+ * @typedef {Partial<Omit<Moment, "kind">> & { tick: number, kind: EventKind, sentence: string }} RunEvent
+ */
+
+const opName = (/** @type {Moment} */ { op, word }) => (word ? `op ${op} (“${[...word].slice(0, 24).join("")}”)` : `op ${op}`);
+const viewName = (/** @type {Moment} */ { view }) => `view ${viewText(view ?? 0)}`;
+const withReason = (/** @type {Moment} */ { text }) => text;
+const brief = (/** @type {Moment} */ { title }) => `${title}.`;
+
+/** The most important first. @type {Partial<Record<MomentKind, (moment: Moment) => string>>} */
+const SENTENCES = {
+  "start-view": (it) => `R${it.replica} took over as the primary of ${viewName(it)}.`,
+  truncation: (it) => `R${it.replica} truncated the ops that are not in the new primary’s log.`,
+  merge: (it) => `R${it.replica} had a quorum of logs, and chose the log for ${viewName(it)}.`,
+  "view-change": (it) => `R${it.replica} had a quorum of votes, and began the view change.`,
+  abdication: withReason,
+  timeout: withReason,
+  adopted: brief,
+  repaired: brief,
+  repair: brief,
+  reply: (it) => `C${it.client} got its reply${it.op ? ` for ${opName(it)}` : ""} after ${durationText(it.latency ?? 0)}.`,
+  commit: withReason,
+  prepared: (it) => `The primary R${it.replica} added a client’s request to its log as ${opName(it)}.`,
+  synced: (it) => `R${it.replica} finished the fsync of ${opName(it)}.`,
+  stored: (it) => `R${it.replica} received ${opName(it)}, and began to write it to disk.`,
+  retry: withReason,
+};
+export const MOMENT_KINDS = /** @type {MomentKind[]} */ (Object.keys(SENTENCES));
+
+/** @type {WeakMap<Recording, RunEvent[]>} */
+const known = new WeakMap();
+
+/** @param {Recording} recording @returns {RunEvent[]} by tick, and within a tick the most important first */
+export function eventsOf(recording) {
+  const events = known.get(recording) ?? [...listEvents(recording)].sort((a, b) => a.tick - b.tick);
+  known.set(recording, events);
+  return events;
+}
+
+/** @param {Recording} recording @returns {Generator<RunEvent>} */
+function* listEvents({ samples, strip, moments }) {
+  for (const [index, { tick, summary }] of samples.slice(1).entries()) {
+    const harm = changesBetween(samples[index].summary, summary).find(({ kind }) => kind === "lost" || kind === "violation");
+    if (harm) yield { tick, kind: "violation", sentence: `${harm.title}.` };
+  }
+  for (const { from, until, label, icon, replicas, verb } of strip.faults) {
+    const isPartition = icon === "partition";
+    const named = verb === "kill" ? `R${replicas[0]} was killed` : capitalised(label);
+    yield { tick: from, kind: "fault", sentence: isPartition ? `The network split: ${label}.` : `${named}.` };
+    if (until === null || until === from) continue;
+    const end = isPartition ? "The partition healed" : `The fault (${label}) ended`;
+    const what = icon === "down" ? `R${replicas[0]} restarted` : end;
+    yield { tick: until, kind: "fault-end", sentence: `${what} after ${durationText(until - from)}.` };
+  }
+  for (const kind of MOMENT_KINDS) {
+    for (const moment of moments) if (moment.kind === kind) yield { ...moment, sentence: SENTENCES[kind]?.(moment) ?? "" };
+  }
+  for (const { tick, words } of samples.flatMap(({ actions }) => actions)) {
+    yield { tick, kind: "action", sentence: `${capitalised(words)}.` };
+  }
+}
