@@ -31,7 +31,7 @@ const SENTENCES = {
   commit: withReason,
   prepared: (it) => `The primary R${it.replica} added a client’s request to its log as ${opName(it)}.`,
   synced: (it) => `R${it.replica} finished the fsync of ${opName(it)}.`,
-  stored: (it) => `R${it.replica} received ${opName(it)}, and began to write it to disk.`,
+  stored: (it) => `R${it.replica} received ${opName(it)}.`,
   retry: withReason,
 };
 export const MOMENT_KINDS = /** @type {MomentKind[]} */ (Object.keys(SENTENCES));

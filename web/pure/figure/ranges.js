@@ -18,51 +18,61 @@ import { eventsOf, MOMENT_KINDS } from "./events.js";
  * @typedef {{ tick: number, sentence: string } | undefined | false} Beat
  */
 
-const TICKS = { before: 5, after: 30, open: 1000, baseline: 200, catchUp: 300 };
+const TICKS = { before: 5, after: 30, open: 1000, baseline: 200, catchUp: 300, visible: 50, second: 100 };
 /** Each gives the crash grid about five rows. */
-const FSYNCS_MAX = 3;
+const FSYNCS_MAX = 5;
 const FAULTS_MAX = 3;
 
 /** @satisfies {Record<string, (focus: Focus) => Beat[]>} */
 const PLOTS = {
   cluster({ incident: it }) {
-    const middle = it.takeover ? [it.timeout, it.takeover] : [!it.healed && it.prepared, it.commit];
+    const middle = it.takeover ? [it.timeout, it.crowned] : [it.prepared, (it.commit?.tick ?? 0) < (it.healed?.tick ?? 0) && it.commit];
     const isServedFirst = it.takeover && it.reply && it.reply.tick < (it.healed?.tick ?? Infinity);
-    const last = it.takeover ? it.reply : (it.caughtUp ?? it.reply);
+    const primary = (it.takeover ?? it.prepared)?.replica;
+    const replied = it.reply && { ...it.reply, sentence: `R${primary} committed op ${it.reply.op}, and replied to C${it.reply.client}.` };
+    const wasStalled = it.healed && it.reply && it.healed.tick < it.reply.tick;
+    const served = it.reply?.op ? replied : it.reply;
+    const last = it.takeover || wasStalled ? served : (it.caughtUp ?? served);
     return [it.harm, ...it.faults, it.before, ...middle, !isServedFirst && it.healed, last];
   },
   logs({ incident: it }) {
-    const middle = it.takeover ? [it.stranded, it.takeover] : [!it.healed && it.prepared];
-    return [it.harm, ...it.faults, it.before, ...middle, it.commit, it.healed, it.truncation ?? it.repair, it.caughtUp];
+    const middle = it.takeover ? [it.stranded, it.crowned] : [!it.healed && it.prepared];
+    return [it.harm, ...it.faults, it.before, ...middle, it.commit, it.healed, it.truncation, it.caughtUp];
   },
   clients({ incident: it, recording }) {
     const last = Math.max(it.start, it.reply?.tick ?? 0, it.healed?.tick ?? 0);
-    const end = it.harm ?? outcomeFor(recording, it.start, Math.min(recording.axis.to, last + TICKS.baseline));
-    return [...it.faults, it.takeover, it.healed, (it.takeover || !it.healed) && it.reply, end];
+    // A chart's last column would otherwise count only part of a second.
+    const to = Math.floor(Math.min(recording.axis.to, last + TICKS.baseline + TICKS.visible) / TICKS.second) * TICKS.second;
+    const beats = [...it.faults, it.crowned, it.healed, (it.takeover || !it.healed) && it.reply];
+    // At its own tick, an event has no width on this axis.
+    const shown = beats.map((beat) => beat && { ...beat, tick: Math.max(beat.tick, Math.min(to - 1, beat.tick + TICKS.visible)) });
+    return [...shown, it.harm ?? outcomeFor(recording, it.start, Math.max(to, last))];
   },
   messages({ incident: it }) {
-    const inContext = withFaults.bind(null, it);
-    if (it.takeover) return [inContext(it.votes), it.merge, it.adopted, it.reply];
-    const isHealedMeanwhile = it.healed && it.prepared && it.reply && it.prepared.tick < it.healed.tick && it.healed.tick < it.reply.tick;
-    return [inContext(it.prepared), it.stored, isHealedMeanwhile && it.healed, it.commit, it.reply];
+    if (it.takeover) return [withFaults(it, it.votes), it.merge, it.adopted, it.reply];
+    return [withFaults(it, it.stored ?? it.prepared), it.commit, it.reply];
   },
   executor({ incident: it }) {
     if (!it.prepared) return [it.votes, it.merge, it.takeover];
     // Only a few ticks fit, so a backup that gets the op much later is another picture.
     const isPrompt = it.stored && it.stored.tick - it.prepared.tick < TICKS.after;
-    return [withFaults(it, it.prepared), isPrompt && it.stored, it.synced];
+    return [it.prepared, isPrompt && it.stored, it.synced];
   },
   crashes({ write, incident }) {
     const from = write[0]?.tick ?? incident.start;
-    const to = (write.slice(0, 1 + FSYNCS_MAX).at(-1)?.tick ?? from) + 1;
+    const to =
+      (write
+        .filter(({ op }) => op === write[0].op)
+        .slice(0, 1 + FSYNCS_MAX)
+        .at(-1)?.tick ?? from) + 1;
     return [from, to].map((tick) => ({ tick, sentence: "" }));
   },
 };
 
 /** A figure that opens after the faults names them first. @param {Focus["incident"]} incident @param {Beat} beat */
-function withFaults({ faults, takeover, healed }, beat) {
+function withFaults({ faults, healed }, beat) {
   if (!beat) return beat;
-  const earlier = [...faults, takeover, healed].flatMap((event) => (event && event.tick < beat.tick ? event : []));
+  const earlier = [...faults, healed].flatMap((event) => (event && event.tick < beat.tick ? event : []));
   const sentences = [...earlier.sort((a, b) => a.tick - b.tick).slice(-FAULTS_MAX), beat].map(({ sentence }) => sentence);
   return { tick: beat.tick, sentence: sentences.join(" ") };
 }
@@ -75,7 +85,7 @@ const SUBJECTS = {
   charts: "Throughput and latency over time",
   messages: "Messages between clients and replicas",
   executor: "Each replica’s async tasks, poll by poll",
-  crashes: "A grid of runs, one for each way to crash a replica at each disk step, marked as recovered or failed",
+  crashes: "A grid of runs, one for each way to crash a replica at the disk steps of one write, marked as recovered or failed",
   experiment: "The results of an experiment over many seeds",
 };
 
@@ -107,8 +117,8 @@ export function axisOf({ incident, recording }, view, steps) {
   // An outage stands out only beside normal operation.
   if (scaleOf(view) === "clients") return { from: Math.max(0, first - TICKS.baseline), to };
   if (view !== "messages") return null;
-  const { votes, start, prepared, reply } = incident;
-  const sent = reply && first === prepared?.tick ? reply.tick - (reply.latency ?? 0) : first - TICKS.before;
+  const { votes, start, prepared, stored, reply } = incident;
+  const sent = reply && first === (stored ?? prepared)?.tick ? reply.tick - (reply.latency ?? 0) : first - TICKS.before;
   return { from: Math.max(recording.axis.from, Math.min(first, first === votes?.tick ? start : sent) - 1), to };
 }
 
@@ -124,7 +134,7 @@ function outcomeFor({ strip }, from, tick) {
   const open = outages.find(({ until }) => until === null || until > tick);
   const [longest] = outages.toSorted((a, b) => b.ticks - a.ticks);
   if (open) return { tick, sentence: `${open.who ?? "Clients"} still had no reply after ${durationText(tick - open.from)}.` };
-  if (longest) return { tick, sentence: `Service was back, after an outage of ${longest.length}.` };
+  if (longest) return { tick, sentence: `In all, the outage lasted ${longest.length}.` };
   const isServing = strip.replies.some(([at]) => at > from && at <= tick);
   return { tick, sentence: isServing ? "Clients got their replies, with no outage." : "No request completed in this time." };
 }
@@ -173,6 +183,7 @@ function incidentOf(recording, faults, shown) {
   const prepared = all("prepared", takeover?.tick ?? start).find(isNewPrimary);
   /** @param {EventKind} kind */
   const ofWrite = (kind) => all(kind, prepared?.tick).filter(({ op }) => op === prepared?.op);
+  const adopted = all("adopted", takeover?.tick).at(0);
   const repairs = all("repair", healed?.tick, horizon);
   return {
     start,
@@ -183,7 +194,9 @@ function incidentOf(recording, faults, shown) {
     votes: leadUp("view-change").findLast(isNewPrimary),
     merge: leadUp("merge").at(-1),
     takeover,
-    adopted: all("adopted", takeover?.tick).at(0),
+    // A new primary may have to repair its log before it acts as one.
+    crowned: takeover && { ...takeover, tick: adopted?.tick ?? takeover.tick },
+    adopted,
     prepared,
     stored: ofWrite("stored").at(0),
     synced: ofWrite("synced").find(({ replica }) => replica === prepared?.replica),
@@ -191,7 +204,6 @@ function incidentOf(recording, faults, shown) {
     reply: (takeover ? all("reply", takeover.tick) : ofWrite("reply")).at(0),
     healed,
     truncation: all("truncation", start, horizon).at(0),
-    repair: repairs.at(0),
     caughtUp: all("commit", healed && (repairs.at(-1) ?? healed).tick + TICKS.after).at(0),
     harm: all("violation", first, horizon).at(0),
   };
@@ -205,8 +217,13 @@ async function findWrite(openAt, { from, to }) {
   const prepares = moments.filter(({ kind, tick }) => kind === "prepared" && tick >= from && tick < to);
   // The disk writes of a checkpoint would crowd the picture.
   const checkpoints = source.frame().replicas.map(({ checkpoint }) => checkpoint);
-  const alone = prepares.findLast(({ op }) => checkpoints.every((other) => Math.abs((op ?? 0) - other) > 1));
-  const prepare = alone ?? prepares.at(-1);
+  const alone = prepares.filter(({ op }) => checkpoints.every((other) => Math.abs((op ?? 0) - other) > 1));
+  /** Another write's steps would be cut off. @param {Moment} it */
+  const isUndisturbed = (it) => {
+    const last = moments.findLast(({ op }) => op === it.op)?.tick ?? it.tick;
+    return moments.every(({ op, tick }) => op === it.op || tick < it.tick || tick > last + 1);
+  };
+  const prepare = alone.findLast(isUndisturbed) ?? alone.at(-1) ?? prepares.at(-1);
   return prepare ? [prepare, ...moments.filter(({ kind, tick }) => kind === "synced" && tick > prepare.tick)] : [];
 }
 

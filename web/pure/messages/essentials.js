@@ -17,9 +17,8 @@ export function essentialsOf(run, end) {
     if (merge && arrow.from !== merge.lane && arrow.to !== merge.lane) return false;
     if (merge && arrow.kind === "StartViewChange" && arrow.to !== merge.lane) return false;
     if (arrow.kind === "Request") return arrow.effect === "counted" && requests.includes(arrow.key);
-    // Without a view change, a lost message is all that shows the fault.
-    const matters = arrow.effect === "counted" || (!merge && arrow.kind === "Prepare");
-    return matters && belongs(arrow, arrow.sent);
+    if (merge && arrow.topic !== "view-change" && arrow.kind !== "Reply") return false;
+    return arrow.effect === "counted" && belongs(arrow, arrow.sent);
   });
   return {
     ...run,

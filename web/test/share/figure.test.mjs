@@ -25,7 +25,7 @@ test("a proposal runs from before the fault to the first reply, and each step st
     const steps = defaultSteps(focus, view);
     assert.ok((axisOf(focus, view, steps)?.from ?? steps[0].tick) < 300, view);
     assert.ok(steps.at(-1).tick >= recording.strip.outages[0].until, view);
-    assert.match(steps.map(({ proposed }) => proposed).join(), /R0 crashed.*view 1.*C0 got its reply/);
+    assert.match(steps.map(({ proposed }) => proposed).join(), /R0 crashed.*view 1.*(C0 got its reply|replied to C0)/);
   }
 });
 
