@@ -12,7 +12,7 @@ use crate::vsr::view_change::dvc_merge::Merge;
 use crate::vsr::written::Asked;
 
 pub(crate) enum Fact {
-    Merge(MergeAttempt),
+    Merge(Box<MergeAttempt>),
     Misreport(Misreport),
     Asked(Asked),
     /// The replica removed this entry from its log.
@@ -91,7 +91,7 @@ impl Replica {
     }
 
     pub(super) fn report_merge(&mut self, result: MergeResult) {
-        self.report(|replica| Fact::Merge(replica.merge_attempt(result)));
+        self.report(|replica| Fact::Merge(Box::new(replica.merge_attempt(result))));
     }
 
     fn merge_attempt(&self, result: MergeResult) -> MergeAttempt {

@@ -8,7 +8,8 @@ mod blame;
 mod cases;
 mod failure;
 mod report;
-#[cfg(all(test, not(target_arch = "wasm32")))]
+#[cfg(test)]
+#[cfg(not(target_arch = "wasm32"))]
 mod tests;
 mod trial;
 

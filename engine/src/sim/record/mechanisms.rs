@@ -216,7 +216,7 @@ impl Mechanisms {
                 // A primary that restarts collects logs again, but never gets to start the view twice.
                 if change.started.is_none() {
                     change.tick = tick;
-                    change.attempt = Some(attempt);
+                    change.attempt = Some(*attempt);
                 }
             }
             Observed::Replica(Fact::Misreport(report)) => {
