@@ -13,7 +13,7 @@ use crate::vsr::written::Asked;
 
 pub(crate) enum Fact {
     Merge(Box<MergeAttempt>),
-    Misreport(Misreport),
+    Misreport(Box<Misreport>),
     Asked(Asked),
     /// The replica removed this entry from its log.
     Dropped(Rc<Header>),
@@ -150,12 +150,12 @@ impl Replica {
         }
         if !mutations.is_empty() {
             self.report(|replica| {
-                Fact::Misreport(Misreport {
+                Fact::Misreport(Box::new(Misreport {
                     view: replica.view,
                     sent: Rc::clone(sent),
                     by_rule,
                     mutations,
-                })
+                }))
             });
         }
     }

@@ -222,7 +222,7 @@ impl Mechanisms {
             Observed::Replica(Fact::Misreport(report)) => {
                 let reports = &mut group.view_change(report.view, tick).misreports;
                 if reports.iter().all(|known| known.sent != report.sent) {
-                    reports.push(report);
+                    reports.push(*report);
                 }
             }
             Observed::Replica(Fact::Asked(asked)) => {
