@@ -1,7 +1,9 @@
 /** The decision that a written rule got wrong: the values that it read, what it gave, and the harm. */
 
 import { html, nothing } from "lit";
+import { counted } from "../../pure/format.js";
 import { drawRuleTiles, tilesText } from "../../pure/rule/draw.js";
+import { isRaftChoice, listedStep, opsBeyond } from "../../pure/rule/explain.js";
 import { PAGE_COLOURS } from "../../pure/strip/bar.js";
 import "../picture.js";
 
@@ -10,29 +12,37 @@ import "../picture.js";
 
 export const PAGE_PALETTE = { ...PAGE_COLOURS, faint: "var(--soft)", ok: "var(--ok)", quorum: "var(--quorum)" };
 const TILES_HEIGHT = 50;
+const RAFT_NOTE =
+  "Raft can rank by the last op, because its leader commits an old entry only along with one of its own term " +
+  "(Figure 8 of its paper). A VSR primary commits an old op as it is, so a later view’s log can end in an older op.";
 
 /** @param {RuleFailure} failure */
 export function wrongDecision({ decision, harm_text: harm, steps }) {
   return html`${decision ? values(decision) : nothing}
     <p class="harm">${harm}</p>
     ${decision ? html`<p class="conclusion">${decision.conclusion}</p>` : nothing}
-    <details ?hidden=${steps.length === 0} ?open=${!decision || decision.rows.length === 1}>
-      <summary>The steps of this run</summary>
-      <ol>${steps.map((step) => html`<li>${step}</li>`)}</ol>
+    ${decision && isRaftChoice(decision) ? html`<p>${RAFT_NOTE}</p>` : nothing}
+    <details ?hidden=${steps.length === 0} open>
+      <summary>This run, in ${counted(steps.length, "step")}</summary>
+      <ol>${steps.map((step) => html`<li>${listedStep(step)}</li>`)}</ol>
     </details>`;
 }
 
 /** @param {RuleDecision} decision */
-function values({ rule, situation, text, rows }) {
+function values(decision) {
+  const { situation, text, rows } = decision;
   return html`<p class="soft">${situation}</p>
     <p class="quoted soft"><code translate="no">${text}</code> gives</p>
-    <ul class="rows" aria-label="What your rule read and gave">${rows.map((row) => rowOf(row, rule === "log"))}</ul>`;
+    <ul class="rows" aria-label="What your rule read and gave">${rows.map((row) => rowOf(row, decision))}</ul>`;
 }
 
-/** @param {RuleRow} row @param {boolean} isChoice whether the rule picks one of the rows */
-function rowOf({ replica, reads, gives, tiles, is_chosen }, isChoice) {
-  const isChosen = isChoice && is_chosen;
-  const draw = (/** @type {Form} */ form) => drawRuleTiles(tiles, { ...form, colours: PAGE_PALETTE });
+/** @param {RuleRow} row @param {RuleDecision} decision */
+function rowOf(row, decision) {
+  const { replica, reads, gives, tiles } = row;
+  const isChosen = decision.rule === "log" && row.is_chosen;
+  const isAnyCut = decision.rows.some((each) => opsBeyond(decision, each) > 0);
+  const more = isAnyCut ? opsBeyond(decision, row) : null;
+  const draw = (/** @type {Form} */ form) => drawRuleTiles(tiles, { ...form, colours: PAGE_PALETTE }, more);
   const log = html`<vsr-picture role="img" aria-label=${tilesText(tiles)} .draw=${draw} .minHeight=${TILES_HEIGHT}></vsr-picture>`;
   return html`<li class=${isChosen ? "chosen" : ""}>
     <b>R${replica}</b>

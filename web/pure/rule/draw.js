@@ -12,6 +12,7 @@ import { shortViewText } from "../views.js";
 
 /** The gap leaves room for the outline of a lost entry. */
 const TILE = { widthMax: 96, gap: 7 };
+const MORE_WIDTH = 32;
 const POSTER = { margin: 14, widthMax: 560, field: 76, names: 138, row: 40 };
 const LEFT = { "text-anchor": "start" };
 const CODE = { ...LEFT, "font-family": "ui-monospace,monospace" };
@@ -19,15 +20,20 @@ const CODE = { ...LEFT, "font-family": "ui-monospace,monospace" };
 /**
  * @param {(RuleTile | null)[]} tiles one for each op
  * @param {{ width: number, height: number, colours: Palette }} form
+ * @param {number | null} more how many ops follow the last tile; null to leave no room for that
  */
-export function drawRuleTiles(tiles, { width, height, colours }) {
-  const pitch = Math.min(TILE.widthMax, width / tiles.length);
+export function drawRuleTiles(tiles, { width, height, colours }, more) {
+  const pitch = Math.min(TILE.widthMax, (more === null ? width : width - MORE_WIDTH) / tiles.length);
   const size = { width: pitch - TILE.gap, height: height - TILE.gap };
   const box = { left: -size.width / 2, right: size.width / 2, top: -size.height / 2, bottom: size.height / 2 };
   const drawn = tiles.map((tile, index) => {
     const words = (/** @type {string} */ face) => wordsIn(box, linesOf(tile), 15, face, tile ? BOLD : {});
     return at({ x: (index + 0.5) * pitch, y: height / 2 }, drawEntry(cellOf(tile), size, colours, { op: 0, words }));
   });
+  if (more) {
+    const lines = [`+${more}`, "more"].map((text, line) => fitted(line * 14 - 7, text, 12, MORE_WIDTH, colours.ink));
+    drawn.push(at({ x: tiles.length * pitch + MORE_WIDTH / 2, y: height / 2 }, lines.join("")));
+  }
   return drawn.join("");
 }
 

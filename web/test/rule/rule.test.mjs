@@ -6,6 +6,7 @@ import { engine } from "../../e2e/person.mjs";
 import { FAULT_MODES, fuzzedRun, sweepCommand } from "../../pure/analysis/fuzzing.js";
 import { comparisonOf } from "../../pure/comparison.js";
 import { exerciseOf, parseExercise, writeExercise } from "../../pure/rule/exercise.js";
+import { isRaftChoice, opsBeyond } from "../../pure/rule/explain.js";
 import { deleteToken, insertToken } from "../../pure/rule/typing.js";
 import { ruleOfKey, writtenLabel } from "../../pure/rule/written.js";
 import { slideOf } from "../../pure/share/slide.js";
@@ -26,6 +27,19 @@ test("the buttons alone can write and delete each answer", () => {
     assert.deepEqual(tokens.reduce(deleteToken, line), EMPTY);
     assert.equal(ruleOfKey(key), name);
   }
+});
+
+test("a decision tells Raft's choice from others, and counts the ops beyond its tiles", () => {
+  const { names } = glue.rule_catalog().find(({ name }) => name === "log");
+  const row = (is_chosen, log) => {
+    return { is_chosen, reads: names.map(({ name }) => ({ name, value: log[name.slice(4)], is_used: true })) };
+  };
+  const carried = row(false, { length: 3, view: 2, last_op_view: 0 });
+  const rival = (view) => row(true, { length: 9, view, last_op_view: view });
+  assert.ok(isRaftChoice({ rows: [carried, rival(1)] }));
+  assert.ok(!isRaftChoice({ rows: [carried, rival(0)] }));
+  assert.equal(opsBeyond({ ops: [2, 3, 4, 5, 6] }, rival(1)), 3);
+  assert.equal(opsBeyond({ ops: [2, 3, 4, 5, 6] }, carried), 0);
 });
 
 test("a button edits at the selection", () => {
