@@ -50,7 +50,7 @@ test("by keyboard, the focus is on the next step from the opening to the dare, t
 test("by touch, the slider goes through the cards and the outcomes, and neither it nor the cluster moves", async () => {
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
   await person.open("v=1&story=rescue&act=28.crash.0&at=200");
-  await person.steps.and(person.page.locator('[max="7"]')).waitFor();
+  await person.steps.and(person.page.locator('[aria-valuetext^="step 8 of 8"]')).waitFor();
   const places = () => Promise.all([person.steps, person.replica(1)].map((part) => part.boundingBox()));
   const [slider, replica] = await places();
   const tap = (share) => person.page.touchscreen.tap(slider.x + 10 + share * (slider.width - 20), slider.y + slider.height / 2);
@@ -64,6 +64,7 @@ test("by touch, the slider goes through the cards and the outcomes, and neither 
     await isAt(person, title);
     assert.deepEqual((await places())[1], replica, title);
     assert.equal((await places())[0].y, slider.y, title);
+    assert.equal(await person.steps.getAttribute("max"), "7", title);
   }
   await person.steps.press("ArrowLeft");
   await isAt(person, "Two of three is enough");

@@ -3,6 +3,7 @@
 import { writeAct } from "../../pure/acts.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
 import { onDemand } from "../../pure/on-demand.js";
+import { OPENING_ID } from "../../pure/story/library.js";
 import { askedAction, stagesOf } from "../../pure/story/outcomes.js";
 import { brokenLink, isAboutExecutor, markedAt, playbackSetting } from "../../pure/story/playback.js";
 import { storyLibrary, builtInChallenges, builtInStory } from "../../sim/stories.js";
@@ -14,6 +15,8 @@ import { END_STORY, isStoryRunning } from "./exit.js";
 
 /** @typedef {{ card: number } | { branch: number, tick: number }} Step a card, or where an outcome begins */
 
+/** The outcomes that follow the first lesson's crash. They do not pause, so `stagesOf` cannot count them. */
+const OPENING_STAGES = 4;
 const POLL_MS = 50;
 const LOOKAHEAD_TIMEOUT_MS = 10_000;
 
@@ -147,7 +150,8 @@ export class StoryNavigation {
     const [{ caption }, story] = [state.story, branchOf(state)?.telling];
     if (!story || !caption || caption.told.isFinished || state.playback.figure) return 0;
     const isInside = caption.step === "outcome" && caption.told.number === story.cards.length;
-    return Math.max(0, stagesOf(story, story.cards.length).length - (isInside ? this.#playback.sliderTicks.length : 0));
+    const stages = story.name === OPENING_ID ? OPENING_STAGES : stagesOf(story, story.cards.length).length;
+    return Math.max(0, stages - (isInside ? this.#playback.sliderTicks.length : 0));
   }
 
   /** @param {Step} step */
