@@ -170,6 +170,8 @@ test("with storage blocked, an optional lesson leads to its failure, and only th
     await person.button(/^(Next|Skip ahead)$/).waitFor();
     await goToEnd(person);
     assert.ok(await isMain(person.button("Next lesson")));
+    const ids = page.getByText(/\bM\d\d\b/).filter({ visible: true });
+    assert.deepEqual(await ids.allInnerTexts(), []);
     await person.button("Course").click();
     await person.button(`${title} Done:`).waitFor();
   }

@@ -2,6 +2,7 @@
 
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
+import { isInCourse } from "../../pure/story/course.js";
 import { cueAt, decisionAt, isReaderLed } from "../../pure/story/playback.js";
 import { lessonOf, branchOf } from "../../state/store.js";
 import { cardExercise } from "../../state/story/exercise.js";
@@ -58,10 +59,12 @@ export function guidedScreen(app, size, { picture, words, tabs, table, details, 
   const panel = html`<div class="guided-decision">${freePlay(html`<vsr-decision .app=${app} size=${size}></vsr-decision>`)}</div>`;
   const decision = hasDecision(app.store.state) ? panel : goal;
   const decides = isOnSteps(caption) && isReaderLed(branchOf(app.store.state)?.telling) ? "decides" : "";
+  const { telling } = branchOf(app.store.state) ?? {};
+  const hidesIds = telling?.isBrokenRun && isInCourse(telling) ? "without-ids" : "";
   const editor = details ? null : cardEditor(app);
   const pictures = html`${picture}${table ?? nothing}${hasTimeline ? lanes : nothing}${details ?? decision}`;
   // The card comes first, so that its buttons are early tab stops.
-  return html`<div class="guided-screen ${size} ${kind} ${lesson} ${decides} ${isStacked ? "stacked" : ""} ${details ? "with-details" : ""}">
+  return html`<div class="guided-screen ${size} ${kind} ${lesson} ${decides} ${hidesIds} ${isStacked ? "stacked" : ""} ${details ? "with-details" : ""}">
     ${caption ? html`<vsr-card .app=${app} size=${size}></vsr-card>` : html`<div class="guided-words">${words}</div>`}
     <div class="guided-tools">${tools ?? nothing}</div>
     ${tabs ? html`<div class="guided-tabs">${tabs}</div>` : nothing}

@@ -393,6 +393,8 @@ export const guidedStyles = css`
     grid-area: auto;
   }
   /* The card and the decision's panel are the only narrators, and they leave room for one picture. */
+  .without-ids vsr-disabled-rules,
+  .without-ids:has(vsr-steps) vsr-narration,
   .decides :is(vsr-disabled-rules, .narrated),
   .decides:has(.guided-decision, .guided-table) :is(vsr-narration, vsr-latest-requests),
   .decides:not(.with-details) .guided-picture:has(.guided-table) > :first-child {

@@ -1,5 +1,6 @@
 /** Story timing: the card shown at a tick, its reading time, and the playback speed until the next one. */
 
+import { isInCourse } from "./course.js";
 import { chosenKeys } from "./input.js";
 import { plantedBugOf } from "./library.js";
 import { mergeLink, runOf, valueIn } from "../link.js";
@@ -24,9 +25,15 @@ const EASE_SECONDS = 1.2;
  * @param {Telling} telling
  * @returns {StoryCard[]} its cards, preceded by a cover card with the title
  */
-export function cardsOf({ title, hook, cards, rules, isBrokenRun, tags }) {
-  const cover = isBrokenRun && !plantedBugOf({ tags }) ? `With ${rules.length === 1 ? "rule" : "rules"} ${rules.join(" and ")} disabled` : title;
+export function cardsOf({ name, title, hook, cards, rules, isBrokenRun, tags }) {
+  const cover = isBrokenRun && !plantedBugOf({ tags }) ? brokenTitle(name, rules) : title;
   return [{ line: 1, title: cover, text: hook, answers: [], invites: [], after_actions: 0 }, ...cards];
+}
+
+/** A lesson shows no ids. @param {string | null} name of a story @param {string[]} rules */
+function brokenTitle(name, rules) {
+  if (isInCourse({ name })) return "Now with the bug";
+  return `With ${rules.length === 1 ? "rule" : "rules"} ${rules.join(" and ")} disabled`;
 }
 
 /** @typedef {{ step: string, title: string, told: { number: number } }} CaptionPlace */
