@@ -83,7 +83,11 @@ test("a reload at any step keeps the attack and a half-typed rule", async () => 
     assert.equal(await attack(), original);
   };
   await reload();
-  await press(person, `${SKIP}, Now fix it`);
+  await page.locator("article[aria-busy=false]").waitFor({ state: "attached" });
+  await person.button(SKIP).dblclick({ delay: 100 });
+  await heading(person, "You broke it");
+  await press(person, "Now fix it");
+  await page.locator("vsr-verdict").waitFor({ state: "detached" });
   await editor.field.fill("acks > repl");
   await reload();
   assert.equal(await editor.field.inputValue(), "acks > repl");
@@ -95,6 +99,7 @@ test("a reload at any step keeps the attack and a half-typed rule", async () => 
   await reload();
   await press(person, SKIP);
   await heading(person, "A commit needs a quorum");
+  await person.button("Next lesson").waitFor();
   await press(person, "Fix it");
   assert.equal(await editor.field.inputValue(), "acks > replicas / 2");
   await person.close();
@@ -140,6 +145,9 @@ sweep("the finale checks three rules together, and its URL carries them", async 
     await person.picture("finale");
     await person.button("Copy URL").click();
     await page.getByText("URL copied.").first().waitFor();
+    await person.button("See the recap").click();
+    await person.button("Open the finale").click();
+    await person.button(/\(log\.view, log\.length\)$/).waitFor();
     await page.evaluate(() => sessionStorage.clear());
     await page.goto(await page.evaluate(() => navigator.clipboard.readText()));
     await person.button(/\(log\.view, log\.length\)$/).waitFor();

@@ -27,6 +27,7 @@ export class Student {
       assert.ok(tabs < TABS_MAX, `Tab does not reach ${control}`);
       await this.page.keyboard.press("Tab");
     }
+    await control.and(this.page.locator("[aria-disabled=true]")).waitFor({ state: "detached" });
     await this.page.keyboard.press("Enter");
   }
 

@@ -2,10 +2,11 @@
 
 import { css, html, nothing } from "lit";
 import { sendAction } from "../../pure/data.js";
-import { challengeOf } from "../../state/store.js";
+import { challengeOf, lessonOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 
-const DEFAULT_TEXT = "hello";
+/** In a lesson each client has its own, so that their writes can be told apart. */
+const DEFAULT_TEXTS = ["hello", "world", "again"];
 
 export class Send extends Panel {
   /** @override */
@@ -67,6 +68,10 @@ export class Send extends Panel {
     return this.#chosenClient < (this.state.run.frame?.client_count ?? 0) ? this.#chosenClient : 0;
   }
 
+  get #defaultText() {
+    return DEFAULT_TEXTS[lessonOf(this.state) ? this.#client % DEFAULT_TEXTS.length : 0];
+  }
+
   get #error() {
     const bytes = new TextEncoder().encode(this.#text).length;
     const limit = this.state.run.frame?.data.message_bytes_max ?? 0;
@@ -91,7 +96,7 @@ export class Send extends Panel {
           aria-label="Message"
           aria-invalid=${error !== ""}
           title="Any text, up to ${frame.data.message_bytes_max} bytes"
-          placeholder=${DEFAULT_TEXT}
+          placeholder=${this.#defaultText}
           autocomplete="off"
           enterkeyhint="send"
           .value=${this.#text}
@@ -112,6 +117,7 @@ export class Send extends Panel {
   /** @param {Event} event */
   #choose(event) {
     this.#chosenClient = Number(/** @type {HTMLSelectElement} */ (event.target).value);
+    this.requestUpdate();
   }
 
   /** @param {Event} event */
@@ -120,7 +126,7 @@ export class Send extends Panel {
     if (this.#error) return;
     const text = this.#text;
     const { branches } = this.state.run;
-    await actInTopic(this.app, sendAction(this.#client, text.trim() === "" ? DEFAULT_TEXT : text));
+    await actInTopic(this.app, sendAction(this.#client, text.trim() === "" ? this.#defaultText : text));
     // A rejected action changes no branch, and the text stays for another try.
     if (this.state.run.branches !== branches && this.#text === text) this.#text = "";
     this.requestUpdate();

@@ -30,7 +30,7 @@ export class Header extends Panel {
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
-    return [state.preferences.theme, state.route.screen, branchOf(state)?.telling];
+    return [state.preferences.theme, state.route.screen, state.story.isFixing, branchOf(state)?.telling];
   }
 
   get #menu() {
@@ -44,13 +44,15 @@ export class Header extends Panel {
     const { screen } = this.state.route;
     const place = placeOf(this.state);
     const leadsToCourse = place === "learn" ? screen !== "library" : place === "bugs" && app.course.isInProgress;
+    // The verdict is about the run with the bug, and would be read as one on the fix.
+    const hasVerdict = SCREENS[screen].hasRun && !(screen === "guided" && this.state.story.isFixing);
     return html`<header @keydown=${this.#keepEscape}>
       <h1>VSR Playground <small>Viewstamped Replication</small></h1>
       <button class="quiet current" aria-label="Menu: ${PLACES[place].label}" popovertarget="menu" @click=${this.#placeMenu}>${PLACES[place].label}</button>
       ${this.#places()}
       ${screen === "free" ? freePlayScreen(html`<vsr-run-controls .app=${app}></vsr-run-controls>`) : nothing}
       <div class="tools">
-        ${SCREENS[screen].hasRun ? html`<vsr-verdict .app=${app}></vsr-verdict>` : nothing}
+        ${hasVerdict ? html`<vsr-verdict .app=${app}></vsr-verdict>` : nothing}
         ${leadsToCourse ? html`<button class="quiet" @click=${() => app.course.show()}>Course</button>` : nothing}
         <a class="docs" href="docs/index.html" target="_blank">Docs</a>
         <button class="quiet more" aria-label="Menu" title="Menu" popovertarget="menu" @click=${this.#placeMenu}>•••</button>

@@ -202,10 +202,11 @@ export class Stage extends FaultPanel {
     const hasNote = hasMinorityQuorum(frame) || hasHadSpares(frame);
     const canSend = !this.isHalf && this.allows("send");
     const size = { ...this.#size, height: this.#size.height - (hasNote ? UNSAFE_HEIGHT : 0), hasStrips, isGuided: this.#isGuided, canSend };
-    const key = JSON.stringify([size, frame.replica_count, frame.client_count, frame.own_client, frame.regions, split, slots, dragged?.node]);
+    const isLesson = Boolean(lessonOf(this.state));
+    const key = JSON.stringify([size, isLesson, frame.replica_count, frame.client_count, frame.own_client, frame.regions, split, slots, dragged?.node]);
     const now = performance.now();
     if (key !== this.#transition?.key) {
-      const to = (focusedDrawing?.focusedLayout ?? frameLayout)(size, frame, split, slots);
+      const to = (focusedDrawing?.focusedLayout ?? frameLayout)(size, frame, split, slots, isLesson);
       const isAnimated = this.layout?.width === to.width && this.layout.height === to.height && !this.#reducedMotion.matches;
       this.#transition = { key, from: this.layout ?? to, to, start: isAnimated ? now : Number.NEGATIVE_INFINITY };
     }

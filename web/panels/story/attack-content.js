@@ -15,11 +15,16 @@ import { isLesson, kicker, lessonExits } from "./lesson.js";
 const STEPS = ["Break it", "Fix it", "Check it"];
 /** @type {Record<Phase, number>} */
 const STEP_OF = { attacking: 0, refused: 0, broken: 0, fixing: 1, replaying: 2, "still-broken": 2, lucky: 2, done: 3 };
+/** A press this soon after the wait has ended was meant for “Skip the wait”, and not for the button in its place. */
+const LATE_PRESS_MS = 800;
 
 export class AttackContent extends CardSource {
   #lesson = new Lesson(this.app);
   /** @type {Phase | null} */
   #announced = null;
+  /** Runs while a press would be a late one. @type {ReturnType<typeof setTimeout> | null} */
+  #guard = null;
+  #wasWaiting = false;
 
   /** @override */
   watched() {
@@ -42,7 +47,7 @@ export class AttackContent extends CardSource {
       broken: { title: "You broke it", text: valuesOf(story, "explanation").join("\n") },
       fixing,
       replaying: { title: "Your attack, against your fix", text: "The same moves, at the same times." },
-      "still-broken": { title: "Your attack still works", text: "That change leaves the bug in place." },
+      "still-broken": { title: "Your attack still works", text: "That change does not prevent the harm." },
       lucky: { title: "The bug is still there", text: "That change stops your attack, but not the one under Show me." },
       done,
     };
@@ -63,7 +68,7 @@ export class AttackContent extends CardSource {
       language: languageOf(title, story.language),
       text: paragraphs(text, story.formatted ?? [], new Set()),
       spacers: reserved.map((each) => spacer(each.title, each.text)),
-      buttons: this.#buttons(story),
+      buttons: this.#guarded(this.#buttons(story)),
     };
   }
 
@@ -74,6 +79,20 @@ export class AttackContent extends CardSource {
     const { title, text } = this.#words[phase];
     if (this.#announced) this.app.store.notices.say(`${title}. ${text}`);
     this.#announced = phase;
+  }
+
+  /** @param {CardButton[]} buttons @returns {CardButton[]} */
+  #guarded(buttons) {
+    const isWaiting = ["attacking", "replaying"].includes(this.#lesson.phase);
+    if (this.#wasWaiting && !isWaiting) {
+      clearTimeout(this.#guard ?? undefined);
+      this.#guard = setTimeout(() => {
+        this.#guard = null;
+        this.card.requestUpdate();
+      }, LATE_PRESS_MS);
+    }
+    this.#wasWaiting = isWaiting;
+    return buttons.map((button) => ({ ...button, isGuarded: !isWaiting && this.#guard !== null }));
   }
 
   #steps() {

@@ -129,7 +129,12 @@ export const attackStyles = css`
     .code h3::after {
       content: ":";
     }
-    .goal h3,
+    .goal h3 {
+      margin-bottom: 3px;
+      font: inherit;
+      font-weight: 600;
+    }
+    .bug + .goal h3,
     .hint {
       display: none;
     }

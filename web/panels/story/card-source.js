@@ -17,6 +17,7 @@ import { proseOf } from "./prose.js";
  * @property {string | undefined} [hint] its tooltip
  * @property {boolean} [isMain]
  * @property {boolean} [isOff]
+ * @property {boolean} [isGuarded] it ignores presses for a moment, but keeps the focus
  * @property {"choice"} [kind] one of a story's predictions
  * @property {TextLanguage} [language] of a label that the story's author wrote
  */

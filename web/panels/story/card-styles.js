@@ -263,6 +263,9 @@ const buttons = css`
     line-height: 1.1;
     white-space: normal;
   }
+  .row [aria-disabled] {
+    opacity: 0.5;
+  }
   .row button:first-child {
     flex-grow: 1;
     font-weight: 600;

@@ -153,9 +153,10 @@ function headlineOf({ headline, isInMotion }) {
 }
 
 /** @param {CardButton} button @param {unknown} countdown */
-function button({ label, hint, work, isMain, isOff = false, kind, language }, countdown) {
+function button({ label, hint, work, isMain, isOff = false, isGuarded, kind, language }, countdown) {
   return html`<button class="${isMain ? "main" : ""} ${kind}" title=${hint ?? nothing} ?disabled=${isOff}
-    lang=${language?.lang ?? nothing} dir=${language?.dir ?? nothing} @click=${work}>${label}${countdown}</button>`;
+    aria-disabled=${isGuarded || nothing} @click=${isGuarded ? nothing : work}
+    lang=${language?.lang ?? nothing} dir=${language?.dir ?? nothing}>${label}${countdown}</button>`;
 }
 
 customElements.define("vsr-card", Card);

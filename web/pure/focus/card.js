@@ -102,6 +102,8 @@ export function readCard({ story, card, isPast, subject: own }, marks, frame) {
   const named = [...shows, ...[...stated.kinds, ...terms].map((kind) => KINDS[kind])];
   const topics = /** @type {(keyof typeof TOPICS)[]} */ (Object.keys(TOPICS));
   const isNamed = (/** @type {keyof typeof TOPICS} */ topic) => TOPICS[topic].some((each) => named.includes(each));
+  // No caption describes a lesson's attack, but its first card says which details matter.
+  const details = story.lesson ? marksAt(story, 1).shows : shows;
   return {
     shows,
     arrowTerms,
@@ -115,8 +117,8 @@ export function readCard({ story, card, isPast, subject: own }, marks, frame) {
     /** Quorums and other clients' replies would give the decision away. */
     hidesAcks: isDeciding || decisionAt(story, card + 1) === card + 1,
     offTopic: topics.filter((topic) => (isDeciding && topic !== "timer") || !isNamed(topic)),
-    isAboutDisk: shows.includes("disk"),
-    isAboutNumbers: shows.includes("request numbers"),
+    isAboutDisk: details.includes("disk"),
+    isAboutNumbers: details.includes("request numbers"),
     terms: termsOf(story.answered?.story ?? story),
   };
 }

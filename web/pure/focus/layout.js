@@ -40,10 +40,11 @@ let last = { key: "", layout: undefined };
  * @param {Frame} frame
  * @param {Split | null} split
  * @param {number | undefined} slots tiles for each replica
+ * @param {boolean} needsTiles even at the cost of the own client's box
  * @returns {Layout} that of `frameLayout` if there are no slots, or if they do not fit
  */
-export function focusedLayout(size, frame, split, slots) {
-  const isPlain = frame.regions.length > 0 || frame.own_client !== null;
+export function focusedLayout(size, frame, split, slots, needsTiles = false) {
+  const isPlain = frame.regions.length > 0 || (frame.own_client !== null && !needsTiles);
   if (!slots || isPlain) return frameLayout(size, frame, split);
   const key = JSON.stringify([size.width, size.height, frame.replica_count, frame.client_count, split, slots]);
   if (key !== last.key) last = { key, layout: search(size, frame, split, slots) };

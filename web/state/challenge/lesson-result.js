@@ -1,24 +1,29 @@
 /** What the course needs to know of a “Break it, fix it, check it” lesson and of the finale. Their code loads on demand. */
 
 import { ALL_RULES, exerciseOf, RULE_NAMES } from "../../pure/rule/exercise.js";
+import { FINALE_ID } from "../../pure/story/course.js";
 import { branchOf, challengeOf } from "../store.js";
 
+/** @import { Rules } from "../../pure/story/progress.js" */
 /** @import { State, Store } from "../store.js" */
 
 /**
  * @param {Readonly<State>} state
- * @returns {{ id: string, isDone: boolean, rule: { name: string, text: string } | null } | null} for the one on screen
+ * @returns {{ id: string, isDone: boolean, rules: Rules } | null} for the one on screen, with the rules that passed
  */
 export function lessonResult(state) {
   const { route, jobs, run } = state;
   if (route.screen === "bugs" && route.task === "rule" && jobs.exercise.rule === ALL_RULES) {
-    return { id: "finale", isDone: jobs.ruleChecks.get(ALL_RULES)?.outcome?.kind === "passed", rule: null };
+    const check = jobs.ruleChecks.get(ALL_RULES);
+    const isDone = check?.outcome?.kind === "passed";
+    const lines = isDone ? check.text.split("\n") : [];
+    return { id: FINALE_ID, isDone, rules: Object.fromEntries(lines.map((text, line) => [RULE_NAMES[line], text])) };
   }
   const story = branchOf(state)?.telling;
   if (route.screen !== "guided" || !story?.lesson) return null;
   const isDone = hasSurvived(state) && Boolean(story.challenge?.fix?.isRight);
   const written = isDone ? run.frame?.written_rules?.[0] : undefined;
-  return { id: story.name ?? "", isDone, rule: written ? { name: written.name, text: written.text } : null };
+  return { id: story.name ?? "", isDone, rules: written ? { [written.name]: written.text } : {} };
 }
 
 /** @param {Readonly<State>} state @returns {boolean} whether the attack has been replayed on a fix, and has failed */

@@ -6,11 +6,12 @@ import { lessonResult, openFinale } from "../challenge/lesson-result.js";
 import { messageOf } from "../errors.js";
 import { branchOf } from "../store.js";
 
+/** @import { Rules } from "../../pure/story/progress.js" */
 /** @import { Places } from "../navigation/places.js" */
 /** @import { State, Store } from "../store.js" */
 /** @import { StoryNavigation } from "../story/navigation.js" */
 
-/** @typedef {{ id: string, isDone: boolean, moves: number, rule?: { name: string, text: string } | null }} Task */
+/** @typedef {{ id: string, isDone: boolean, moves: number, rules?: Rules }} Task */
 
 /** @param {State} state @returns {Task | null} the lesson or challenge on screen */
 function taskOf(state) {
@@ -52,6 +53,8 @@ export class Course {
     return this.#store.subscribe((state) => {
       const task = taskOf(state);
       if (!task) return;
+      // A finale that has passed is still done at the press that checks an edited rule.
+      if (task.id === FINALE_ID && !task.isDone) this.#attempted = task.id;
       if (task.isDone && task.id === this.#attempted) void this.#record(task);
       if (task.isDone || task.id !== this.#attempted) this.#attempted = "";
     });
@@ -90,9 +93,16 @@ export class Course {
     else this.show();
   }
 
+  get #hasEditedFinale() {
+    const { exercise, ruleDrafts } = this.#store.state.jobs;
+    return ruleDrafts.get(exercise.id) !== exercise.start;
+  }
+
   /** @param {Task} task */
-  async #record({ id, moves, rule }) {
-    (await this.#saved())?.merge([[id, moves]], rule ? { [rule.name]: rule.text } : {});
+  async #record({ id, moves, rules }) {
+    // A friend's rules, from a shared URL, must not replace the visitor's.
+    const areOwn = id !== FINALE_ID || this.#hasOpenedFinale || this.#hasEditedFinale;
+    (await this.#saved())?.merge([[id, moves]], areOwn ? rules : {});
   }
 
   async #saved() {

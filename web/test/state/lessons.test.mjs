@@ -34,7 +34,7 @@ const isLost = (frame) => words(frame).some(({ state }) => state === "lost");
 const EVIDENCE = {
   "A write is acknowledged": (frame) => acked(frame).length > 0,
   "Acknowledged, but on one replica only": (frame) => acked(frame).some((write) => running(frame).filter((it) => has(it, write)).length < 2),
-  "A view starts without it": (frame) => isLost(frame) && frame.replicas.some(({ view }) => view > 0),
+  "A view change loses it": (frame) => isLost(frame) && frame.replicas.some(({ view }) => view > 0),
   "Your client sends a payment": (frame) => words(frame).length > 0,
   "It commits, but no reply arrives": (frame) => words(frame).some(({ state, entry }) => state === "pending" && entry),
   "The same request is executed again": ({ violations }) => violations.some(({ property }) => property === "I5"),
@@ -91,7 +91,7 @@ class Visit {
     await this.after(this.lesson.check(choice?.setup ?? mergeLink(story.link, { mutations: null, ...RIGHT_RULES[rule] })));
     assert.equal(lessonResult(this.state).isDone, false);
     await this.skipTo("done");
-    assert.equal(lessonResult(this.state).rule?.name, rule);
+    assert.deepEqual(Object.keys(lessonResult(this.state).rules), rule ? [rule] : []);
     await this.wait(1500);
     assert.deepEqual([this.state.run.frame.violations, isLost(this.state.run.frame)], [[], false], this.app.now.link());
   }
@@ -164,7 +164,7 @@ for (const story of (await builtInChallenges(dist)).filter(({ lesson }) => lesso
         if (lesson.phase === "broken") await visit.skipTo("broken");
         // After the goal, the earlier parts tell what led to it.
         const present = lesson.parts.slice(lesson.phase === "broken" ? -1 : 0).filter(({ isMet }) => isMet);
-        for (const { label } of present) assert.ok(EVIDENCE[label]?.(visit.state.run.frame) ?? true, `${label}: ${app.now.link()}`);
+        for (const { label } of present) assert.ok(EVIDENCE[label](visit.state.run.frame), `${label}: ${app.now.link()}`);
       }
       assert.notEqual(lesson.phase, "refused", app.now.link());
       if (lesson.willSucceed) {
