@@ -200,8 +200,8 @@ function picture(view, subject) {
   if (shown && shown.from <= tick && shown.to <= TICKS_MAX) scene.range = shown;
   const runs = links.map((link) => replayPicture(new glue.Playground(link), view, scene, options.get("group")));
   const paint = painterOf(view, scene, runs, names);
-  const { hidesNames, hidesMinor, hidesSessions, countsTicks } = figure;
-  return [{ draw: (form) => paint({ ...form, hidesNames, hidesMinor, hidesSessions, countsTicks }) }];
+  const { hidesNames, hidesExtras, hidesSessions, countsTicks } = figure;
+  return [{ draw: (form) => paint({ ...form, hidesNames, hidesExtras, hidesSessions, countsTicks }) }];
 }
 
 /** @param {Subject} subject @returns {Pane[]} */

@@ -54,8 +54,8 @@ export class FigureView extends Panel {
     const range = polled ? { from: polled, to: polled } : widened(figure, figure.range);
     const scene = { tick: polled ?? state.run.shown.tick, range, choice: tableChoice(state), focus: focusOf(shownCue(state)) };
     const paint = this.#reader.painter(app, view, scene) ?? this.#reader.latest;
-    const { hidesNames, hidesMinor, hidesSessions, countsTicks } = figure;
-    const look = { colours, hidesNames, hidesMinor, hidesSessions, countsTicks };
+    const { hidesNames, hidesExtras, hidesSessions, countsTicks } = figure;
+    const look = { colours, hidesNames, hidesExtras, hidesSessions, countsTicks };
     const draw = (/** @type {Form} */ form) => paint?.({ ...form, ...look }) ?? "";
     return html`<vsr-picture aria-busy=${!paint && this.#reader.isReading} .draw=${draw}></vsr-picture>`;
   }

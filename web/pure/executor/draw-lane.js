@@ -161,12 +161,12 @@ function tinted(bar, hue, colours, rx, outline) {
 function drawAwait(state, y, covers, scene) {
   const [bar, hue] = [barOf(state, y, scene), hueAt(state.task.replica, state.from, scene)];
   if (bar.right - bar.left < 2) return "";
-  // In a figure, a bar may reach into the ticks that are still empty.
+  // In a figure, a short bar's label may reach into the ticks that are still empty.
   const isShort = bar.right - bar.left < chipWidth("write", scene.size) + POLL_RADIUS;
-  const spills = isShort && (state.until ?? Infinity) > scene.last;
-  const fit = fitLabel(spills ? { ...bar, right: scene.right } : bar, covers, awaitLabels(state.task), scene.size, 5);
+  const hasRoom = scene.right - bar.right > bar.right - bar.left;
+  const spills = isShort && hasRoom && (state.until ?? Infinity) > scene.last;
+  const fit = fitLabel(spills ? { ...bar, left: bar.right, right: scene.right } : bar, covers, awaitLabels(state.task), scene.size, 5);
   const words = fit ? label(fit.left + 5, y, fit.text, scene.size - 0.5, hue) : "";
-  if (fit && spills) bar.right = Math.min(scene.right, fit.left + chipWidth(fit.text, scene.size));
   const shape = tinted(bar, hue, scene.colours, Math.min(BAR_HEIGHT, bar.right - bar.left) / 2, 0.8);
   return tag("g", { class: "await" }, shape + words);
 }

@@ -8,20 +8,22 @@ import { viewText } from "../views.js";
  * @import { Moment, MomentKind } from "../types.js"
  * @import { Recording } from "./steps.js"
  * @typedef {MomentKind | "fault-end"} EventKind
- * @typedef {Partial<Omit<Moment, "kind">> & { tick: number, kind: EventKind, sentence: string }} RunEvent
+ * @typedef {Partial<Omit<Moment, "kind">> & { tick: number, kind: EventKind, sentence: string, fault?: number }} RunEvent
+ *   fault: the id of the one that begins or ends
  */
 
 const opName = (/** @type {Moment} */ { op, word }) => (word ? `op ${op} (“${[...word].slice(0, 24).join("")}”)` : `op ${op}`);
 const viewName = (/** @type {Moment} */ { view }) => `view ${viewText(view ?? 0)}`;
+const ownLog = (/** @type {Moment} */ { others, replica }) => (others.includes(replica ?? -1) ? ", counting its own" : "");
 const withReason = (/** @type {Moment} */ { text }) => text;
 const brief = (/** @type {Moment} */ { title }) => `${title}.`;
 
 /** The most important first. @type {Partial<Record<MomentKind, (moment: Moment) => string>>} */
 const SENTENCES = {
   "start-view": (it) => `R${it.replica} took over as the primary of ${viewName(it)}.`,
-  truncation: (it) => `R${it.replica} truncated the ops that are not in the new primary’s log.`,
-  merge: (it) => `R${it.replica} had a quorum of logs, and chose the log for ${viewName(it)}.`,
-  "view-change": (it) => `R${it.replica} had a quorum of votes, and began the view change.`,
+  truncation: brief,
+  merge: (it) => `R${it.replica} had a quorum of logs${ownLog(it)}, and chose the log for ${viewName(it)}.`,
+  "view-change": brief,
   abdication: withReason,
   timeout: withReason,
   adopted: brief,
@@ -52,14 +54,14 @@ function* listEvents({ samples, strip, moments }) {
     const harm = changesBetween(samples[index].summary, summary).find(({ kind }) => kind === "lost" || kind === "violation");
     if (harm) yield { tick, kind: "violation", sentence: `${harm.title}.` };
   }
-  for (const { from, until, label, icon, replicas, verb } of strip.faults) {
+  for (const { id: fault, from, until, label, icon, replicas, verb } of strip.faults) {
     const isPartition = icon === "partition";
     const named = verb === "kill" ? `R${replicas[0]} was killed` : capitalised(label);
-    yield { tick: from, kind: "fault", sentence: isPartition ? `The network split: ${label}.` : `${named}.` };
+    yield { tick: from, kind: "fault", fault, sentence: isPartition ? `The network split: ${label}.` : `${named}.` };
     if (until === null || until === from) continue;
     const end = isPartition ? "The partition healed" : `The fault (${label}) ended`;
     const what = icon === "down" ? `R${replicas[0]} restarted` : end;
-    yield { tick: until, kind: "fault-end", sentence: `${what} after ${durationText(until - from)}.` };
+    yield { tick: until, kind: "fault-end", fault, sentence: `${what} after ${durationText(until - from)}.` };
   }
   for (const kind of MOMENT_KINDS) {
     for (const moment of moments) if (moment.kind === kind) yield { ...moment, sentence: SENTENCES[kind]?.(moment) ?? "" };

@@ -14,6 +14,7 @@ import { eventsOf, MOMENT_KINDS } from "./events.js";
  * @typedef {object} Focus what the author is probably looking at
  * @property {Recording} recording with the moments around it
  * @property {ReturnType<typeof incidentOf>} incident
+ * @property {Beat} caughtUp when those that the fault left behind were level again
  * @property {Moment[]} write the Prepare of a nearby write, and the fsyncs after it; empty if there is none
  * @typedef {{ tick: number, sentence: string } | undefined | false} Beat
  */
@@ -22,35 +23,45 @@ const TICKS = { before: 5, after: 30, open: 1000, baseline: 200, catchUp: 300, v
 /** Each gives the crash grid about five rows. */
 const FSYNCS_MAX = 5;
 const FAULTS_MAX = 3;
+const SENTENCE_MAX = 160;
 
 /** @satisfies {Record<string, (focus: Focus) => Beat[]>} */
 const PLOTS = {
-  cluster({ incident: it }) {
-    const middle = it.takeover ? [it.timeout, it.crowned] : [it.prepared, (it.commit?.tick ?? 0) < (it.healed?.tick ?? 0) && it.commit];
-    const isServedFirst = it.takeover && it.reply && it.reply.tick < (it.healed?.tick ?? Infinity);
-    const primary = (it.takeover ?? it.prepared)?.replica;
-    const replied = it.reply && { ...it.reply, sentence: `R${primary} committed op ${it.reply.op}, and replied to C${it.reply.client}.` };
-    const wasStalled = it.healed && it.reply && it.healed.tick < it.reply.tick;
-    const served = it.reply?.op ? replied : it.reply;
-    const last = it.takeover || wasStalled ? served : (it.caughtUp ?? served);
-    return [it.harm, ...it.faults, it.before, ...middle, !isServedFirst && it.healed, last];
+  cluster({ incident: it, caughtUp }) {
+    const opening = [it.harm, ...it.faults, it.quorumLost, it.before];
+    if (it.takeover) {
+      const isServedFirst = it.reply && it.reply.tick < (it.healed?.tick ?? Infinity);
+      return [...opening, it.timeout, it.crowned, ...(isServedFirst ? [] : it.ends), it.served];
+    }
+    if (it.resumed) return [...opening, ...it.ends, it.resumed];
+    return [...opening, it.prepared, it.commit, ...it.ends, caughtUp];
   },
-  logs({ incident: it }) {
+  logs({ incident: it, caughtUp }) {
     const middle = it.takeover ? [it.stranded, it.crowned] : [!it.healed && it.prepared];
-    return [it.harm, ...it.faults, it.before, ...middle, it.commit, it.healed, it.truncation, it.caughtUp];
+    // The logs do not show whose acks were counted.
+    const [before, commit] = [it.before, it.resumed ?? it.commit].map((event) => {
+      return event && { ...event, sentence: `The primary R${event.replica} committed op ${event.op}.` };
+    });
+    const recovery = !it.resumed && (caughtUp ?? it.truncation);
+    return [it.harm, ...it.faults, it.quorumLost, before, ...middle, commit, ...it.ends, recovery];
   },
   clients({ incident: it, recording }) {
-    const last = Math.max(it.start, it.reply?.tick ?? 0, it.healed?.tick ?? 0);
+    const last = Math.max(it.start, it.reply?.tick ?? 0, it.ends.at(-1)?.tick ?? 0);
     // A chart's last column would otherwise count only part of a second.
     const to = Math.floor(Math.min(recording.axis.to, last + TICKS.baseline + TICKS.visible) / TICKS.second) * TICKS.second;
-    const beats = [...it.faults, it.crowned, it.healed, (it.takeover || !it.healed) && it.reply];
-    // At its own tick, an event has no width on this axis.
-    const shown = beats.map((beat) => beat && { ...beat, tick: Math.max(beat.tick, Math.min(to - 1, beat.tick + TICKS.visible)) });
+    const beats = inOrder([...it.faults, it.quorumLost, it.crowned, ...it.ends, (it.takeover || it.faults.length === 0) && it.reply]);
+    // At its own tick, an event has no width on this axis. Events that appear together share a step.
+    const shown = beats.map((beat) => {
+      const { tick } = beats.findLast((next) => next.tick <= beat.tick + TICKS.visible) ?? beat;
+      return { ...beat, tick: Math.max(tick, Math.min(to - 1, tick + TICKS.visible)) };
+    });
     return [...shown, it.harm ?? outcomeFor(recording, it.start, Math.max(to, last))];
   },
   messages({ incident: it }) {
-    if (it.takeover) return [withFaults(it, it.votes), it.merge, it.adopted, it.reply];
-    return [withFaults(it, it.stored ?? it.prepared), it.commit, it.reply];
+    const served = it.reply && { ...it.reply, sentence: `Then, in the new view, ${it.reply.sentence}` };
+    // This axis starts at the fault, so it also shows one that has ended.
+    if (it.takeover) return [withFaults({ ...it, ends: [] }, it.voted), it.merge, it.announced, served];
+    return [withFaults(it, it.replicated), it.commit, it.reply];
   },
   executor({ incident: it }) {
     if (!it.prepared) return [it.votes, it.merge, it.takeover];
@@ -69,12 +80,21 @@ const PLOTS = {
   },
 };
 
-/** A figure that opens after the faults names them first. @param {Focus["incident"]} incident @param {Beat} beat */
-function withFaults({ faults, healed }, beat) {
+/** @param {Beat[]} beats */
+const inOrder = (beats) => beats.flatMap((beat) => beat || []).sort((a, b) => a.tick - b.tick);
+
+/** Names the faults that still last, for a first step. @param {Focus["incident"]} incident @param {Beat} beat */
+function withFaults({ faults, ends }, beat) {
   if (!beat) return beat;
-  const earlier = [...faults, healed].flatMap((event) => (event && event.tick < beat.tick ? event : []));
-  const sentences = [...earlier.sort((a, b) => a.tick - b.tick).slice(-FAULTS_MAX), beat].map(({ sentence }) => sentence);
-  return { tick: beat.tick, sentence: sentences.join(" ") };
+  const lasting = faults.filter(({ fault }) => !ends.some((end) => end.fault === fault && end.tick <= beat.tick));
+  return { tick: beat.tick, sentence: joined([...lasting, beat]) };
+}
+
+/** @param {{ sentence: string }[]} beats @returns {string} as many of their sentences as fit in a step */
+function joined(beats) {
+  const sentences = [...new Set(beats.map(({ sentence }) => sentence))];
+  while (sentences.length > 1 && sentences.join(" ").length > SENTENCE_MAX) sentences.pop();
+  return sentences.join(" ").trim();
 }
 
 /** @type {Record<string, string>} */
@@ -101,8 +121,8 @@ export function defaultSteps(focus, view) {
   const beats = PLOTS[scaleOf(view)](focus).flatMap((beat) => beat || []);
   const last = Math.min(focus.recording.axis.to, (beats[0]?.tick ?? start) + TICKS.baseline);
   if (beats.length < 2) beats.push(faults[0] ?? { tick: start, sentence: "" }, outcomeFor(focus.recording, start, last));
-  const distinct = beats.filter(({ tick }, index) => beats.findIndex((other) => other.tick === tick) === index);
-  return distinct.map(({ tick, sentence }) => ({ tick, sentence: "", proposed: sentence })).sort((a, b) => a.tick - b.tick);
+  const ticks = [...new Set(inOrder(beats).map(({ tick }) => tick))];
+  return ticks.map((tick) => ({ tick, sentence: "", proposed: joined(beats.filter((beat) => beat.tick === tick)) }));
 }
 
 /**
@@ -117,9 +137,9 @@ export function axisOf({ incident, recording }, view, steps) {
   // An outage stands out only beside normal operation.
   if (scaleOf(view) === "clients") return { from: Math.max(0, first - TICKS.baseline), to };
   if (view !== "messages") return null;
-  const { votes, start, prepared, stored, reply } = incident;
-  const sent = reply && first === (stored ?? prepared)?.tick ? reply.tick - (reply.latency ?? 0) : first - TICKS.before;
-  return { from: Math.max(recording.axis.from, Math.min(first, first === votes?.tick ? start : sent) - 1), to };
+  const { voted, start, replicated, reply } = incident;
+  const sent = reply && first === replicated?.tick ? reply.tick - (reply.latency ?? 0) : first - TICKS.before;
+  return { from: Math.max(recording.axis.from, Math.min(first, first === voted?.tick ? start : sent) - 1), to };
 }
 
 /** @param {Focus} focus @param {string} view @param {string[]} sentences of its steps */
@@ -159,7 +179,23 @@ export async function findFocus(whole, shown, openAt) {
   const incident = incidentOf(recording, together.slice(-FAULTS_MAX), shown);
   const replied = (strip.replies.findLast(([tick]) => tick <= (together[0]?.from ?? shown)) ?? strip.replies.at(0))?.[0];
   const write = replied === undefined ? [] : await findWrite(openAt, { from: axis.from, to: replied });
-  return { recording, incident, write };
+  return { recording, incident, write, caughtUp: await findCatchUp(openAt, incident) };
+}
+
+/** @param {OpenAt} openAt @param {Focus["incident"]} incident @returns {Promise<Beat>} */
+async function findCatchUp(openAt, { ends, settled, truncation }) {
+  if (!settled) return undefined;
+  const before = (await openAt(ends[ends.length - 1].tick))?.frame().replicas ?? [];
+  const after = (await openAt(settled.tick))?.frame().replicas ?? [];
+  const committed = Math.max(...before.map(({ commit_max }) => commit_max));
+  // A healthy backup can be one op behind.
+  const behind = before.filter(({ id, head }) => head < committed - 1 || id === truncation?.replica);
+  const level = behind.filter(({ id }) => after[id]?.up && after[id].commit_min >= (settled.op ?? 0) - 1);
+  if (level.length === 0) return undefined;
+  const names = new Intl.ListFormat("en-GB").format(level.map(({ id }) => `R${id}`));
+  const hasTruncated = level.length === 1 && level[0].id === truncation?.replica;
+  const what = hasTruncated ? "replaced the stale end of its log, and caught up" : "caught up";
+  return { tick: settled.tick, sentence: `${names} ${what} with the primary R${settled.replica}.` };
 }
 
 /**
@@ -174,8 +210,11 @@ function incidentOf(recording, faults, shown) {
   const all = (kind, from = Infinity, to = Infinity) => events.filter((it) => it.kind === kind && it.tick >= from && it.tick <= to);
   const start = faults.at(-1)?.from ?? all("prepared", 0, shown).at(-1)?.tick ?? recording.axis.from;
   const first = faults[0]?.from ?? start;
-  const healed = all("fault-end", start + 1).find(({ tick }) => faults.some(({ until }) => until === tick));
-  const horizon = healed ? healed.tick + TICKS.catchUp : start + TICKS.open;
+  const isOwn = (/** @type {RunEvent} */ { fault }) => faults.some(({ id }) => id === fault);
+  const ends = all("fault-end", start + 1).filter(isOwn);
+  const healed = ends.at(0);
+  const end = ends.at(-1)?.tick;
+  const horizon = Math.max((end ?? 0) + TICKS.catchUp, start + TICKS.open);
   const takeover = faults.length > 0 ? all("start-view", start, horizon).at(0) : undefined;
   /** @param {EventKind} kind */
   const leadUp = (kind) => (takeover ? all(kind, start, takeover.tick) : []);
@@ -184,27 +223,46 @@ function incidentOf(recording, faults, shown) {
   /** @param {EventKind} kind */
   const ofWrite = (kind) => all(kind, prepared?.tick).filter(({ op }) => op === prepared?.op);
   const adopted = all("adopted", takeover?.tick).at(0);
-  const repairs = all("repair", healed?.tick, horizon);
+  const repaired = end && (all("repair", end, end + TICKS.catchUp).at(-1)?.tick ?? end);
+  const timeout = inOrder([...leadUp("abdication"), ...leadUp("timeout")]).at(0);
+  const counted = leadUp("view-change").at(0);
+  const commit = ofWrite("commit").at(0);
+  const reply = (takeover ? all("reply", takeover.tick) : ofWrite("reply")).at(0);
+  const lastAdopted = adopted && all("adopted", adopted.tick, Math.min(adopted.tick + TICKS.after, (reply?.tick ?? Infinity) - 1)).at(-1);
+  const later = repaired ? all("commit", repaired + TICKS.after, repaired + TICKS.catchUp) : [];
+  const affected = faults.flatMap(({ replicas }) => replicas);
+  const isOnAllAffected = (/** @type {RunEvent} */ { op, tick }) => {
+    const fsyncs = all("synced", end, tick).filter((it) => it.op === op);
+    return affected.every((id) => fsyncs.some(({ replica }) => replica === id));
+  };
+  const hasNoQuorum = recording.samples.some(({ tick, summary }) => tick === start && summary.phase === "no-quorum");
   return {
     start,
-    faults: faults.map(({ from }) => all("fault", from, from).at(0)),
+    faults: all("fault", first, start).filter(isOwn),
+    ends,
+    quorumLost: hasNoQuorum && { tick: start, sentence: "No quorum was left." },
+    resumed: hasNoQuorum && !takeover ? all("commit", healed?.tick).at(0) : undefined,
+    served: all("commit", takeover?.tick).find(({ op }) => op === reply?.op) ?? commit,
     before: faults.length > 0 && all("commit", 0, first - 1).at(-1),
     stranded: leadUp("prepared").at(-1),
-    timeout: leadUp("abdication").at(0) ?? leadUp("timeout").at(0),
+    timeout,
+    // By the time that anyone has a quorum of votes, their arrows are drawn.
+    voted: timeout && counted ? { ...timeout, tick: Math.max(timeout.tick, counted.tick) } : counted,
     votes: leadUp("view-change").findLast(isNewPrimary),
     merge: leadUp("merge").at(-1),
     takeover,
     // A new primary may have to repair its log before it acts as one.
     crowned: takeover && { ...takeover, tick: adopted?.tick ?? takeover.tick },
-    adopted,
+    announced: takeover && lastAdopted && { ...takeover, tick: lastAdopted.tick },
     prepared,
     stored: ofWrite("stored").at(0),
     synced: ofWrite("synced").find(({ replica }) => replica === prepared?.replica),
-    commit: ofWrite("commit").at(0),
-    reply: (takeover ? all("reply", takeover.tick) : ofWrite("reply")).at(0),
+    replicated: ofWrite("stored").find(({ replica }) => commit?.others?.includes(replica ?? -1)) ?? prepared,
+    commit,
+    reply,
     healed,
     truncation: all("truncation", start, horizon).at(0),
-    caughtUp: all("commit", healed && (repairs.at(-1) ?? healed).tick + TICKS.after).at(0),
+    settled: later.find(isOnAllAffected) ?? later.at(0),
     harm: all("violation", first, horizon).at(0),
   };
 }
@@ -229,6 +287,7 @@ async function findWrite(openAt, { from, to }) {
 
 /**
  * A time axis is full only at the last step. The cluster may be calm again by then, so it shows the outcome or a fault.
+ * Messages shows its view change, if it has one.
  * @param {Recording} recording
  * @param {Step[]} steps
  * @param {string} view
@@ -236,10 +295,11 @@ async function findWrite(openAt, { from, to }) {
  */
 export function posterStep(recording, steps, view) {
   const last = steps.length - 1;
-  if (view !== "cluster" && view !== "logs") return last;
+  if (!["cluster", "logs", "messages"].includes(view)) return last;
   const inside = eventsOf(recording).filter(({ tick }) => tick >= steps[0].tick && tick <= steps[last].tick);
   const outcome = inside.find(({ kind }) => kind === "violation") ?? inside.find(({ kind }) => kind === "start-view");
   if (outcome) return steps.findIndex(({ tick }) => tick >= outcome.tick);
+  if (view === "messages") return last;
   const { faults } = recording.strip;
   const faulty = steps.findLastIndex(({ tick }) => faults.some(({ from, until }) => from <= tick && tick < (until ?? 0)));
   return faulty < 0 ? last : faulty;

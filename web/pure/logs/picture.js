@@ -63,7 +63,7 @@ function drawCuts(cuts, rows, { ink, on }) {
   const marks = rows.map(([heading, ...tiles]) => {
     const cut = cuts.find(({ replicas }) => replicas.includes(heading.replica ?? -1));
     if (!cut) return "";
-    const box = { ...heading, right: Math.max(heading.right, ...tiles.map(({ right }) => right)) };
+    const box = { ...heading, left: tiles[0]?.left ?? heading.left, right: Math.max(heading.right, ...tiles.map(({ right }) => right)) };
     const outline = band(box, 4, { fill: "none", stroke: ink, "stroke-width": 1.5, "stroke-dasharray": "6 4" });
     return outline + at({ x: centreOf(box).x, y: box.bottom + 10 }, pill(0, cut.label, 11.5, ink, on));
   });

@@ -11,7 +11,7 @@ import { DOT_RADIUS } from "./decisions.js";
 import { waitKey } from "./subject.js";
 
 /** @import { LaneWait, StripFault, StripRole } from "../engine-types.js" */
-/** @import { Axis, Row } from "../strip/lane.js" */
+/** @import { Axis, LaneRow, Row } from "../strip/lane.js" */
 /** @import { Bar } from "../strip/marks.js" */
 /** @import { Target } from "../timeline/types.js" */
 /** @import { Lane, Piece, Sheet, Track } from "./types.js" */
@@ -212,14 +212,14 @@ function faultTarget({ id, from, until, label: text }, axis, branch) {
 }
 
 /** Stories fix the latency of all links before they begin, which would turn every lane yellow. */
-const isSetup = (/** @type {StripFault} */ { from, kind }) => from <= 1 && kind === "fixed-delay";
+export const isSetup = (/** @type {StripFault} */ { from, kind }) => from <= 1 && kind === "fixed-delay";
 
 /**
  * Roles and faults.
  * @param {Lane} lane
  * @param {Track} track
  * @param {Axis} axis
- * @param {Row} row
+ * @param {LaneRow} row
  * @param {Bar[]} covers
  */
 function drawBase(lane, { run: { strip }, lanes }, axis, row, covers) {
@@ -235,7 +235,7 @@ function drawBase(lane, { run: { strip }, lanes }, axis, row, covers) {
 
 /** @param {Lane} lane @param {Track} track @param {Sheet} sheet @returns {{ mark: Piece, name: Piece }} */
 export function lanePieces(lane, track, sheet) {
-  const { scale, colours, branch = 0 } = sheet;
+  const { scale, colours, branch = 0, hasTagRows: hasTagRow = false } = sheet;
   const row = { y: lane.y, height: sheet.barHeight };
   const dots = track.run.decisions
     .filter((decision) => lane.nodes.includes(decision.lane) && scale.has(decision.tick))
@@ -244,7 +244,7 @@ export function lanePieces(lane, track, sheet) {
   const covers = [...dots, ...waits.flatMap(coverOf)];
   const drawAt = (/** @type {number} */ now) => {
     const axis = axisAt(sheet, now);
-    const base = drawBase(lane, track, axis, row, covers);
+    const base = drawBase(lane, track, axis, { ...row, hasTagRow }, covers);
     const begun = waits.filter(({ wait }) => wait.from < now);
     const grown = begun.map((placed) => ({
       ...placed,

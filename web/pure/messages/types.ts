@@ -35,6 +35,8 @@ export type Form = {
   hidesNames?: boolean | undefined;
   /** The axis has a line for each tick, and waits have no lengths. */
   countsTicks?: boolean | undefined;
+  /** Whether a fault's tag stands under its lane, where nothing displaces it as the lane grows. */
+  hasTagRows?: boolean;
   /** Some types of message are left out, so a stretch without any may not be idle. */
   isFiltered?: boolean;
   focus?: Focus;

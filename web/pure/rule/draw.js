@@ -14,6 +14,7 @@ import { shortViewText } from "../views.js";
 const TILE = { widthMax: 96, gap: 7 };
 const MORE_WIDTH = 32;
 const POSTER = { margin: 14, widthMax: 560, field: 76, names: 138, row: 40 };
+const CHECKS = { top: 24, row: 34, button: 40 };
 const LEFT = { "text-anchor": "start" };
 const CODE = { ...LEFT, "font-family": "ui-monospace,monospace" };
 
@@ -66,7 +67,8 @@ export function tilesText(tiles) {
  * @param {string} expression
  * @param {{ width: number, height: number, colours: Pick<Palette, "ink" | "soft" | "sheet"> }} form
  */
-export function drawExercise({ question, lead, names }, expression, { width, height, colours: { ink, soft, sheet } }) {
+export function drawExercise(info, expression, { width, height, colours }) {
+  const [{ question, lead, names }, { ink, soft, sheet }] = [info, colours];
   const room = Math.min(POSTER.widthMax, width - 2 * POSTER.margin);
   const listed = POSTER.names + names.length * POSTER.row <= height ? names : [];
   const rows = listed.map(({ name, meaning }, index) => {
@@ -79,5 +81,30 @@ export function drawExercise({ question, lead, names }, expression, { width, hei
     tag("rect", { y: POSTER.field, width: room, height: 42, rx: 8, fill: sheet, stroke: ink }),
     at({ x: 12, y: POSTER.field + 21 }, fitted(0, expression, 16, room * 0.8, ink, CODE)),
   ];
-  return at({ x: (width - room) / 2, y: 0 }, [...parts, ...rows].join(""));
+  const y = POSTER.names + names.length * POSTER.row + CHECKS.top;
+  const checks = at({ x: 0, y }, drawChecks(info, room, height - y, colours));
+  return at({ x: (width - room) / 2, y: 0 }, [...parts, ...rows, checks].join(""));
+}
+
+/**
+ * @param {RuleInfo} info
+ * @param {number} width
+ * @param {number} height
+ * @param {Pick<Palette, "ink" | "soft" | "sheet">} colours
+ * @returns {string} what a check will run, and its button, if they fit
+ */
+function drawChecks({ cases, seeds }, width, height, { ink, soft, sheet }) {
+  const names = [...cases, `${seeds} random seeds`];
+  const bottom = (names.length + 1) * CHECKS.row;
+  if (bottom + CHECKS.button > height) return "";
+  const rows = names.map((name, index) => {
+    const ring = tag("circle", { cx: -19, r: 8, fill: "none", stroke: soft });
+    return at({ x: 28, y: (index + 1) * CHECKS.row }, ring + fitted(0, name, 15, width - 28, ink, LEFT));
+  });
+  return [
+    fitted(0, "The simulator tries to break it in these runs:", 15, width, soft, LEFT),
+    ...rows,
+    tag("rect", { y: bottom, width, height: CHECKS.button, rx: 8, fill: ink }),
+    at({ x: width / 2, y: bottom + CHECKS.button / 2 }, fitted(0, "Check my rule", 15, width, sheet, BOLD)),
+  ].join("");
 }

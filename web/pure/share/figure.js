@@ -8,7 +8,6 @@ import { stillOf } from "./still.js";
 import { isSession } from "../stage/subject.js";
 import { mergeMarks } from "../story/marks.js";
 import { marksInText } from "../story/prose-marks.js";
-import { parseRange } from "../timeline/range.js";
 
 /**
  * @typedef {import("./still.js").Still} Still
@@ -16,9 +15,9 @@ import { parseRange } from "../timeline/range.js";
  * @property {number | null} from null for the tick at which the run opens
  * @property {number} to Infinity if it never stops
  * @property {import("../figure/forms.js").Range} range the ticks that its picture has room for. Those of steps are known once the story is open
- * @property {import("../figure/forms.js").Range | null} axis ticks that the time axis of steps also covers
- * @property {boolean} hidesMinor messages
- * @property {boolean} togglesReplicas whether a press crashes or restarts one, since its card would offer nothing else
+ * @property {number | null} axisFrom where the time axis of steps starts, if that is before the first
+ * @property {boolean} hidesExtras whether Messages has only what was counted, and Logs only the entries
+ * @property {boolean} togglesReplicas whether a press crashes or restarts one, instead of opening its card
  * @property {boolean} loops
  * @property {boolean} hidesNames of messages
  * @property {boolean} hidesSessions whether totals leave out registrations
@@ -32,7 +31,7 @@ import { parseRange } from "../timeline/range.js";
  * @property {string} error empty if the options are valid
  */
 
-export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names", "quorums", "minor", "details", "seconds"];
+export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names", "quorums", "minor", "details", "seconds", "extras"];
 
 /** The decisions that would speak of a hidden layer. @type {Record<string, Still["hiddenDecisions"]>} */
 const LAYER_DECISIONS = {
@@ -54,9 +53,12 @@ export function figureOf(options) {
   });
   if (from !== null && to !== null && to < from) errors.push(`to (${to}) must not be before from (${from})`);
   const hasSteps = isOn(options, "steps");
-  if (hasSteps && (from !== null || to !== null || isOn(options, "loop"))) errors.push("steps cannot be combined with from, to or loop");
+  if (hasSteps && (to !== null || isOn(options, "loop"))) errors.push("steps cannot be combined with to or loop");
   const hidden = [...(options.get("hide")?.toLowerCase().match(/\w+/g) ?? [])];
-  for (const name of hidden) if (!LAYERS.includes(name)) errors.push(`hide has no layer "${name}". Use ${LAYERS.join(", ")}`);
+  for (const name of hidden) if (![...LAYERS, "cards"].includes(name)) errors.push(`hide has no layer "${name}". Use ${LAYERS.join(", ")}`);
+  const controls = controlsIn(options.get("controls"), false);
+  const canToggle = controls.includes("crash") && controls.includes("restart");
+  if (hidden.includes("cards") && !canToggle) errors.push('hide="cards" needs controls="crash restart"');
   const highlight = (options.get("highlight") ?? "").replace(/\b(ops?)(?=\d)/gi, "$1 ").replace(/\b[rc]\d\b/g, (name) => name.toUpperCase());
   /** @type {Figure["shows"]} */
   const shows = ({ kind, cells }) =>
@@ -65,13 +67,13 @@ export function figureOf(options) {
   return {
     isGuided,
     hasSteps,
-    decides: hasSteps && controlsIn(options.get("controls"), false).includes("decide"),
-    from,
+    decides: hasSteps && controls.includes("decide"),
+    from: hasSteps ? null : from,
     to: (hasSteps ? null : to) ?? Number.POSITIVE_INFINITY,
     range: { from: from ?? 0, to: to ?? Number.POSITIVE_INFINITY },
-    axis: hasSteps ? parseRange(options.get("range")) : null,
-    togglesReplicas: hidden.includes("details") && controlsIn(options.get("controls"), false).toSorted().join() === "crash,restart",
-    hidesMinor: hidden.includes("minor"),
+    axisFrom: hasSteps ? from : null,
+    togglesReplicas: hidden.includes("cards") && canToggle,
+    hidesExtras: hidden.includes("extras"),
     hidesNames: hidden.includes("names"),
     hidesSessions: hidden.includes("sessions"),
     hidesDetails: hidden.includes("details"),
@@ -89,8 +91,8 @@ export function figureOf(options) {
 }
 
 /** @param {Figure} figure @param {Figure["range"]} range of its steps */
-export function widened({ axis }, range) {
-  return axis ? { from: Math.min(axis.from, range.from), to: Math.max(axis.to, range.to) } : range;
+export function widened({ axisFrom }, range) {
+  return axisFrom === null ? range : { ...range, from: Math.min(axisFrom, range.from) };
 }
 
 /** @param {import("../types.js").Telling} story @returns {{ title: string, text: string }[]} all that a step can say */

@@ -6,10 +6,12 @@
 import { tasksPicture } from "../executor/draw.js";
 import { readTasks, windowAround } from "../executor/trace.js";
 import { stripRange } from "../figure/forms.js";
+import { entriesOnly } from "../logs/essentials.js";
 import { logsPicture } from "../logs/picture.js";
 import { readLogs } from "../logs/read.js";
 import { messagesPicture } from "../messages/draw.js";
 import { essentialsOf } from "../messages/essentials.js";
+import { isSetup } from "../messages/lanes.js";
 import { readMessages } from "../messages/read.js";
 import { at, BOLD, fitted } from "../draw/svg.js";
 import { overviewPicture, readOverview } from "../strip/picture.js";
@@ -28,7 +30,7 @@ import { AUTOMATIC } from "../table/choice.js";
 /**
  * @typedef {"clients" | "charts" | "messages" | "executor" | "logs"} PictureName as in an embed's `show`
  * @typedef {TaskSource & LogSource & MessageSource & Parameters<typeof readOverview>[0]} Source a `Sim` fits
- * @typedef {{ hidesNames?: boolean, hidesMinor?: boolean, hidesSessions?: boolean, countsTicks?: boolean }} Layers
+ * @typedef {{ hidesNames?: boolean, hidesExtras?: boolean, hidesSessions?: boolean, countsTicks?: boolean }} Layers
  * @typedef {Layers & { width: number, height: number, colours: Palette }} Form
  *
  * @typedef {object} Scene
@@ -76,9 +78,10 @@ export const PICTURES = {
       // Heartbeats are all that an idle cluster has to show.
       return recording.arrows.length > 0 ? recording : readMessages(source, range, true);
     },
-    draw(whole, { range, names, divergence, hidesMinor, ...form }) {
-      const runs = hidesMinor ? whole.map((run) => essentialsOf(run, range.to)) : whole;
-      return messagesPicture({ runs, range, names, divergence }, form);
+    draw(runs, { range, names, divergence, hidesExtras = false, ...form }) {
+      // Two runs share one axis, so they cannot turn their own pages.
+      const shown = hidesExtras && runs.length === 1 ? essentialsOf(runs[0], range, form.now) : { runs, range };
+      return messagesPicture({ ...shown, names, divergence }, { ...form, hasTagRows: hidesExtras });
     },
   },
   executor: {
@@ -99,9 +102,13 @@ export const PICTURES = {
     read(source, { frame, choice, focus }) {
       const data = readLogs(source, frame, choice ?? AUTOMATIC, focus);
       const { faults } = data ? source.strip(frame.tick, frame.tick, 1) : { faults: [] };
-      return data && { ...data, cuts: faults.filter(({ is_network, until }) => is_network && (until ?? Infinity) > frame.tick) };
+      const cuts = faults.filter((it) => it.is_network && !isSetup(it) && (it.until ?? Infinity) > frame.tick);
+      return data && { ...data, cuts };
     },
-    draw: (runs, context) => (runs.length > 1 ? stackedLogs(runs, context) : logsPicture(runs[0], context)),
+    draw(whole, context) {
+      const runs = context.hidesExtras ? whole.map(entriesOnly) : whole;
+      return runs.length > 1 ? stackedLogs(runs, context) : logsPicture(runs[0], context);
+    },
   },
 };
 

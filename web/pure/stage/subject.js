@@ -195,11 +195,14 @@ function quorumsOf(frame, { op, write, cells }) {
   // A write that has no reply may have lost its op to another.
   const text = write?.op === op ? write.text : entry?.request?.text;
   const hasSpread = cells.some(({ state, view }, id) => !acks.includes(id) && ["known", "done", "snapshot"].includes(state) && view === entry?.view);
-  const stored = `${hasSpread ? "first " : ""}stored ${text ? `“${text}”` : `op ${op}`}`;
-  /** @type {Quorum[]} */
-  const quorums = [{ members: acks, hue: entry?.hue ?? 0, ...(commit ? { labels: [stored] } : incomplete("acks")) }];
   const change = counted.view_change;
   const view = change && replicas[change.primary].view;
+  // Those who ack an op of an earlier view to the new primary need not be those who stored it first.
+  const isInherited = change?.is_started && commit && commit.tick > change.tick && entry?.view !== view;
+  const verb = isInherited ? "acked" : "first stored";
+  const stored = `${hasSpread ? verb : "stored"} ${text ? `“${text}”` : `op ${op}`}`;
+  /** @type {Quorum[]} */
+  const quorums = [{ members: acks, hue: entry?.hue ?? 0, ...(commit ? { labels: [stored] } : incomplete("acks")) }];
   // A configuration's first view begins without an election.
   if (change && view !== frame.first_view && (!change.is_started || (commit && commit.tick <= change.tick))) {
     const isComplete = change.is_started || change.from.length >= sizes.view_change;

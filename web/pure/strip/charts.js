@@ -33,6 +33,17 @@ function shownColumns({ seconds }, from, to) {
   return columnsOf(seconds, to - from).filter((column) => column.to > from && column.from <= to);
 }
 
+/**
+ * An unfinished column has the rate so far, which is mostly noise until half of it has passed.
+ * @param {Column} column
+ * @param {number} now
+ * @param {Scale} scale which such an estimate does not move
+ */
+function withRateSoFar(column, now, scale) {
+  const share = Math.min(1, (now + 1 - column.from) / (column.to - column.from));
+  return { ...column, replies: share < 0.5 ? 0 : Math.min(scale.replies, column.replies / share) };
+}
+
 /** @param {Column[]} columns @param {keyof Column} field */
 const peakOf = (columns, field) => Math.max(0, ...columns.map((column) => column[field]));
 
@@ -52,7 +63,7 @@ export function chartScale(runs, { from, to }) {
  * @returns {Part[]}
  */
 export function drawCharts(series, scale, axis, top, height) {
-  const columns = shownColumns(series, axis.from, axis.until);
+  const columns = shownColumns(series, axis.from, axis.until).map((it) => withRateSoFar(it, axis.live, scale));
   const isMerged = columns.some(({ from, to }) => to - from > SECOND_TICKS);
   /** @type {Chart[]} */
   const charts = [

@@ -35,7 +35,7 @@ import { recordSamples } from "./record.js";
 /** How far the range can reach from the shown tick, and past the last action. */
 const REACH = { shown: 3000, action: 1100 };
 /** By view, the layers that a proposal hides. @type {Partial<Record<string, string>>} */
-const HIDDEN = { messages: "minor", clients: "sessions", charts: "sessions" };
+const HIDDEN = { messages: "extras", logs: "extras", clients: "sessions", charts: "sessions" };
 const STRIP_COLUMNS = 250;
 const CRASH_GRID_HEIGHT = 470;
 /** Cards have more words than steps, and may have answers or a rule editor. */
@@ -203,7 +203,7 @@ export class FigureDraft {
     const axis = this.#focus && this.isStepped && !this.keptStory && axisOf(this.#focus, edits.options.show, steps);
     // Otherwise the logs would give way to the table of a view change.
     const table = edits.options.show === "logs" && !this.keptStory && "logs";
-    const proposed = { caption: this.caption, table, hide: this.hide, range: axis && `${axis.from}-${axis.to}` };
+    const proposed = { caption: this.caption, table, hide: this.hide, from: axis && String(axis.from) };
     const options = Object.entries({ figure: 1, ...edits.options, ...proposed, ...timing, height, group: this.#group, ...more });
     return new URLSearchParams(options.flatMap(([key, value]) => (value ? [[key, String(value)]] : [])));
   }

@@ -6,6 +6,7 @@ import MarkdownIt from "markdown-it";
 import { axisOf, defaultSteps } from "../../pure/figure/ranges.js";
 import { figureCode } from "../../pure/figure/snippet.js";
 import { storyOfSteps } from "../../pure/figure/steps.js";
+import { figureOf, widened } from "../../pure/share/figure.js";
 import { sketchOf } from "../../pure/share/sketch.js";
 import { parse, record } from "./figures.mjs";
 
@@ -24,19 +25,41 @@ test("a proposal runs from before the fault to the first reply, and each step st
   for (const view of ["cluster", "clients", "messages"]) {
     const steps = defaultSteps(focus, view);
     assert.ok((axisOf(focus, view, steps)?.from ?? steps[0].tick) < 300, view);
-    assert.ok(steps.at(-1).tick >= recording.strip.outages[0].until, view);
-    assert.match(steps.map(({ proposed }) => proposed).join(), /R0 crashed.*view 1.*(C0 got its reply|replied to C0)/);
+    // The cluster shows the reply as it leaves the primary.
+    const served = view === "cluster" ? focus.incident.served.tick : recording.strip.outages[0].until;
+    assert.ok(steps.at(-1).tick >= served, view);
+    assert.match(steps.map(({ proposed }) => proposed).join(), /R0 crashed.*view 1.*(C0 got its reply|R1 committed)/);
   }
 });
 
 test("Logs names a partition, and Messages leaves out what was not counted", async () => {
   const { posterOf } = await record("load=0.2&retry=50", "300.cut.0-12", 900);
   assert.match(wordsOf(await posterOf("logs")), /R0 cut from R1, R2/);
-  const [whole, brief] = [await posterOf("messages"), await posterOf("messages", "minor")];
+  const [whole, brief] = [await posterOf("messages"), await posterOf("messages", "extras")];
+  assert.equal(await posterOf("messages", "minor"), whole);
   const arrowsIn = (svg) => svg.match(/class="arrow/g).length;
   assert.ok(arrowsIn(brief) <= 9 && arrowsIn(whole) > 9, `${arrowsIn(brief)} of ${arrowsIn(whole)}`);
   const [arrow] = /<g class="arrow strong".*?<\/g><\/g>/.exec(brief);
   assert.equal(sketchOf(arrow).shapes.length, 3, "a sketched arrow has a shaft and two barbs");
+});
+
+test("a wider axis and a crash by one press are opt-in", () => {
+  const effectsOf = (query) => {
+    const figure = figureOf(new URLSearchParams(`steps&controls=crash+restart&${query}`));
+    return [widened(figure, { from: 50, to: 90 }).from, figure.togglesReplicas, figure.error];
+  };
+  assert.deepEqual(effectsOf("range=10-90&hide=details"), [50, false, ""]);
+  assert.deepEqual(effectsOf("from=10&hide=cards"), [10, true, ""]);
+});
+
+test("a proposal names faults of one tick, a lost quorum, and a replica that caught up", async () => {
+  const told = ({ focus }) => defaultSteps(focus, "logs").map(({ proposed }) => proposed);
+  const stall = await record("load=0.2", "300.crash.1_300.crash.2_500.restart.1", 900);
+  assert.equal(told(stall)[1], "R1 crashed. R2 crashed. No quorum was left.");
+  const lag = await record("load=0.2", "500.crash.2_650.restart.2", 900);
+  assert.equal(told(lag).at(-1), "R2 caught up with the primary R0.");
+  assert.match(wordsOf(await lag.posterOf("logs")), /snapshot/);
+  assert.doesNotMatch(wordsOf(await lag.posterOf("logs", "extras")), /checkpoint|snapshot/);
 });
 
 test("without a fault, the range is that of the latest write, however long ago", async () => {
