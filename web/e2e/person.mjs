@@ -62,11 +62,13 @@ export class Person {
     const person = idle.get(site) ?? (await Person.calm(site));
     idle.delete(site);
     person.#isShared = true;
+    // With progress, the bare address would open the course.
+    if (person.page.url().startsWith(person.url)) await person.page.evaluate(() => localStorage.clear());
     person.close = async () => {
       await person.page.keyboard.press("Escape");
       assert.deepEqual(person.complaints, [], "the page complained");
-      // With progress, the bare address would open the course.
-      if (person.page.url().startsWith(person.url)) await person.page.evaluate(() => localStorage.clear());
+      // An idle page would otherwise play on, and finish its lesson.
+      await person.page.evaluate(() => /** @type {any} */ (document.querySelector("vsr-page"))?.app.store.playback.pause());
       await idle.get(site)?.page.context().close();
       idle.set(site, person);
     };

@@ -283,7 +283,7 @@ test("a custom story plays in the embed from Share, starting at the shared tick"
   await close();
   const given = await post(code);
   const figure = given.page.locator("iframe").contentFrame();
-  assert.match(code, /epoch=\d+.*text=/, "it is pinned, and carries the story");
+  assert.match(code, /epoch="\d+".*# Far away/s, "it is pinned, and carries the story");
   await figure.getByText("Far away").waitFor();
   await figure.getByRole("button", { name: "Play" }).click();
   await figure.getByRole("paragraph").filter({ hasText: "Every copy takes longer." }).waitFor();
