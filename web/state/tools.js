@@ -9,7 +9,7 @@ import { clusterOf } from "../pure/share/still.js";
 import { clogTicksFor } from "../pure/speed.js";
 import { captionMarks } from "../pure/story/card-marks.js";
 import { askedAction, isWalkthrough, questionAt } from "../pure/story/outcomes.js";
-import { cardInMotion } from "../pure/story/playback.js";
+import { cardInMotion, isReaderLed } from "../pure/story/playback.js";
 import { branchOf, lessonOf } from "./store.js";
 
 /**
@@ -240,8 +240,12 @@ export class Tools {
 
   /** Undoes every active fault: heals the network, and restarts or resumes replicas. */
   heal() {
-    const acts = this.#store.state.run.frame?.heal ?? [];
-    this.#finish(acts.length > 0 ? acts : ["heal"]);
+    const { state, notices } = this.#store;
+    const acts = state.run.frame?.heal ?? [];
+    // Any action ends a lesson's script, and on a phone this button is right under Next.
+    const isAtLessonCard = isReaderLed(branchOf(state)?.telling) && state.story.caption?.step === "card";
+    if (isAtLessonCard && this.faults.length === 0) notices.notify("There is nothing to heal.");
+    else this.#finish(acts.length > 0 ? acts : ["heal"]);
   }
 
   /** @param {string[]} acts */

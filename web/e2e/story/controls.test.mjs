@@ -63,6 +63,8 @@ test("the tool that does what a card's button offers goes on with the story", as
   const person = await Person.calm(site);
   await person.open("v=1&story=view-change-lesson&at=115", "?speed=8");
   await person.button("Crash R0").waitFor();
+  await person.button("Heal").click();
+  await person.page.getByText("There is nothing to heal.").first().waitFor();
   await person.page.getByRole("group", { name: "Fault tools" }).getByRole("button", { name: "Crash" }).click();
   await person.replica(0).click();
   await heading(person, "The rings are timers").waitFor();
@@ -102,6 +104,7 @@ test("the fuzzer finds a rare bug, shrinks it and retests it, within its lesson"
   await person.open("v=1&story=fuzz-it&at=129");
   await person.button("Fuzz 1,000 seeds").click();
   await fuzzer.getByText(/^\s*\d+ of [\d,]+ seeds failed/).waitFor(FUZZING);
+  assert.equal(await person.button("Invariants hold").count(), 0);
   await person.button("Shrink a failure").click();
   await fuzzer.getByText(/Shrunk: \d faults are enough/).waitFor(FUZZING);
   await person.button("Next").click();

@@ -3,7 +3,7 @@
 import { html, nothing } from "lit";
 import { PLACES, SCREENS } from "../../pure/routes.js";
 import { placeOf } from "../../state/navigation/places.js";
-import { branchOf } from "../../state/store.js";
+import { branchOf, cardFuzz } from "../../state/store.js";
 import { hasUsedEditor } from "../editor/authoring.js";
 import { Panel, shared } from "../panel.js";
 import { placePopover, popoverStyles } from "../stage/controls.js";
@@ -21,6 +21,12 @@ const THEMES = /** @type {const} */ ([
   ["dark", "Dark"],
 ]);
 
+/** Above a fix or a fuzzer's seeds, the run's verdict would be read as theirs. @param {Readonly<State>} state */
+function hasVerdict(state) {
+  const { screen } = state.route;
+  return screen === "guided" ? !state.story.isFixing && !cardFuzz(state) : SCREENS[screen].hasRun;
+}
+
 export class Header extends Panel {
   /** @override */
   static styles = [shared, popoverStyles, headerStyles];
@@ -30,7 +36,7 @@ export class Header extends Panel {
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
-    return [state.preferences.theme, state.route.screen, state.story.isFixing, branchOf(state)?.telling];
+    return [state.preferences.theme, state.route.screen, hasVerdict(state), branchOf(state)?.telling];
   }
 
   get #menu() {
@@ -44,15 +50,13 @@ export class Header extends Panel {
     const { screen } = this.state.route;
     const place = placeOf(this.state);
     const leadsToCourse = place === "learn" ? screen !== "library" : place === "bugs" && app.course.isInProgress;
-    // The verdict is about the run with the bug, and would be read as one on the fix.
-    const hasVerdict = SCREENS[screen].hasRun && !(screen === "guided" && this.state.story.isFixing);
     return html`<header @keydown=${this.#keepEscape}>
       <h1>VSR Playground <small>Viewstamped Replication</small></h1>
       <button class="quiet current" aria-label="Menu: ${PLACES[place].label}" popovertarget="menu" @click=${this.#placeMenu}>${PLACES[place].label}</button>
       ${this.#places()}
       ${screen === "free" ? freePlayScreen(html`<vsr-run-controls .app=${app}></vsr-run-controls>`) : nothing}
       <div class="tools">
-        ${hasVerdict ? html`<vsr-verdict .app=${app}></vsr-verdict>` : nothing}
+        ${hasVerdict(this.state) ? html`<vsr-verdict .app=${app}></vsr-verdict>` : nothing}
         ${leadsToCourse ? html`<button class="quiet" @click=${() => app.course.show()}>Course</button>` : nothing}
         <a class="docs" href="docs/index.html" target="_blank">Docs</a>
         <button class="quiet more" aria-label="Menu" title="Menu" popovertarget="menu" @click=${this.#placeMenu}>•••</button>

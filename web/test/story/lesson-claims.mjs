@@ -63,7 +63,7 @@ const CLAIMS = {
     "2. RequestStartView: ask for the view": ({ flies }) => [/2>0/, /2>1/].map((it) => flies("RequestStartView", it)),
     "StartView: the primary answers": ({ flies }) => [flies("StartView", /0>2/)],
     "3. RequestPrepares: catch up": ({ flies, replicas }) => [flies("RequestPrepares", /2>0/), replicas[2].status === "normal"],
-    "RepairPrepare: one for each missing op": ({ flies }) => [flies("RepairPrepare", /0>2/)],
+    "RepairPrepare: R0 sends the missing ops": ({ flies }) => [flies("RepairPrepare", /0>2/)],
     "R2 has caught up": ({ of }) => [/^(\d) \1 \1$/.test(of("commit_min")), of("head") === of("commit_min")],
     "Read the disk, ask, catch up": ({ drawn }) => [drawn === "RequestStartView StartView RequestPrepares RepairPrepare"],
   },
