@@ -93,9 +93,10 @@ function labelOf({ kind, label, compared, op }, followedOp) {
  * @param {Frame} frame
  * @returns {string | undefined} who acked, if two acks have just committed its op
  */
-function ackersText({ kind, compared, op }, { counted }) {
+function ackersText({ kind, compared, op, tick }, { counted }) {
   if (kind !== "acks" || compared?.is !== "tally" || compared.have !== 2 || compared.need !== 2) return undefined;
-  const from = counted.commits.find((commit) => commit.op === op)?.from;
+  // Only an op's first commit is recorded. A later primary commits it again, with other acks.
+  const from = counted.commits.find((commit) => commit.op === op && commit.tick >= tick)?.from;
   return from?.length === 2 ? `R${from[0]} + R${from[1]} acks` : undefined;
 }
 

@@ -30,6 +30,13 @@ function* scenesOf(link, ticks, draw = sceneOf) {
   run.free();
 }
 
+test("a new primary is not credited with the acks of the crashed one", () => {
+  const scenes = [...scenesOf("v=1&story=rescue&act=28.crash.0", 120)];
+  const shown = scenes.flatMap(({ still }) => (still.decision?.replica === 1 ? still.decision.label : []));
+  assert.match(shown.join(), /acks/);
+  assert.doesNotMatch(shown.join(), /R0 \+/);
+});
+
 test("a failover shows what the timer awaits, then the votes, then the logs", () => {
   const shown = [...scenesOf("v=1&seed=4&load=0&act=200.crash.0", 730)].filter(({ frame }) => frame.tick > 200).flatMap(({ still }) => still.decision ?? []);
   const labels = [...new Set(shown.map(({ label }) => label))].join();
