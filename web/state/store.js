@@ -1,7 +1,7 @@
 /** The page's state, as one slice for each owner, and the questions that span several slices. */
 
 import { isPictureCue, pictureCueAt, showCueAt } from "../pure/story/picture-cue.js";
-import { markedAt } from "../pure/story/playback.js";
+import { isReaderLed, markedAt } from "../pure/story/playback.js";
 import { AUTOMATIC, cuedTable, isNarrating, tableCues } from "../pure/table/choice.js";
 import { linkOf } from "./branches.js";
 import { JobsSlice } from "./slices/jobs.js";
@@ -154,8 +154,8 @@ export function showsTable(state, isSteady) {
   const { caption } = state.story;
   const story = branchOf(state)?.telling;
   const cues = caption ? tableCues(story?.cues) : [];
-  // A decision leaves room for one picture, and a tool needs the cluster.
-  if (caption && story?.alternatives?.length) return !state.selection.tool && (state.selection.table ?? cuedTable(story.cues, caption)) !== null;
+  // A story that its reader leads has room for one picture, and a tool needs the cluster.
+  if (caption && story && isReaderLed(story)) return !state.selection.tool && (state.selection.table ?? cuedTable(story.cues, caption)) !== null;
   const isCued = cues.some(({ card }) => isSteady || (caption && isNarrating(caption) && card <= caption.told.number));
   const latest = caption && showCueAt(story?.cues, caption.told.number);
   return state.selection.table !== null || (isCued && !(latest && isPictureCue(latest)));

@@ -94,6 +94,7 @@ test("a reload at any step keeps the attack and a half-typed rule", async () => 
   await editor.check("acks > 0");
   assert.equal((await editor.states())[0], "failed");
   await editor.check("acks > replicas / 2");
+  await page.waitForFunction(() => Object.values(localStorage).includes("acks > replicas / 2"), null, CHECK);
   await person.button("Replay your attack").click(CHECK);
   await heading(person, "Your attack, against your fix");
   await reload();

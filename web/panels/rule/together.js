@@ -37,7 +37,7 @@ const seedsOf = (catalog) => catalog.reduce((sum, { seeds }) => sum + seeds, 0);
 /** @param {RuleInfo[]} catalog @param {RuleCheck | undefined} check of the current drafts */
 export function togetherStatus(catalog, check) {
   const seeds = countText(seedsOf(catalog));
-  const headline = "Your three rules together";
+  const headline = "Finale: your three rules together";
   const sentence = `One cluster runs all three, through ${seeds} seeds of crashes and partitions.`;
   if (!check) return { headline, sentence };
   if (check.isRunning) return { ...checkStatus(check), headline };

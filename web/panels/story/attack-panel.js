@@ -63,7 +63,7 @@ export class AttackPanel extends Panel {
     const hintText = paragraphs(hint ?? "", story.formatted ?? [], null);
     const needsHelp = phase === "attacking" || phase === "refused";
     return html`<div class="goal">
-        <h3>${fix ? "What your attack needs" : "Your goal"}</h3>
+        <h3>${fix ? "How far your attack gets" : "Your goal"}</h3>
         <ol aria-live="polite">${items}</ol>
         <p class="status ${phase}">${this.#status()}</p>
         ${needsHelp && hint ? html`<div class="hint" dir="auto">${hintText}</div>` : nothing}

@@ -25,9 +25,10 @@ const steady = (spans, ruling) => spans.filter(({ from, to }) => to - from >= ST
  * @param {PartSpan[]} spans
  * @param {Ruling | null} ruling
  * @param {number} tick
+ * @param {boolean} isReplay on a fix, parts stay ticked, which shows how far the attack got
  * @returns {{ label: string | null, isMet: boolean }[]} without a label until the part before it has been reached
  */
-export function partsAt(labels, spans, ruling, tick) {
+export function partsAt(labels, spans, ruling, tick, isReplay) {
   if (ruling?.outcome === "solved" && tick >= ruling.tick) {
     return labels.map((label, index) => ({ label, isMet: spans.some(({ part }) => part === index) }));
   }
@@ -35,7 +36,7 @@ export function partsAt(labels, spans, ruling, tick) {
   const furthest = Math.max(-1, ...begun.map(({ part }) => part));
   return labels.map((label, index) => ({
     label: index <= furthest + 1 ? label : null,
-    isMet: begun.some(({ part, to }) => part === index && (tick <= to || to === ruling?.tick)),
+    isMet: begun.some(({ part, to }) => part === index && (isReplay || tick <= to || to === ruling?.tick)),
   }));
 }
 

@@ -3,6 +3,7 @@
 import { ALL_RULES, exerciseOf, RULE_NAMES } from "../../pure/rule/exercise.js";
 import { FINALE_ID } from "../../pure/story/course.js";
 import { branchOf, challengeOf } from "../store.js";
+import { cardExercise } from "../story/exercise.js";
 
 /** @import { Rules } from "../../pure/story/progress.js" */
 /** @import { State, Store } from "../store.js" */
@@ -21,6 +22,12 @@ export function lessonResult(state) {
   }
   const story = branchOf(state)?.telling;
   if (route.screen !== "guided" || !story?.lesson) return null;
+  // A rule that passed has survived the attack, so leaving before the replay ends loses nothing.
+  const exercise = cardExercise(state);
+  const check = exercise && jobs.ruleChecks.get(exercise.id);
+  if (exercise && check?.outcome?.kind === "passed") {
+    return { id: story.name ?? "", isDone: true, rules: { [exercise.rule]: check.text } };
+  }
   const isDone = hasSurvived(state) && Boolean(story.challenge?.fix?.isRight);
   const written = isDone ? run.frame?.written_rules?.[0] : undefined;
   return { id: story.name ?? "", isDone, rules: written ? { [written.name]: written.text } : {} };

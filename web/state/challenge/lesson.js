@@ -58,7 +58,7 @@ export class Lesson {
 
   get parts() {
     const { ruling, goalSpans } = this.#state.story;
-    return partsAt(this.story.lesson.parts, goalSpans, ruling, this.#state.run.shown.tick);
+    return partsAt(this.story.lesson.parts, goalSpans, ruling, this.#state.run.shown.tick, this.fix !== null);
   }
 
   /** The ticks of the moves so far. One press can be several actions. */
