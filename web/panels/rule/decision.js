@@ -3,7 +3,7 @@
 import { html, nothing } from "lit";
 import { counted } from "../../pure/format.js";
 import { drawRuleTiles, tilesText } from "../../pure/rule/draw.js";
-import { isRaftChoice, listedStep, opsBeyond } from "../../pure/rule/explain.js";
+import { isRaftChoice, opsBeyond } from "../../pure/rule/explain.js";
 import { PAGE_COLOURS } from "../../pure/strip/bar.js";
 import "../picture.js";
 
@@ -24,7 +24,7 @@ export function wrongDecision({ decision, harm_text: harm, steps }) {
     ${decision && isRaftChoice(decision) ? html`<p>${RAFT_NOTE}</p>` : nothing}
     <details ?hidden=${steps.length === 0} open>
       <summary>This run, in ${counted(steps.length, "step")}</summary>
-      <ol>${steps.map((step) => html`<li>${listedStep(step)}</li>`)}</ol>
+      <ol>${steps.map((step) => html`<li>${step}</li>`)}</ol>
     </details>`;
 }
 

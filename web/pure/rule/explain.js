@@ -1,14 +1,9 @@
 /** What the page adds to the engine's report of a wrong decision. */
 
-import { capitalised } from "../format.js";
-
 /** @import { RuleDecision, RuleRow } from "../types.js" */
 
 /** @param {RuleRow} row @param {string} name */
 const readOf = ({ reads }, name) => reads.find((read) => read.name === name);
-
-/** A numbered list already gives the order. @param {string} step */
-export const listedStep = (step) => capitalised(step.replace(/^Then: /, ""));
 
 /** @param {RuleDecision} decision @param {RuleRow} row @returns {number} how many ops follow its last tile */
 export function opsBeyond({ ops }, row) {

@@ -12,10 +12,10 @@ use crate::ids::{GROUP_PARTITION_0, Op};
 use crate::machine::codec::{pinned_text, quoted};
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
-use crate::scenario::{Cursor, Effect, Run};
+use crate::scenario::{Cursor, Effect, Run, Trigger};
 use crate::sim::requests::{RequestState, TrackedRequest};
 use crate::trace::labels::{capitalised, count};
-use crate::trace::{Recorder, Recording, story_step};
+use crate::trace::{Recorder, Recording, describe_action, story_step};
 use crate::vsr::written::expression::ArithmeticError;
 
 /// The ticks that shrinking may simulate. Unlike a time limit, this gives every machine the same result.
@@ -50,7 +50,11 @@ pub(super) fn describe(failed: &Simulation, step: &RuleStep) -> Result<RuleFailu
     let played = run.story.actions().iter().take(sim.story_done());
     let mut steps: Vec<String> = played
         .filter(|it| it.action.verb.effect() != Effect::Asserts)
-        .map(story_step)
+        .map(|it| match it.trigger {
+            // A numbered list already gives the order.
+            Trigger::After(0) => capitalised(describe_action(it.action)),
+            _ => story_step(it),
+        })
         .collect();
     steps.extend(timed_steps);
 
