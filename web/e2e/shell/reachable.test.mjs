@@ -44,7 +44,7 @@ const ABILITIES = {
     ["follow a story, and inject faults", [], ["Steps", "Back", "Play", "Crash", "More faults", "Safe, may stall"]],
     ["edit or present it", ["Menu"], ["Edit this story", "Present"]],
     ["examine its run, or cancel its script", ["Open in free play", "Menu", "Runs and branches"], ["Show the story", "Cancel the script"]],
-    ["browse stories and challenges", ["Course", "All stories"], ["Search", "Challenges", "Challenge: Lose"]],
+    ["browse stories and challenges", ["Course", "All stories"], ["Search", "Challenges", "Lose “hi”"]],
   ],
 };
 

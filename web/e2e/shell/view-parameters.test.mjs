@@ -39,7 +39,7 @@ const CASES = [
   ["panels=explore.events", RUN, ["vsr-logs", "R2"], ["vsr-events", "R1"]],
   ["panels=explore&select=1", STORY, ["vsr-logs", "R2"], ["vsr-replica-card", "R1"], CARD],
   ["panels=event-log&select=c0", RUN, ["vsr-events", "R1"]],
-  ["select=c0", RUN, ["[role=toolbar]", "Write"]],
+  ["select=c0", RUN, ["vsr-client-card", "Send"]],
   ["panels=inspector", RUN, ["vsr-cluster-card", "R1"]],
   ["panels=inspector&select=1-2", RUN, ["vsr-link-card", "R1"]],
   ["panels=list", RUN, ["vsr-timeline-list", "R1 is primary of view 1"]],
