@@ -143,10 +143,7 @@ test("Charts and the status line show the outage that Compare measured", async (
   await person.view("Charts");
   await person.button("Percentiles").click();
   await person.button("Worst outages").click();
-  await page
-    .getByRole("group", { name: "Worst outages" })
-    .getByText(`${outage}: C0`)
-    .waitFor();
+  await page.getByRole("group", { name: "Worst outages" }).getByText(`${outage}: C0`).waitFor();
   await person.close();
 });
 

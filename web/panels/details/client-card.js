@@ -35,10 +35,7 @@ export class ClientCard extends SubjectCard {
         ${fieldTable(details.fields)}
         <vsr-requests .app=${this.app} .client=${id}></vsr-requests>`,
       sections: [this.eventsSection(details), this.fieldsSection(details)],
-      ...actionContent(this, [
-        { control: "partition", label, name: `${label} C${id}`, acts: [`${verb}.c${id}-${replicas.join("")}`] },
-        ...links,
-      ]),
+      ...actionContent(this, [{ control: "partition", label, name: `${label} C${id}`, acts: [`${verb}.c${id}-${replicas.join("")}`] }, ...links]),
     });
   }
 }

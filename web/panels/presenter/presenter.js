@@ -62,7 +62,17 @@ export class Presenter extends Panel {
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
     const { beside, group, frame } = state.run;
-    return [state.story.caption, state.route.level, beside, group, frame?.replica_count, this.#milestone, this.#hasTable, hasChosenCard(state), cardExercise(state)?.id];
+    return [
+      state.story.caption,
+      state.route.level,
+      beside,
+      group,
+      frame?.replica_count,
+      this.#milestone,
+      this.#hasTable,
+      hasChosenCard(state),
+      cardExercise(state)?.id,
+    ];
   }
 
   get #hasTable() {
