@@ -1,4 +1,4 @@
-# A sweep in 20 shards. See docs/sweeps.md. Pods on several nodes write to the volume.
+# A sweep in 20 shards. See docs/cli.md. Pods on several nodes write to the volume.
 # No image is published. Build one at the root of a checkout, and put its name below:
 #
 #     git archive HEAD | docker build -f cli/kubernetes/Dockerfile -t registry.example/workload-fuzz:latest -

@@ -4,7 +4,7 @@ use serde_json::Value;
 
 use crate::harness::{TempFile, assert_refused, command, report_value, run_cli, stderr, stdout};
 
-const MANUAL: &str = include_str!("../../../docs/search.md");
+const MANUAL: &str = include_str!("../../../docs/experiments.md");
 
 fn search_json(arguments: &str, threads: &str) -> Value {
     let mut search = command(&format!("search --json {arguments}"));

@@ -63,8 +63,8 @@ test("without scripts, each story, challenge and experiment has its own title, d
 
 test("the manual's pages have previews, and the notices say where to get MPL code", async () => {
   const read = async (/** @type {string} */ path) => (await fetch(site.url + path)).text();
-  const html = await read("docs/clips.html");
-  for (const tag of ['title" content="Clips', 'description" content="Saving a fault', 'image" content="../preview.png'])
+  const html = await read("docs/presenting.html");
+  for (const tag of ['title" content="Presenting', 'description" content="Full screen', 'image" content="../preview.png'])
     assert.ok(html.includes(`og:${tag}`), tag);
   assert.match(await read("THIRD-PARTY-NOTICES.txt"), /mediabunny \(MPL-2.0\)\nSource code: https:\/\/github.com\/Vanilagy\/mediabunny, version/);
 });

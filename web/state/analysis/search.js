@@ -7,7 +7,7 @@ import { branchOf } from "../store.js";
 import { Examiner } from "./examiner.js";
 
 /** @typedef {import("../store.js").Store} Store */
-/** @typedef {{ goal: string, tools: string, budget?: string, seconds: number }} SearchTerms in the syntax of docs/search.md */
+/** @typedef {{ goal: string, tools: string, budget?: string, seconds: number }} SearchTerms in the syntax of docs/experiments.md */
 
 /**
  * @typedef {object} SearchState

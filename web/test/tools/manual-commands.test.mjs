@@ -7,15 +7,15 @@ import { soakTest } from "../soak.mjs";
 import { builtCli, NEEDS_SHELL, openShell, ROOT } from "./shell.mjs";
 
 const CLI = process.env.WORKLOAD_FUZZ ?? builtCli("ci");
-/** The CLI's own tests follow these pages. */
-const TESTED_ELSEWHERE = ["search.md", "tutorial.md"];
-/** These run for minutes, or until they are interrupted. */
-const LONG_RUNNING = /--seconds|--resume|--watch/;
+/** The CLI's own tests follow this page. */
+const TESTED_ELSEWHERE = ["tutorial.md"];
+/** These run for minutes, or until they are interrupted. The CLI's own tests run the searches. */
+const LONG_RUNNING = /--seconds|--resume|--watch|^workload-fuzz search /;
 const COMMAND = /^(?:\$ )?(?:workload-fuzz|cargo run --release -p cli --) (.+)/gm;
 /** A code block that the text before it names as a file. */
 const FILE = /`([\w-]+\.\w+)`:\n\n```\w+\n(.*?)```/gs;
 /** The exit codes of the commands that demonstrate a failure, by a part of their arguments. */
-const FAILURES = { "mutations=": 101, "view-change-quorum=2": 101, "class.csv": 1 };
+const FAILURES = { "mutations=": 101, "view-change-quorum=2": 101, "rule log": 101, "class.csv": 1 };
 
 soakTest("the manual's commands end as it says", NEEDS_SHELL, (context) => {
   const { folder, run } = openShell(context, CLI);
