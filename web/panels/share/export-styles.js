@@ -3,6 +3,9 @@
 import { css } from "lit";
 
 export const exportStyles = css`
+  a {
+    color: inherit;
+  }
   .fields {
     display: flex;
     flex-wrap: wrap;
