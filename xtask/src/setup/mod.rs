@@ -50,6 +50,22 @@ impl Needs {
         ..Self::PAGE
     };
 
+    pub(crate) fn browsers(self) -> Self {
+        Self {
+            browser: self.browser,
+            other_browsers: self.other_browsers,
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn without_browsers(self) -> Self {
+        Self {
+            browser: false,
+            other_browsers: false,
+            ..self
+        }
+    }
+
     pub(crate) fn union(self, other: Self) -> Self {
         Self {
             wasm_target: self.wasm_target || other.wasm_target,

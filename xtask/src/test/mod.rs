@@ -15,12 +15,12 @@ use crate::process::{format_duration, run_captured};
 use crate::project::Project;
 use crate::setup::{self, Needs};
 use crate::tally::Tally;
-use report::Entry;
+use report::{Ending, Entry};
 use std::env;
 use std::process::Command;
 use std::sync::OnceLock;
 use std::time::{Duration, Instant};
-use steps::{Outcome, SETUP, STEPS, Step};
+use steps::{BROWSER_SETUP, Outcome, SETUP, STEPS, Step};
 
 pub(crate) const HELP: &str = "\
 cargo xtask test [STEP...] [--strict]
@@ -58,7 +58,8 @@ Steps that use the site test what was last built, so add `site` or `quick-site` 
 Both skip what is up to date.
 
 Steps run in parallel, and each prints its output when it ends. A failure stops only the steps that
-need its result. No test is retried. The last line is `N passed, N failed, N skipped`.
+need its result. Without a browser, the steps that need none still run, and the command fails.
+No test is retried. The last line is `N passed, N failed, N skipped`.
 
   --only NAME  run the tests with NAME in their Rust name, JavaScript title or JavaScript file's
                path, after updating only the builds that they need
@@ -121,47 +122,67 @@ fn run_all(steps: &[&'static Step], project: &Project, started: Instant) -> Vec<
     let needs = steps
         .iter()
         .fold(Needs::default(), |needs, step| needs.union(step.needs));
-    let jobs: Vec<(&Step, OnceLock<Tally>)> = [&SETUP]
-        .iter()
-        .chain(steps)
-        .map(|&step| (step, OnceLock::new()))
-        .collect();
-    let run_step = |step: &Step| {
-        let has_failed =
-            |tally: &OnceLock<Tally>| tally.get().is_some_and(|tally| tally.failed > 0);
-        let broken = jobs
-            .iter()
-            .find(|(other, tally)| step.depends_on(other) && has_failed(tally));
-        if let Some((other, _)) = broken {
-            Err(Failure::work(format!(
-                "{} did not run, because {} failed",
-                step.name, other.name
-            )))
-        } else if step.name == SETUP.name {
-            setup::prepare(project, needs).map(|_| Tally::default())
-        } else if step.runs_alone || steps.len() == 1 {
-            println!("\n== {}", step.name);
-            run_in_process(step, project)
-        } else {
-            run_in_child(step, project)
+    let set_up = |needs| match setup::prepare(project, needs) {
+        Ok(_) => (Tally::default(), Ending::Ran),
+        Err(failure) => {
+            println!("{failure}");
+            (Tally::ONE_FAILED, Ending::SetupFailed(failure))
         }
     };
+    run_steps(steps, started, |step| {
+        if step.name == SETUP.name {
+            set_up(needs.without_browsers())
+        } else if step.name == BROWSER_SETUP.name {
+            set_up(needs.browsers())
+        } else if step.runs_alone || steps.len() == 1 {
+            println!("\n== {}", step.name);
+            (tally_or_failure(run_in_process(step, project)), Ending::Ran)
+        } else {
+            (tally_or_failure(run_in_child(step, project)), Ending::Ran)
+        }
+    })
+}
+
+/// Calls `run_step` with the set-up and with each step, unless something that it needs has failed.
+fn run_steps(
+    steps: &[&'static Step],
+    started: Instant,
+    run_step: impl Fn(&Step) -> (Tally, Ending) + Sync,
+) -> Vec<Entry> {
+    let needs_browser = steps.iter().any(|step| step.depends_on(&BROWSER_SETUP));
+    let set_ups = [&SETUP]
+        .into_iter()
+        .chain(needs_browser.then_some(&BROWSER_SETUP));
+    // Beside each step is the name of the failed step that makes its result unusable.
+    let jobs: Vec<(&Step, OnceLock<&str>)> = set_ups
+        .chain(steps.iter().copied())
+        .map(|step| (step, OnceLock::new()))
+        .collect();
     // One extra worker, because a release build ends in a long single-threaded link.
     schedule::run(
         &jobs,
         (schedule::cores() + 1).min(4),
         |(step, _), (other, _)| step.runs_alone || step.depends_on(other),
-        |(step, result)| {
+        |(step, broken_by)| {
             let start = started.elapsed();
-            let tally = result
-                .get_or_init(|| tally_or_failure(run_step(step)))
-                .clone();
-            let took = started.elapsed() - start;
+            let mut inputs = jobs.iter().filter(|(other, _)| step.depends_on(other));
+            let cause = inputs.find_map(|(_, cause)| cause.get().copied());
+            let (tally, ending) = match cause {
+                Some(cause) => {
+                    let reason = format!("did not run, because {cause} failed");
+                    (Tally::skip(step.name, &reason), Ending::Blocked)
+                }
+                None => run_step(step),
+            };
+            if let Some(cause) = cause.or((tally.failed > 0).then_some(step.name)) {
+                broken_by.get_or_init(|| cause);
+            }
             Entry {
                 step,
                 tally,
+                ending,
                 start,
-                took,
+                took: started.elapsed() - start,
             }
         },
     )
@@ -221,6 +242,26 @@ mod tests {
         let names: Vec<String> = names.split_whitespace().map(str::to_owned).collect();
         let steps = select_steps(&names, &Arguments::new("test", Vec::new()));
         Vec::from_iter(steps.expect("all are steps").iter().map(|step| step.name))
+    }
+
+    /// Runs the default tier, in which only the step `broken` fails. Returns the report's error.
+    fn error_with_broken(broken: &str) -> String {
+        let steps = select_steps(&[], &Arguments::new("test", Vec::new())).expect("the default");
+        let entries = run_steps(&steps, Instant::now(), |step| match step.name == broken {
+            true => (Tally::ONE_FAILED, Ending::Ran),
+            false => (Tally::ONE_PASSED, Ending::Ran),
+        });
+        let failure = report::print(&entries, Duration::ZERO, false).expect_err("a step failed");
+        failure.to_string()
+    }
+
+    #[test]
+    fn a_failure_stops_only_the_steps_that_need_its_result() {
+        for broken in [BROWSER_SETUP.name, "quick-site"] {
+            let expected = format!("failed: {broken}; did not run: golden, journeys");
+            assert_eq!(error_with_broken(broken), expected);
+        }
+        assert_eq!(error_with_broken("types"), "failed: types");
     }
 
     #[test]

@@ -6,10 +6,19 @@ use crate::process::format_duration;
 use crate::tally::Tally;
 use std::time::Duration;
 
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Ending {
+    Ran,
+    /// It did not run, because a step that it needs failed.
+    Blocked,
+    SetupFailed(Failure),
+}
+
 /// The result of one step.
 pub(super) struct Entry {
     pub(super) step: &'static Step,
     pub(super) tally: Tally,
+    pub(super) ending: Ending,
     /// Measured from the start of the run.
     pub(super) start: Duration,
     pub(super) took: Duration,
@@ -27,13 +36,18 @@ pub(super) fn print(entries: &[Entry], elapsed: Duration, is_strict: bool) -> Re
     for Entry {
         step,
         tally,
+        ending,
         start,
         took,
     } in entries
     {
         let (start, took) = (format_duration(*start), format_duration(*took));
         let (passed, failed, skipped) = (tally.passed, tally.failed, tally.skipped.len());
-        let mark = if failed == 0 { "" } else { "  FAILED" };
+        let mark = match (ending, failed) {
+            (Ending::Blocked, _) => "  NOT RUN",
+            (_, 0) => "",
+            _ => "  FAILED",
+        };
         let name = step.name;
         println!("{name:<14} {start:>12} {took:>12} {passed:>8} {failed:>8} {skipped:>8}{mark}");
     }
@@ -43,28 +57,44 @@ pub(super) fn print(entries: &[Entry], elapsed: Duration, is_strict: bool) -> Re
     if total.failed == 0 {
         return Ok(());
     }
-    let failed: Vec<&str> = entries
-        .iter()
-        .filter(|entry| entry.tally.failed > 0)
-        .map(|entry| entry.step.name)
-        .collect();
-    Err(Failure::work(match failed[..] {
-        [] => "a test was skipped that .ci/allowed-skips does not list".to_owned(),
-        _ => format!("failed: {}", failed.join(", ")),
-    }))
+    Err(Failure::work(explain_failure(entries)))
+}
+
+/// Names the steps that failed or did not run. It repeats a set-up error, which has scrolled away.
+fn explain_failure(entries: &[Entry]) -> String {
+    let names = |is_wanted: fn(&&Entry) -> bool| {
+        Vec::from_iter(entries.iter().filter(is_wanted).map(|it| it.step.name)).join(", ")
+    };
+    let failed = names(|entry| entry.tally.failed > 0);
+    if failed.is_empty() {
+        return "a test was skipped that .ci/allowed-skips does not list".to_owned();
+    }
+    let mut text = format!("failed: {failed}");
+    let blocked = names(|entry| entry.ending == Ending::Blocked);
+    if !blocked.is_empty() {
+        text += &format!("; did not run: {blocked}");
+    }
+    for entry in entries {
+        if let Ending::SetupFailed(failure) = &entry.ending {
+            text += &format!("\n{failure}");
+        }
+    }
+    text
 }
 
 /// Adds up the steps. If `is_strict`, a skip that is not allowed also counts as a failure.
 pub(super) fn total(entries: &[Entry], is_strict: bool) -> Tally {
     let mut total = Tally::default();
     for entry in entries {
-        total += entry.tally.clone();
-    }
-    for skip in &mut total.skipped {
-        if is_strict && !is_allowed(skip) {
-            *skip += ", which .ci/allowed-skips does not list";
-            total.failed += 1;
+        let mut tally = entry.tally.clone();
+        // The cause of a blocked step is already counted.
+        for skip in &mut tally.skipped {
+            if is_strict && entry.ending != Ending::Blocked && !is_allowed(skip) {
+                *skip += ", which .ci/allowed-skips does not list";
+                tally.failed += 1;
+            }
         }
+        total += tally;
     }
     total
 }
@@ -86,6 +116,7 @@ mod tests {
         Entry {
             step: step.expect("a step of that name"),
             tally,
+            ending: Ending::Ran,
             took: Duration::ZERO,
             start: Duration::ZERO,
         }

@@ -59,7 +59,9 @@ impl Step {
     }
 
     pub(crate) fn depends_on(&self, other: &Self) -> bool {
-        self.inputs.contains(&other.name) || (other.name == SETUP.name && self.needs != NOTHING)
+        self.inputs.contains(&other.name)
+            || (other.name == SETUP.name && self.needs != NOTHING)
+            || (other.name == BROWSER_SETUP.name && self.needs.browsers() != NOTHING)
     }
 
     const fn with_inputs(self, inputs: &'static [&'static str]) -> Self {
@@ -101,6 +103,8 @@ const HOSTING: Needs = Needs {
 
 /// A pseudo-step that installs the tools of all chosen steps at once.
 pub(crate) const SETUP: Step = step("set-up", Quick, NOTHING, |_, _| Ok(Tally::default()));
+/// Browsers have their own, so that the other steps run without them.
+pub(crate) const BROWSER_SETUP: Step = step("browser-set-up", Quick, NOTHING, SETUP.run);
 
 /// Names for several steps, other than the tiers.
 const GROUPS: [(&str, &str); 5] = [
