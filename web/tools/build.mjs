@@ -19,6 +19,8 @@ import { valueIn } from "../pure/link.js";
 import { tableCues } from "../pure/table/choice.js";
 import { ASSETS, bundleOne, readSource, writeAsset, writePage } from "./site/assets.mjs";
 import { excerptsOf, sourceLines } from "./site/excerpts.mjs";
+import { EMBEDS_ZIP } from "./site/file-list.mjs";
+import { writeEmbedsZip } from "./site/zip.mjs";
 import { bundleApp, bundleEmbed } from "./bundle.mjs";
 import { articleStories, writeArticles } from "./figures/article.mjs";
 import { withFirstPaint } from "./first-paint.mjs";
@@ -101,15 +103,17 @@ await writeFile(join(folder, "embed.js"), await bundleOne("embed/element.js", { 
 
 // The source URL names the commit. In a script, it would rename every chunk with each push.
 const withSource = (/** @type {string} */ html) => html.replace('data-source=""', () => `data-source="${escapeHtml(sourceUrl(process.env, join(web, "..")) ?? "")}"`);
-const front = await withFirstPaint(folder, withSource(await readSource("index.html")));
+const withZip = (/** @type {string} */ html) => html.replace(" data-source=", ` data-embeds-zip="${EMBEDS_ZIP}"$&`);
+const front = await withFirstPaint(folder, withZip(withSource(await readSource("index.html"))));
 await writePage(folder, "index.html", front, { "./boot.js": boot, "./style.css": style, "./app.js": app.main, "./sim-glue.js": glue });
 await writePage(folder, "embed.html", withSource(await readSource("embed/embed.html")), { "./embed-still.js": still });
 await writePreviews(folder, { "forward.js": await script("forward.js", "browser/forward.js"), "style.css": style });
 await writeArticles(folder, ENGINE.file);
 await writeManual(folder);
 
-// The npm command and the release make the copy for embeds only from this list.
+// The npm command and the zip make the copy for embeds only from this list.
 const { library, challenges } = STORIES.files;
 const assets = [still, style, ENGINE.file, glue, ENGINE.worker, library, challenges, PARSER.file, parserGlue, ...embed.chunks];
 const embedFiles = ["embed.js", "embed.html", "shared.html", "LICENSE", "THIRD-PARTY-NOTICES.txt", ...FACES.map(({ file }) => `fonts/${file}`)];
 await writeFile(join(folder, "embed-files.json"), JSON.stringify([...embedFiles, ...assets.map((name) => `${ASSETS}/${name}`)]));
+writeEmbedsZip(join(folder, EMBEDS_ZIP), folder);

@@ -9,8 +9,9 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { cp, readFile, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { dist as site } from "./server.mjs";
+import { EMBEDS_ZIP, FILE_LIST } from "./site/file-list.mjs";
 
 const LICENCES = ["LICENSE", "THIRD-PARTY-NOTICES.txt"];
 
@@ -30,7 +31,11 @@ const missing = ["index.html", "embed.js", "sim-wasm_bg.wasm", "embed-files.json
 if (missing) fail(`the site is not built (${join(site, missing)} is missing). Run \`cargo xtask dist\` first.`);
 
 await rm("build/site", { recursive: true, force: true });
-await cp(site, "build/site", { recursive: true, dereference: true });
+// `copy --embeds-only` replaces the zip, and `copy` changes the manual, so that no list of hashes would hold.
+const filter = (/** @type {string} */ path) => ![EMBEDS_ZIP, FILE_LIST].includes(basename(path));
+await cp(site, "build/site", { recursive: true, dereference: true, filter });
+const front = await readFile("build/site/index.html", "utf8");
+await writeFile("build/site/index.html", front.replace(` data-embeds-zip="${EMBEDS_ZIP}"`, ""));
 const [command, copier] = await Promise.all(["copy-site.mjs", "site/embed-copy.mjs"].map((name) => readFile(new URL(name, import.meta.url), "utf8")));
 await writeFile("build/cli.mjs", command.replace("./site/embed-copy.mjs", "./embed-copy.mjs"), { mode: 0o755 });
 await writeFile("build/embed-copy.mjs", copier);

@@ -5,23 +5,18 @@
  */
 
 import { execFileSync, execSync } from "node:child_process";
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { zipSync } from "fflate";
 import { cliNotices } from "./notices.mjs";
-import { embedCopy } from "./site/embed-copy.mjs";
+import { writeEmbedsZip, writeZip } from "./site/zip.mjs";
 
 const web = fileURLToPath(new URL("../", import.meta.url));
 const { version } = JSON.parse(readFileSync(join(web, "package.json"), "utf8"));
 
 /** The name under which each shell looks for completions. */
 const COMPLETIONS = { bash: "workload-fuzz.bash", zsh: "_workload-fuzz", fish: "workload-fuzz.fish", powershell: "_workload-fuzz.ps1" };
-/** Deflate would gain nothing on these. */
-const COMPRESSED = /\.(png|gif|woff2|xz)$/;
-/** The zip format's code for file attributes that hold Unix permissions. */
-const UNIX = 3;
 
 /**
  * @param {string} site
@@ -39,8 +34,7 @@ export function packSite(site, output, epochs = readFileSync(join(web, "../engin
 
 /** @param {string} site @param {string} output @returns {string} the path of a zip that holds the copy for embeds only, as the folder `vsr/` */
 export function packEmbeds(site, output) {
-  const files = embedCopy(site).map(({ path, bytes }) => ({ path: `vsr/${path}`, bytes }));
-  return writeZip(join(output, `vsr-playground-${version}-embeds.zip`), files);
+  return writeEmbedsZip(join(output, `vsr-playground-${version}-embeds.zip`), site);
 }
 
 /**
@@ -79,20 +73,6 @@ export function packCli(cli, output) {
       bytes: execFileSync(resolve(cli), ["completions", shell], { maxBuffer: 1 << 24 }),
     })),
   ]);
-}
-
-/**
- * @param {string} zip
- * @param {{ path: string, bytes: Uint8Array, mode?: number }[]} files
- */
-function writeZip(zip, files) {
-  /** @type {import("fflate").Zippable} */
-  const entries = {};
-  for (const { path, bytes, mode = 0o644 } of files) {
-    entries[path] = [bytes, { level: COMPRESSED.test(path) ? 0 : 6, os: UNIX, attrs: (0o100000 | mode) << 16 }];
-  }
-  writeFileSync(zip, zipSync(entries));
-  return zip;
 }
 
 /** @param {string[]} words */

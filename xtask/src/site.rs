@@ -19,6 +19,9 @@ use std::thread;
 /// The folder in `dist/` for the sites of earlier engine epochs, one subfolder per epoch.
 pub(crate) const EPOCHS: &str = "v";
 
+/// The copy for embeds only, which only the current epoch offers.
+pub(crate) const EMBEDS_ZIP: &str = "vsr-embeds.zip";
+
 /// The staging folder in `dist/`, so that a failed build leaves the previous site intact.
 const STAGE: &str = ".stage";
 

@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import { BUILT_EPOCHS, epochTest, sized, sweep, test } from "../../test/soak.mjs";
 import { packCli, packEmbeds, packNpm, packSite } from "../../tools/release.mjs";
 import { dist, serve } from "../../tools/server.mjs";
+import { EMBEDS_ZIP } from "../../tools/site/file-list.mjs";
 import { openSite } from "../harness.mjs";
 import { buttonsInView, openEmbedTab, pressPlay, replica } from "../host-page.mjs";
 
@@ -91,6 +92,8 @@ test("the npm tarball has the site and its command", () => {
   execFileSync("tar", ["-xzf", basename(tarball)], { cwd: scratch });
   execFileSync(process.execPath, ["package/build/cli.mjs", "copy", "copied"], { cwd: scratch });
   for (const file of ["copied/story/a1.png", "copied/embed.js", "package/LICENSE", "package/README.md"]) assert.ok(existsSync(join(scratch, file)), file);
+  assert.ok(existsSync(join(dist, EMBEDS_ZIP)) && !existsSync(join(scratch, "copied", EMBEDS_ZIP)));
+  assert.ok(!readFileSync(join(scratch, "copied/index.html"), "utf8").includes(EMBEDS_ZIP), "Share must not offer it");
 });
 
 test("the zip for embeds only has what the npm command copies", () => {

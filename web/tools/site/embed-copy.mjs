@@ -1,4 +1,4 @@
-/** The copy of the site for embeds only, which is small enough to commit to another project. The npm command and the release both make it. */
+/** The copy of the site for embeds only, which is small enough to commit to another project. The npm command and the zip both hold it. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
