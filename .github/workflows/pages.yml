@@ -8,47 +8,58 @@ on:
 
 permissions:
   contents: read
-  pages: write
-  id-token: write
-
-concurrency:
-  group: pages
-  # A cancelled deployment can leave the site half updated.
-  cancel-in-progress: false
 
 jobs:
+  # The deployment does not wait for these.
   test:
     uses: ./.github/workflows/test.yml
 
   publish:
-    needs: test
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: read
+      pages: write
+      id-token: write
+    # The job reads the live site and then replaces it, so only one may run at a time.
+    concurrency:
+      group: pages
+      # A cancelled deployment can leave the site half updated.
+      cancel-in-progress: false
     environment:
       name: github-pages
       url: ${{ steps.publish.outputs.page_url }}
+    env:
+      # Ubuntu's AppArmor policy allows the sandbox of the packaged Chrome only.
+      VSR_CHROMIUM: /usr/bin/google-chrome
     steps:
       - uses: actions/checkout@v7
         with:
-          # The pages of earlier epochs are built from their own commits.
+          # Needed only to build an epoch that the live site serves without a list of files.
           fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
           node-version: 22
+      # This only saves time. The live site decides which epochs are published.
       - uses: actions/cache@v5
         with:
           path: ~/.cache/vsr-playground
           key: vsr-playground-site-${{ hashFiles('Cargo.lock', 'engine/epochs.txt', 'xtask/src/epochs/*') }}
           # The builds of earlier epochs stay valid when a dependency changes.
           restore-keys: vsr-playground-site-
-      # Earlier epochs need Trunk, which conda-forge has prebuilt.
+      # Building epoch 1 needs Trunk, which conda-forge has prebuilt.
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - id: pages
         uses: actions/configure-pages@v6
-      - run: cargo xtask dist --address "$ADDRESS"
+      - name: Build the site, and keep the live site's epochs
+        run: cargo xtask dist --address "$ADDRESS" --epochs-from "$ADDRESS"
         env:
           ADDRESS: ${{ steps.pages.outputs.base_url }}
+      - name: Check the golden hashes of the site's engine
+        run: node web/tools/golden.mjs
+      - name: Use the site in a browser
+        run: node --test-reporter=spec web/e2e/site/published.test.mjs
       - uses: actions/upload-pages-artifact@v5
         with:
           path: dist

@@ -1,4 +1,4 @@
-# Runs the steps of .ci/run on pull requests, and on main before the site is published.
+# Runs the steps of .ci/run on pull requests, and on main beside the deployment of the site.
 name: test
 
 on:

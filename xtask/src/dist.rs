@@ -11,14 +11,17 @@ use std::fs;
 use std::path::Path;
 
 pub(crate) const HELP: &str = "\
-cargo xtask dist [--epoch N] [--address URL]
+cargo xtask dist [--epoch N] [--address URL] [--epochs-from URL]
 
 Builds the release site into dist/. All its URLs are relative, so you can copy the folder to any
 static host. v/N/ holds the build of each earlier epoch N, which replays that epoch's share URLs.
 Each is built once from its own commit and cached.
 
-  --epoch N      build only epoch N, into dist/v/N/
-  --address URL  the URL where the site will be hosted; link previews need it for their image";
+  --epoch N          build only epoch N, into dist/v/N/
+  --address URL      the URL where the site will be hosted; link previews need it for their image
+  --epochs-from URL  include only the earlier epochs that the live site at URL serves. They are
+                     copied from it, or built if it has no list of their files. Only a 404 means
+                     absent. A first publication builds none, and needs no git history";
 
 /// The pages at the top of the site that have a link preview.
 const PREVIEW_PAGES: [&str; 3] = ["index.html", "article.html", "simulation.html"];
@@ -29,21 +32,36 @@ const PREVIEW_FOLDERS: [&str; 4] = ["story", "challenge", "experiment", "docs"];
 pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
     let epoch = arguments.number("--epoch")?;
     let address = address(&mut arguments)?;
+    let live_site = site_url(&mut arguments, "--epochs-from")?;
+    if epoch.is_some() && live_site.is_some() {
+        return Err(arguments.usage_error("give either --epoch or --epochs-from"));
+    }
     arguments.finish()?;
     if let Some(number) = epoch {
         return epochs::publish_one(project, number.into());
     }
     let tools = setup::prepare(project, Needs::PAGE)?;
-    build(project, &tools, address.as_deref())?;
+    if let Some(live_site) = live_site {
+        let stage = project.scratch().join("live-site");
+        epochs::live::collect(project, &tools, &live_site, &stage)?;
+        build_current(project, &tools, address.as_deref())?;
+        epochs::live::install(project, &tools, &stage)?;
+    } else {
+        build(project, &tools, address.as_deref())?;
+    }
     println!("the site is in {}", project.dist().display());
     Ok(())
 }
 
 /// Consumes `--address URL`.
 pub(crate) fn address(arguments: &mut Arguments) -> Result<Option<String>, Failure> {
-    match arguments.value("--address")? {
+    site_url(arguments, "--address")
+}
+
+fn site_url(arguments: &mut Arguments, flag: &str) -> Result<Option<String>, Failure> {
+    match arguments.value(flag)? {
         Some(wrong) if !is_http_url(&wrong) => Err(arguments.usage_error(&format!(
-            "--address takes the site's URL, such as https://example.org/vsr/, not `{wrong}`"
+            "{flag} takes the site's URL, such as https://example.org/vsr/, not `{wrong}`"
         ))),
         address => Ok(address),
     }
@@ -51,6 +69,15 @@ pub(crate) fn address(arguments: &mut Arguments) -> Result<Option<String>, Failu
 
 /// Builds the release site and its earlier epochs into `dist/`.
 pub(crate) fn build(
+    project: &Project,
+    tools: &ToolPaths,
+    address: Option<&str>,
+) -> Result<(), Failure> {
+    build_current(project, tools, address)?;
+    epochs::publish_all(project, &project.dist(), epochs::Build::Release).map(drop)
+}
+
+fn build_current(
     project: &Project,
     tools: &ToolPaths,
     address: Option<&str>,
@@ -64,7 +91,7 @@ pub(crate) fn build(
     if let Some(address) = address {
         set_preview_address(&project.dist(), address)?;
     }
-    epochs::publish_all(project, &project.dist(), epochs::Build::Release).map(drop)
+    Ok(())
 }
 
 fn read(page: &Path) -> Result<String, Failure> {

@@ -2,6 +2,7 @@
 //!
 //! Each is built once from its commit in `engine/epochs.txt`, cached, and copied to `dist/v/N/`.
 
+pub(crate) mod live;
 mod patches;
 
 use crate::cache;
@@ -12,7 +13,7 @@ use crate::process::{self, stdout_of};
 use crate::program;
 use crate::project::Project;
 use crate::setup::bindgen;
-use crate::site::EPOCHS;
+use crate::site::{EMBEDS_ZIP, EPOCHS};
 use crate::tally::Tally;
 use crate::trunk;
 use std::env;
@@ -195,6 +196,7 @@ fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result
     let site = source.join("dist");
     // Remove the nested sites of even earlier epochs, which are published separately.
     files::remove(&site.join(EPOCHS))?;
+    files::remove(&site.join(EMBEDS_ZIP))?;
     Ok(site)
 }
 

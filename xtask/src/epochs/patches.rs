@@ -5,12 +5,18 @@ use crate::files::io_failure;
 use std::fs;
 use std::path::Path;
 
-/// Part of a cached site's name. Raise it with each new patch, so that the sites are built again.
+/// Part of a cached site's name, and of a published site's list of files. Raise it with each new
+/// patch, so that the sites are built again.
 pub(super) const VERSION: u32 = 1;
+
+/// The patch version that a site of `epoch` needs, or 0 if no patch applies to it.
+pub(super) fn version_of(epoch: u32) -> u32 {
+    if (2..=8).contains(&epoch) { VERSION } else { 0 }
+}
 
 /// Patches the exported sources of `epoch` in the folder `source`.
 pub(super) fn apply(epoch: u32, source: &Path) -> Result<(), Failure> {
-    if !(2..=8).contains(&epoch) {
+    if version_of(epoch) == 0 {
         return Ok(());
     }
     let path = source.join("web/sim/packs.js");
