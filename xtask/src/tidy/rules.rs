@@ -7,6 +7,9 @@ use super::imports::{
 };
 
 const BYTES_MAX: usize = 300 * 1024;
+/// The README's clip must be readable, and GitHub can only show it from the repository.
+const CLIP: &str = "docs/clip.gif";
+const CLIP_BYTES_MAX: usize = 1024 * 1024;
 const IMPURE_STD_MODULES: [&str; 7] = ["env", "fs", "io", "net", "process", "thread", "time"];
 const PRINTS: [&str; 5] = ["println!", "eprintln!", "print!", "eprint!", "dbg!"];
 
@@ -154,15 +157,15 @@ pub(super) fn check_text(source: &Source<'_>) -> Vec<Finding> {
 }
 
 pub(super) fn check_size(path: &str, bytes: usize) -> Option<Finding> {
-    (bytes > BYTES_MAX).then(|| Finding {
+    let limit = match path {
+        CLIP => CLIP_BYTES_MAX,
+        _ => BYTES_MAX,
+    };
+    (bytes > limit).then(|| Finding {
         path: path.to_owned(),
         line: 0,
         rule: "small files",
-        detail: format!(
-            "{} KiB, more than {}",
-            bytes.div_ceil(1024),
-            BYTES_MAX / 1024
-        ),
+        detail: format!("{} KiB, more than {}", bytes.div_ceil(1024), limit / 1024),
         reason: "every clone carries it for ever: make it in the build, or take it from a package",
     })
 }

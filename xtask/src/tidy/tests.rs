@@ -44,6 +44,8 @@ fn a_file_opens_with_a_comment() {
 fn files_over_300_kib_are_rejected() {
     assert!(check_size("web/picture.png", 300 * 1024).is_none());
     assert!(check_size("web/picture.png", 300 * 1024 + 1).is_some());
+    assert!(check_size("docs/clip.gif", 1024 * 1024).is_none());
+    assert!(check_size("docs/clip.gif", 1024 * 1024 + 1).is_some());
 }
 
 #[test]
