@@ -31,14 +31,15 @@ async function deadLinks(urls) {
     const response = await fetch(url);
     const text = await response.text();
     const id = decodeURIComponent(new URL(url).hash.slice(1));
-    if (!response.ok || (id && !text.includes(` id="${id}"`))) dead.push(url);
+    const isAnchor = id !== "" && !id.startsWith("v=1");
+    if (!response.ok || (isAnchor && !text.includes(` id="${id}"`))) dead.push(url);
   }
   return dead;
 }
 
 test("every docs page is in the manual, and no link is dead", async () => {
-  const sources = (await readdir(join(dist, "../docs"))).filter((name) => name.endsWith(".md"));
-  const pages = ["index.md", "architecture.md", "changelog.md", "contributing.md", ...sources].map((name) => `${base}docs/${name.replace(/md$/, "html")}`);
+  const sources = (await readdir(new URL("../../../docs/", import.meta.url))).filter((name) => name.endsWith(".md"));
+  const pages = ["readme.md", "architecture.md", "changelog.md", "contributing.md", ...sources].map((name) => `${base}docs/${name.replace(/md$/, "html")}`);
   const urls = [...pages, ...Object.keys(GLOSSARY).map((term) => base + termUrl(term))];
   urls.push(...Object.values(MOVED).map((target) => `${base}docs/${target}`));
   for (const page of pages) {
@@ -84,11 +85,57 @@ test("navigation, search and redirects work by touch", async () => {
     ["diagnosis.html#the-truth-test", "contributing.html#the-truth-test"],
     ["challenges.html#adding-a-built-in-challenge", "contributing.html#a-challenge"],
     ["adding.html#a-setting", "contributing.html#a-setting"],
+    ["sweeps.html#crash-points", "cli.html#crash-points"],
+    ["search.html", "experiments.html#search-from-here"],
+    ["clips.html#images", "presenting.html#images"],
+    ["index.html#scope-and-limits", "readme.html#scope-and-limits"],
   ]) {
     await page.goto(`${base}docs/${from}`, { waitUntil: "commit" });
     await page.waitForURL(`${base}docs/${to}`);
   }
   await close();
+});
+
+test("the manual opens with a running cluster, and assumes no checkout", async () => {
+  const { page, close } = await site.open();
+  await page.goto(`${base}docs/`);
+  assert.doesNotMatch(await page.locator("article").innerText(), /rustup|cargo|localhost|127\.0\.0\.1/);
+  const embed = page.locator("vsr-playground");
+  await page.waitForFunction((element) => element.status?.isPlaying, await embed.elementHandle());
+  const frame = embed.frameLocator("iframe");
+  await frame.getByRole("button", { name: "Crash", exact: true }).click();
+  await frame.getByRole("button", { name: /^Replica 0, primary/ }).click();
+  await frame.getByRole("button", { name: /^Replica 0, crashed/ }).waitFor();
+  await close();
+});
+
+test("the tutorial's first Play needs no scrolling", async () => {
+  for (const [width, height] of [
+    [1280, 720],
+    [390, 844],
+  ]) {
+    const { page, close } = await site.open({ viewport: { width, height } });
+    await page.goto(`${base}docs/tutorial.html`);
+    const frame = page.locator("vsr-playground").first().frameLocator("iframe");
+    const play = await frame.getByRole("button", { name: /^Play/ }).boundingBox();
+    assert.ok(play.y + play.height <= height, `at ${width} × ${height}, Play ends at ${play.y + play.height}`);
+    await close();
+  }
+});
+
+test("the guide shows one picture of each mark, in the reader's theme", async () => {
+  const source = await readFile(new URL("../../../docs/page.md", import.meta.url), "utf8");
+  for (const colorScheme of ["light", "dark"]) {
+    const { page, close } = await site.open({ colorScheme });
+    await page.goto(`${base}docs/page.html`);
+    assert.doesNotMatch(await page.locator("article").innerText(), /<!--|<vsr-/);
+    const pictures = await page
+      .locator(".mark svg:visible")
+      .evaluateAll((all) => all.map((svg) => ({ theme: svg.classList[0], isDrawn: svg.getBBox().width > 5 })));
+    const marks = source.match(/<!-- mark=/g);
+    assert.deepEqual(pictures, Array(marks.length).fill({ theme: colorScheme, isDrawn: true }));
+    await close();
+  }
 });
 
 sweep("each protocol phase has an embed that plays", async () => {

@@ -1,4 +1,4 @@
-/** Builds the manual in the site's `docs/` folder. The README is its front page, and the README's tables of pages are its navigation. */
+/** Builds the manual in the site's `docs/` folder. The README's tables of pages are its navigation. */
 
 import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
@@ -49,13 +49,14 @@ export async function writeManual(site, repository = repositoryUrl(process.env))
 /** @returns {Page[]} */
 function listPages() {
   const description = "Deterministic simulation testing of Viewstamped Replication, in a browser tab";
-  const pages = [{ group: "", label: "Overview", description, path: "README.md", url: "index.html" }];
+  const pages = [{ group: "", label: "Overview", description, path: "docs/index.md", url: "index.html" }];
   let group = "";
   for (const [, heading, label, path, contents] of read("README.md").matchAll(/^### (.+)|^\| \[(.+?)\]\((\S+\.md)\) \| (.+) \|/gm)) {
     if (heading) group = heading;
     else pages.push({ group, label, description: contents.replaceAll("`", ""), path, url: `${posix.basename(path, ".md").toLowerCase()}.html` });
   }
-  return pages;
+  const readme = { label: "README", description: "Building the project, its limits and its prior art" };
+  return [...pages, { group, ...readme, path: "README.md", url: "readme.html" }];
 }
 
 /**

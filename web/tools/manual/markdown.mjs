@@ -2,12 +2,19 @@
 
 import Slugger from "github-slugger";
 import MarkdownIt from "markdown-it";
+import { drawMark } from "./marks.mjs";
 
 /** @typedef {ReturnType<MarkdownIt["parse"]>[number]} Token */
 /** @typedef {{ id: string, level: number, heading: string, text: string }} Section */
 
 /** A paragraph that is only a link to a built-in story becomes a live embed. A comment after it holds further attributes. */
 const EXAMPLE = /^Example: \[([^\]]+)\]\(\.\.\/engine\/stories\/([\w-]+)\.md\)\.?(?: <!--((?: [a-z]+="[\w.-]+")+) -->)?$/;
+
+/** A paragraph that is an embed stays HTML. GitHub shows its fallback. */
+const EMBED = /^<vsr-playground .*<\/vsr-playground>$/s;
+
+/** A list item that ends in this comment gets the mark's picture. */
+const MARK = / <!-- mark="([\w-]+)" -->$/;
 
 /** A code block with arrows is a diagram, which must be seen whole. */
 const DIAGRAM = /-->|<--/;
@@ -28,10 +35,16 @@ export function renderMarkdown(source, resolve) {
   for (const [index, token] of tokens.entries()) {
     const [, label, story, attributes] = (token.type === "inline" && EXAMPLE.exec(token.content)) || [];
     if (story) {
+      const show = attributes?.includes(" show=") ? "" : ' show="cluster logs"';
       token.type = "html_inline";
-      token.content = `<vsr-playground story="${story}" show="cluster logs"${attributes ? `${attributes} caption="${escapeHtml(label)}"` : ""}><a slot="fallback" href="../story/${story}.html">${escapeHtml(label)}</a></vsr-playground>`;
+      token.content = `<vsr-playground story="${story}"${show}${attributes ? `${attributes} caption="${escapeHtml(label)}"` : ""}><a slot="fallback" href="../story/${story}.html">${escapeHtml(label)}</a></vsr-playground>`;
       continue;
     }
+    if (token.type === "inline" && EMBED.test(token.content)) {
+      token.type = "html_inline";
+      continue;
+    }
+    const picture = takeMark(token);
     // Wide tables and code scroll sideways, which needs keyboard focus.
     if (["table_open", "fence", "code_block"].includes(token.type)) token.attrSet("tabindex", "0");
     if (token.type === "fence" && !token.info && DIAGRAM.test(token.content)) {
@@ -47,8 +60,25 @@ export function renderMarkdown(source, resolve) {
       parent.attrSet("id", id);
       sections.push({ id, level: Number(parent.tag[1]), heading: text, text: "" });
     } else if (section && text) section.text += `${text} `;
+    if (picture) illustrate(token, tokens[index - 2], picture);
   }
   return { html: markdown.renderer.render(tokens, markdown.options, {}), sections };
+}
+
+/** Removes a mark's comment from the text. @param {Token} token @returns {string | undefined} its picture */
+function takeMark(token) {
+  const last = token.children?.at(-1);
+  const name = last && MARK.exec(last.content)?.[1];
+  if (!name) return;
+  last.content = last.content.replace(MARK, "");
+  return drawMark(name);
+}
+
+/** @param {Token} text @param {Token} item the list item that holds it @param {string} picture */
+function illustrate(text, item, picture) {
+  const words = markdown.renderer.renderInline(text.children ?? [], markdown.options, {});
+  Object.assign(text, { type: "html_inline", content: `${picture}<span>${words}</span>` });
+  item.attrSet("class", "mark");
 }
 
 /** @param {Token} token @param {(path: string) => string} resolve */
