@@ -1,5 +1,5 @@
 /**
- * Records the README's clip from the built page, and writes the recorded run into the README's share URL.
+ * Records the README's clip from the built page, and writes the recorded run into the README.
  *
  * Usage: node web/tools/readme/record.mjs
  */
@@ -15,14 +15,16 @@ import { Recorder } from "./recorder.mjs";
 
 const README = new URL("../../../README.md", import.meta.url);
 const CLIP = new URL("../../../docs/clip.gif", import.meta.url);
-/** About as wide as a README on GitHub, so that text is not scaled. */
-const SIZE = { width: 830, height: 480 };
+/** The smallest window in which the page has its whole layout, so that its text is readable in a README. */
+const SIZE = { width: 1120, height: 720 };
 /** Free play's own settings. */
 const RUN = "v=1&seed=211&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
 /** By now the logs have entries, so the first frame works as a still. */
 const START_TICK = 100;
 /** Where the pointer covers nothing. */
-const REST = { x: 590, y: 270 };
+const REST = { x: 900, y: 686 };
+/** Far enough from the other replicas to isolate R0. */
+const AWAY = { x: 290, y: 140 };
 
 /** @param {Person} person */
 async function record(person) {
@@ -33,26 +35,17 @@ async function record(person) {
   const recorder = new Recorder(person, REST);
   await recorder.capture(800);
 
-  await recorder.press(person.button("Partition"));
-  await recorder.press(person.button("Isolate primary"));
+  await recorder.drag(person.replica(0), AWAY);
   await recorder.glideTo(REST);
   await recorder.watchUntil(person.replica(1, "primary, view 1"));
+  await recorder.watch(7500);
   recorder.hold(1000);
 
   await recorder.press(person.button("Heal"));
-  await recorder.watchUntil(person.replica(0, "backup, view 1"));
-  recorder.hold(700);
-
-  await recorder.press(person.button("Clog"));
-  await recorder.press(person.replica(1));
-  await recorder.press(person.replica(2));
-  await recorder.watchUntil(person.page.locator("vsr-stage .drawing").getByText(/^\d\d queued/));
-  recorder.hold(800);
-
-  await recorder.press(person.button("Crash"));
-  await recorder.press(person.replica(0));
   await recorder.glideTo(REST);
-  recorder.hold(1800);
+  await recorder.watchUntil(person.replica(0, "backup, view 1"));
+  await recorder.watch(4500);
+  recorder.hold(3000);
   return recorder.frames;
 }
 
@@ -73,9 +66,9 @@ try {
   await person.close();
   const gif = await encode(site, frames);
   await writeFile(CLIP, gif);
-  const fragment = `#${RUN}&act=${acts.join("_")}&at=${START_TICK}`;
+  const fragment = `${RUN}&act=${acts.join("_")}&at=${START_TICK}`;
   const readme = await readFile(README, "utf8");
-  await writeFile(README, readme.replace(/(?<=^http:\S+)#v=1\S+/m, fragment));
+  await writeFile(README, readme.replace(/^v=1\S+/m, fragment));
   const seconds = frames.reduce((sum, { ms }) => sum + ms, 0) / 1000;
   console.log(`docs/clip.gif: ${seconds} s, ${Math.ceil(gif.length / 1024)} KiB\nREADME.md: ${fragment}`);
 } finally {

@@ -1,16 +1,18 @@
 /**
  * Records a page on a virtual clock, so that a busy machine records the same run.
  *
- * `tidy` limits a file to 300 KiB, and a GIF grows with each pixel that changes. So the clock stops while the pointer
- * moves, and layout transitions are skipped.
+ * A GIF grows with each pixel that changes, and every clone carries it. So the clock stops while the pointer moves,
+ * and layout transitions are skipped.
  */
 
 /** @import { Locator } from "playwright-core" */
 /** @import { Person } from "../../e2e/person.mjs" */
 
 const FRAME_MS = 200;
-/** The page's time between two frames. `Person.clocked` draws every 100 ms. */
-const STEP_MS = 300;
+/** `Person.clocked` draws this often. */
+const DRAW_MS = 100;
+/** The page's time between two frames. */
+const STEP_MS = 3 * DRAW_MS;
 const TRANSITION_MS = 600;
 const PRESS_MS = 250;
 const GLIDE = { frames: 5, frameMs: 60 };
@@ -38,6 +40,13 @@ export class Recorder {
   async watchUntil(expected) {
     for (let elapsed = 0; (await expected.count()) === 0; elapsed += STEP_MS) {
       if (elapsed >= TIMEOUT_MS) throw new Error(`The page did not show ${expected} within ${TIMEOUT_MS / 1000} s.`);
+      await this.watch(STEP_MS);
+    }
+  }
+
+  /** @param {number} ms of the page's time */
+  async watch(ms) {
+    for (let elapsed = 0; elapsed < ms; elapsed += STEP_MS) {
       await this.#person.page.clock.runFor(STEP_MS);
       await this.capture(FRAME_MS);
     }
@@ -50,13 +59,32 @@ export class Recorder {
 
   /** Moves the pointer to a control, and clicks it. @param {Locator} control */
   async press(control) {
+    await this.#grab(control);
+    await this.#release();
+  }
+
+  /** @param {Locator} control @param {{ x: number, y: number }} to */
+  async drag(control, to) {
+    await this.#grab(control);
+    await this.glideTo(to);
+    this.hold(700);
+    await this.#release();
+  }
+
+  /** @param {Locator} control */
+  async #grab(control) {
     const box = await control.boundingBox();
     if (!box) throw new Error(`${control} is not visible.`);
     // Off centre, so that the arrow does not cover the label.
     await this.glideTo({ x: box.x + box.width * 0.7, y: box.y + box.height * 0.7 });
     this.#pointer.isPressed = true;
     await this.capture(PRESS_MS);
-    await this.#person.page.mouse.click(this.#pointer.x, this.#pointer.y);
+    await this.#person.page.mouse.move(this.#pointer.x, this.#pointer.y);
+    await this.#person.page.mouse.down();
+  }
+
+  async #release() {
+    await this.#person.page.mouse.up();
     // Otherwise whatever appears under the pointer is hovered.
     await this.#person.page.mouse.move(0, 0);
     await this.#person.loaded();
@@ -72,6 +100,10 @@ export class Recorder {
       const eased = Math.sin((frame / GLIDE.frames) * (Math.PI / 2));
       this.#pointer.x = Math.round(from.x + (to.x - from.x) * eased);
       this.#pointer.y = Math.round(from.y + (to.y - from.y) * eased);
+      if (this.#pointer.isPressed) {
+        await this.#person.page.mouse.move(this.#pointer.x, this.#pointer.y);
+        await this.#person.page.clock.runFor(DRAW_MS);
+      }
       await this.capture(GLIDE.frameMs);
     }
   }
