@@ -71,6 +71,15 @@ export function mergeLink(link, changes) {
   return pairs.map(([key, value]) => `${key}=${value}`).join("&");
 }
 
+/**
+ * @param {string} base
+ * @param {string} link
+ * @returns {Record<string, string>} the keys that `link` adds to `base`, or gives another value
+ */
+export function changedKeys(base, link) {
+  return Object.fromEntries(pairsOf(link).filter(([key, value]) => valueIn(base, key) !== value));
+}
+
 /** Keys that say where in a run one stands, not which run it is. */
 const PLACE = { at: null, epoch: null, hash: null };
 

@@ -284,6 +284,7 @@ test("a custom story plays in the embed from Share, starting at the shared tick"
   const given = await post(code);
   const figure = given.page.locator("iframe").contentFrame();
   assert.match(code, /epoch="\d+".*# Far away/s, "it is pinned, and carries the story");
+  assert.match(code, /<vsr-playground [^>]* at="[1-9]/);
   await figure.getByText("Far away").waitFor();
   await figure.getByRole("button", { name: "Play" }).click();
   await figure.getByRole("paragraph").filter({ hasText: "Every copy takes longer." }).waitFor();

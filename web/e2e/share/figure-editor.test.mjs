@@ -1,6 +1,7 @@
 /** Share's figure editor: its posters, what it keeps, and its code in a post. */
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import MarkdownIt from "markdown-it";
 import { packStory } from "../../pure/story/url.js";
@@ -64,6 +65,16 @@ test("a story's figure keeps its decision", async () => {
   await embed.getByRole("slider").press("End");
   await embed.getByRole("button", { name: "Store it" }).click();
   await embed.getByRole("button", { name: "Store it", pressed: true }).waitFor();
+  await close();
+});
+
+test("a story's figure keeps the rules that were disabled, and the cards that tell of it", async () => {
+  const { rules, broken } = parse(await readFile(new URL("../../../engine/stories/a3.md", import.meta.url), "utf8"));
+  const [post] = await postsOf(`v=1&story=a3&mutations=${rules.join("-")}`, ["Figure"]);
+  assert.match(post, new RegExp(`<vsr-playground [^>]* mutations="${rules.join("-")}"`));
+  const { embed, close } = await host.post(post, { reducedMotion: "reduce" });
+  await embed.getByRole("slider").press("End");
+  await embed.getByText(broken.cards.at(-1).title).first().waitFor();
   await close();
 });
 

@@ -16,13 +16,14 @@ import { SANS } from "../../pure/fonts.js";
 import { written } from "../../pure/messages.js";
 import { screenQuery, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
 import { LAYERS } from "../../pure/share/figure.js";
-import { frameName, SMALL_COPY } from "../../pure/share/snippets.js";
+import { frameName } from "../../pure/share/snippets.js";
 import { speedParameters } from "../../pure/speed.js";
 import { writeTable } from "../../pure/table/choice.js";
 import { FigureDraft } from "../../state/editor/figure-draft.js";
 import { messageOf } from "../../state/errors.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
+import { embedsCopyNote } from "./embeds-copy.js";
 import { exportStyles } from "./export-styles.js";
 import "./public-address.js";
 import "./range-strip.js";
@@ -227,7 +228,7 @@ export class FigureMaker extends Panel {
         ${isStepped ? html`<p><button ?disabled=${steps.length === STEPS_MAX} @click=${() => this.#addStep(widestGap(steps, recording.axis))}>Add a step</button></p>` : nothing}
       </div>
       ${this.#fields()} ${alert}
-      <p class="soft">${FORMATS[format].hint} ${SMALL_COPY}</p>
+      <p class="soft">${FORMATS[format].hint} ${embedsCopyNote}</p>
       <textarea class="code" readonly aria-label="Code" .value=${this.#code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
       </div></div>
       <div class="row copy">
@@ -365,11 +366,12 @@ export class FigureMaker extends Panel {
 
   get #code() {
     if (!this.#made || this.#error) return "";
-    const { link, query, story, poster } = this.#made;
+    const { link, query, story, changes = {}, poster } = this.#made;
     const { edits, height } = this.#draft;
     const page = new URL(`${FRONT_PAGE}#${isElement(edits.format) ? poster.link : link}`, location.href);
     page.search = String(screenQuery(viewsIn(query.get("show"), false)));
     return figureCode(edits.format, {
+      changes,
       address: embedUrl(new URL(`embed.html?${query}#${link}`, location.href).href),
       page: embedUrl(page.href),
       image: this.#savedPoster,

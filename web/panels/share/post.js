@@ -13,14 +13,14 @@ import { tableCues, writeTable } from "../../pure/table/choice.js";
 import { comparisonOf } from "../../pure/comparison.js";
 import { CONTROLS, controlsIn, isFreeRun } from "../../pure/embed-options.js";
 import { EMBEDDABLE, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
-import { mergeLink, runOf, valueIn } from "../../pure/link.js";
+import { changedKeys, mergeLink, runOf, valueIn } from "../../pure/link.js";
 import { FORMATS, figureCode, intactStory } from "../../pure/figure/snippet.js";
 import { splitStory } from "../../pure/story/url.js";
 import { drawExercise } from "../../pure/rule/draw.js";
 import { writeExercise } from "../../pure/rule/exercise.js";
 import { isPicture } from "../../pure/share/pictures.js";
 import { experimentCode, pictureCoder, posterCode, SKETCH_LENGTH_MAX } from "../../pure/share/poster-code.js";
-import { codeFor, FILE_KINDS, frameName, SMALL_COPY } from "../../pure/share/snippets.js";
+import { codeFor, FILE_KINDS, frameName } from "../../pure/share/snippets.js";
 import { captionedStill } from "../../pure/share/picture.js";
 import { codeOf } from "../../pure/share/still-code.js";
 import { PictureReader } from "../../state/analysis/picture-reader.js";
@@ -32,6 +32,7 @@ import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import { shownCue, shownMarks } from "../stage/pointing.js";
 import { imageName } from "./portrait.js";
+import { embedsCopyNote } from "./embeds-copy.js";
 import { exportStyles } from "./export-styles.js";
 import "./public-address.js";
 import { sceneOf } from "./scenes.js";
@@ -144,12 +145,14 @@ export class Post extends Panel {
     };
     const story = this.#ownStory;
     const format = story && STORY_FORMATS[this.#kind];
-    const readable = { ...embed, page: splitStory(embed.page).rest, image: "", markdown: story?.words ?? "" };
+    // The hash would no longer match once the author edits the script.
+    const changes = story ? changedKeys(story.link, mergeLink(this.#link(), { epoch: null, hash: null, text: null })) : {};
+    const readable = { ...embed, page: splitStory(embed.page).rest, image: "", markdown: story?.words ?? "", changes };
     const code = format ? figureCode(format, readable) : codeFor(this.#kind, embed);
     return html`<vsr-public-address @change=${this.#edit(() => {})}></vsr-public-address>
       ${this.#isImage ? nothing : keyed(address, html`<iframe class="preview" name=${frameName(address)} src=${address} title="Preview" height=${height}></iframe>`)}
       ${this.#fields(height)}
-      <p class="soft">${format ? FORMATS[format].hint : FILE_KINDS[this.#kind].hint} ${SMALL_COPY}</p>
+      <p class="soft">${format ? FORMATS[format].hint : FILE_KINDS[this.#kind].hint} ${embedsCopyNote}</p>
       <textarea class="code" readonly aria-label="Code" .value=${code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
       <div class="row copy">
         <button class="main" @click=${() => this.#copy(code)}>Copy code</button>

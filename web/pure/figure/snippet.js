@@ -1,11 +1,13 @@
 /** The code of a figure from Share: an element that holds its story as Markdown, which the author can edit in place. */
 
+import { pairsOf, runOf, valueIn } from "../link.js";
 import { codeFor, escaped, FILE_KINDS, inline, scriptUrl } from "../share/snippets.js";
 
 /**
  * @import { Embed } from "../share/snippets.js"
  * @typedef {keyof typeof FORMATS} Format
- * @typedef {Embed & { markdown: string }} Figure image: its poster, if one was saved; markdown: empty without steps
+ * @typedef {Embed & { markdown: string, changes?: Record<string, string> }} Figure image: its poster, if one was saved;
+ *   markdown: empty without steps; changes: the URL keys in which the run differs from the Markdown's
  */
 
 export const FORMATS = {
@@ -38,10 +40,11 @@ export function figureCode(format, figure) {
 }
 
 /** @param {Figure} figure */
-function attributesOf({ address, markdown, image }) {
+function attributesOf({ address, markdown, image, changes = {} }) {
   const [, search, link] = /\?([^#]*)#(.*)/s.exec(address) ?? [];
   const options = new URLSearchParams(search);
   if (!markdown) options.set("link", link);
+  for (const [key, value] of Object.entries(changes)) options.set(key, value);
   const epoch = new URLSearchParams(link).get("epoch");
   if (markdown && epoch && !/\bepoch=/.test(markdown)) options.set("epoch", epoch);
   if (image) {
@@ -75,11 +78,14 @@ function fenced(markdown) {
 }
 
 /**
- * @param {{ telling?: import("../types.js").Telling | null, acts: string[] } | null | undefined} branch
- * @returns its story, if the Markdown alone reproduces the run
+ * @param {{ telling?: import("../types.js").Telling | null, acts: string[], cluster: string } | null} [branch]
+ * @returns its story, if the Markdown reproduces the run, with attributes for the keys that were changed
  */
 export function intactStory(branch) {
   const story = branch?.telling;
-  if (!story || story.cards.length === 0 || story.challenge_fields || story.isBrokenRun) return null;
-  return branch?.acts.every((act) => story.given?.includes(act)) ? (story.answered?.story ?? story) : null;
+  if (!branch || !story || story.cards.length === 0 || story.challenge_fields) return null;
+  const original = story.answered?.story ?? story;
+  // An attribute cannot remove a key.
+  if (pairsOf(runOf(original.link)).some(([key]) => valueIn(branch.cluster, key) === null)) return null;
+  return branch.acts.every((act) => story.given?.includes(act)) ? original : null;
 }

@@ -4,12 +4,13 @@ import { MOMENT_KINDS } from "../../pure/figure/events.js";
 import { axisOf, defaultSteps, findFocus, posterStep, scaleOf, textAlternative } from "../../pure/figure/ranges.js";
 import { intactStory } from "../../pure/figure/snippet.js";
 import { ordered, proposedSentence, proposeSteps, STEPS_MAX, storyOfSteps } from "../../pure/figure/steps.js";
-import { mergeLink, tickOf } from "../../pure/link.js";
+import { changedKeys, mergeLink, runOf, tickOf } from "../../pure/link.js";
 import { figureOf } from "../../pure/share/figure.js";
 import { POSTER_SIZE, STEPS } from "../../pure/share/figure-poster.js";
 import { codeOf } from "../../pure/share/still-code.js";
 import { marksAt } from "../../pure/story/card-marks.js";
 import { isWalkthrough } from "../../pure/story/outcomes.js";
+import { narrationFor } from "../../pure/story/playback.js";
 import { packStory, withStory } from "../../pure/story/url.js";
 import { Engine } from "../../sim/engine.js";
 import { renderPoster } from "../../sim/poster.js";
@@ -29,6 +30,7 @@ import { recordSamples } from "./record.js";
  * @property {string} link with the text of its story
  * @property {URLSearchParams} query
  * @property {Telling | null} story
+ * @property {Record<string, string>} [changes] the URL keys in which the run differs from its story's
  * @property {{ name: string, options: URLSearchParams, link: string }} poster link: the run at the moment that it shows
  */
 
@@ -53,6 +55,7 @@ export class FigureDraft {
 
   #run;
   #link = "";
+  #cluster = "";
   #group = "";
   /** @type {Focus | null} */
   #focus = null;
@@ -101,6 +104,7 @@ export class FigureDraft {
     if (!isWanted()) return;
     [this.recording, this.#focus, this.openStory] = [focus.recording, focus, intactStory(branch)];
     [this.#link, this.#group] = [mergeLink(linkOf(branch, null), { hash: null }), state.run.group ?? ""];
+    this.#cluster = runOf(cluster);
   }
 
   /** Keeps the edits for a reload of this tab. */
@@ -185,7 +189,7 @@ export class FigureDraft {
     if (!recording) return null;
     const { show, caption } = this.edits.options;
     const query = this.#query(more);
-    if (this.keptStory) return makeOfStory(this.keptStory, query);
+    if (this.keptStory) return makeOfStory(this.keptStory, this.#cluster, query);
     const poster = this.#planPoster(recording, query);
     const story = this.isStepped ? await parseStory(storyOfSteps(recording, steps, caption.trim() || "Figure")) : null;
     if (story) checkStory(story, steps);
@@ -234,17 +238,20 @@ export class FigureDraft {
   }
 }
 
-/** @param {Telling} kept @param {URLSearchParams} query @returns {Promise<Made>} */
-async function makeOfStory(kept, query) {
+/** @param {Telling} kept @param {string} cluster its run @param {URLSearchParams} query @returns {Promise<Made>} */
+async function makeOfStory(kept, cluster, query) {
   const markdown = kept.words || (await builtInMarkdown(kept.name ?? ""));
-  const story = await parseStory(markdown);
+  const written = await parseStory(markdown);
+  const changes = changedKeys(kept.link, cluster);
+  const changed = mergeLink(written.link, changes);
+  const story = { ...narrationFor(written, changed), link: changed };
   const tools = query.get("controls") ?? (story.questions.some(isWalkthrough) ? "crash restart partition clog heal" : "");
   query.set("controls", `decide ${tools}`.trim());
   const options = new URLSearchParams(`${query}&step=1&words=no`);
   options.delete("caption");
-  const poster = { name: `vsr-${query.get("show")}-${shortHash(story.link + options)}.svg`, options, link: kept.link };
+  const poster = { name: `vsr-${query.get("show")}-${shortHash(story.link + options)}.svg`, options, link: cluster };
   const link = mergeLink(story.link, { epoch: await currentEpoch() });
-  return { link: withStory(link, await packStory(markdown)), query, story, poster };
+  return { link: withStory(link, await packStory(markdown)), query, story, changes, poster };
 }
 
 /** @param {Step[]} steps @param {Range} range */
