@@ -13,7 +13,7 @@ import { cardExercise } from "../story/exercise.js";
  * @returns {{ id: string, isDone: boolean, rules: Rules } | null} for the one on screen, with the rules that passed
  */
 export function lessonResult(state) {
-  const { route, jobs, run } = state;
+  const { route, jobs } = state;
   if (route.screen === "bugs" && route.task === "rule" && jobs.exercise.rule === ALL_RULES) {
     const check = jobs.ruleChecks.get(ALL_RULES);
     const isDone = check?.outcome?.kind === "passed";
@@ -28,9 +28,9 @@ export function lessonResult(state) {
   if (exercise && check?.outcome?.kind === "passed") {
     return { id: story.name ?? "", isDone: true, rules: { [exercise.rule]: check.text } };
   }
-  const isDone = hasSurvived(state) && Boolean(story.challenge?.fix?.isRight);
-  const written = isDone ? run.frame?.written_rules?.[0] : undefined;
-  return { id: story.name ?? "", isDone, rules: written ? { [written.name]: written.text } : {} };
+  // A written rule counts only through its check: a URL can carry any rule into the replay.
+  const fix = story.challenge?.fix;
+  return { id: story.name ?? "", isDone: hasSurvived(state) && Boolean(fix?.choice && fix.isRight), rules: {} };
 }
 
 /** @param {Readonly<State>} state @returns {boolean} whether the attack has been replayed on a fix, and has failed */

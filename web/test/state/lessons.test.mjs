@@ -91,7 +91,7 @@ class Visit {
     await this.after(this.lesson.check(choice?.setup ?? mergeLink(story.link, { mutations: null, ...RIGHT_RULES[rule] })));
     assert.equal(lessonResult(this.state).isDone, false);
     await this.skipTo("done");
-    assert.deepEqual(Object.keys(lessonResult(this.state).rules), rule ? [rule] : []);
+    assert.deepEqual(lessonResult(this.state), { id: story.name, isDone: !rule, rules: {} }, "a rule needs its check");
     await this.wait(1500);
     assert.deepEqual([this.state.run.frame.violations, isLost(this.state.run.frame)], [[], false], this.app.now.link());
   }
