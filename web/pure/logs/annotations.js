@@ -2,6 +2,7 @@
 
 import { counted } from "../format.js";
 import { clamp } from "../stage/areas.js";
+import { overlap } from "../draw/place.js";
 import { BOLD, line, tag, textWidth } from "../draw/svg.js";
 import { label } from "../strip/marks.js";
 import { HEADING_HEIGHT } from "./layout.js";
@@ -17,9 +18,6 @@ const LABEL_GAP = 22;
 
 /** @param {Box} box @param {Direction} side */
 const edgeOf = (box, side) => (side > 0 ? box.bottom : box.top);
-
-/** @param {Box} a @param {Box} b */
-const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
 
 /** @param {Grid} grid @param {Layout} layout @param {Box[]} taken by other labels @param {Palette} colours */
 export function drawAnnotations({ repairs, remarks }, layout, taken, colours) {

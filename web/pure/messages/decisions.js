@@ -1,7 +1,7 @@
 /** Decisions as dots on their replicas' lanes, with a few words above or below. */
 
 import { tag } from "../draw/svg.js";
-import { boxAround } from "./labels.js";
+import { boxAround } from "../draw/place.js";
 import { decisionKey } from "./subject.js";
 
 /** @import { LaneDecision } from "../engine-types.js" */
@@ -78,7 +78,7 @@ export function dotPieces(dot, { colours }) {
   });
   /** @type {Target} */
   const target = {
-    ...boxAround(dot.centre, { x: DOT_RADIUS + 3, y: DOT_RADIUS + 3 }),
+    ...boxAround(dot.centre, 2 * (DOT_RADIUS + 3), 2 * (DOT_RADIUS + 3)),
     key: decisionKey(event),
     position: { tick, step },
     selection: { kind: "replicas", ids: [Number(lane)], event, text, at: { tick, step } },

@@ -1,12 +1,13 @@
 /** Places the labels that stand beside marks. Each takes the first free spot, so the most important must ask first. */
 
+import { bestSpot, overlap } from "../draw/place.js";
 import { BOLD, halo, textWidth } from "../draw/svg.js";
 import { label } from "../strip/marks.js";
 
 /** @import { Point } from "../stage/geometry.js" */
 
 /**
- * @typedef {{ left: number, right: number, top: number, bottom: number }} Box
+ * @typedef {import("../draw/place.js").Box} Box
  * @typedef {{ a: Point, b: Point }} Line
  * @typedef {{ size: number, fill: string, isBold?: boolean }} Style
  * @typedef {{ box: Box, text: string, markup: string }} Label
@@ -17,25 +18,12 @@ const SPACING = 6;
 /** Between two labels above each other. */
 const LEADING = 2.5;
 
-/** @param {Box} one @param {Box} other */
-function overlap(one, other) {
-  return one.left < other.right && one.right > other.left && one.top < other.bottom && one.bottom > other.top;
-}
-
 /** @param {Line} line @returns {Box} */
 export const boundsOf = ({ a, b }) => ({
   left: Math.min(a.x, b.x),
   right: Math.max(a.x, b.x),
   top: Math.min(a.y, b.y),
   bottom: Math.max(a.y, b.y),
-});
-
-/** @param {Point} centre @param {Point} half its extent to each side @returns {Box} */
-export const boxAround = ({ x, y }, half) => ({
-  left: x - half.x,
-  right: x + half.x,
-  top: y - half.y,
-  bottom: y + half.y,
 });
 
 /** @param {Line} line @param {Box} box */
@@ -70,13 +58,16 @@ export class Labels {
    * @returns {Label | null}
    */
   place(texts, style, spots, mayCross = false) {
+    const { left, top, right: width, bottom: height } = this.#bounds;
+    const crossing = mayCross ? 1 : Number.POSITIVE_INFINITY;
+    const penaltyOf = (/** @type {Box} */ box) => {
+      if (box.left < left || box.top < top) return Number.POSITIVE_INFINITY;
+      return this.lines.some((line) => crosses(line, box)) ? crossing : 0;
+    };
     for (const text of texts) {
       const half = { x: (textWidth(text, style.size) * 0.97 + SPACING) / 2, y: style.size / 2 + 0.5 };
-      const free = spots(half)
-        .map((centre) => boxAround(centre, half))
-        .filter((box) => this.#isFree(box));
-      const clear = free.find((box) => !this.lines.some((line) => crosses(line, box)));
-      const box = clear ?? (mayCross ? free[0] : undefined);
+      const sized = spots(half).map((centre) => ({ ...centre, width: 2 * half.x, height: 2 * half.y }));
+      const box = bestSpot({ width, height }, this.taken, sized, penaltyOf)?.box;
       if (!box) continue;
       this.taken.push({ ...box, top: box.top - LEADING, bottom: box.bottom + LEADING });
       return { box, text, markup: this.write(text, style, box) };
@@ -89,12 +80,5 @@ export class Labels {
     const [x, y] = [(box.left + box.right) / 2, (box.top + box.bottom) / 2];
     const attributes = { "text-anchor": "middle", ...(isBold && BOLD), ...halo(this.#paper, 3) };
     return label(x, y, text, size, fill, attributes);
-  }
-
-  /** @param {Box} box */
-  #isFree(box) {
-    const { left, right, top, bottom } = this.#bounds;
-    const isInside = box.left >= left && box.right <= right && box.top >= top && box.bottom <= bottom;
-    return isInside && !this.taken.some((other) => overlap(box, other));
   }
 }
