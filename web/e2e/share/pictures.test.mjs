@@ -90,6 +90,7 @@ for (const [form, viewport] of /** @type {const} */ ([
       await picture("21-swarm");
       await person.open(GROUPS);
       await picture("22-groups");
+      await person.openTimeline();
       await page.getByRole("tab", { name: /^topic partition 2/ }).click();
       await picture("23-another-group");
       await person.close();
