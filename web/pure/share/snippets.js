@@ -26,8 +26,6 @@ export const FILE_KINDS = {
   "image-html": { name: "Linked image (HTML)", hint: SAVE_IMAGE },
 };
 
-export const SMALL_COPY = "A copy made with --embeds-only cannot open the link to the run: point that link at a full site.";
-
 const STYLE = "border:0;border-radius:8px";
 
 /**
