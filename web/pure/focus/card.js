@@ -18,6 +18,8 @@ const SLOTS_MAX = 4;
 const READER_SLOTS = 2;
 /** A picture of the logs has all of its card's ops. */
 const TABLE_SLOTS = 2;
+/** The variables of the `log` rule that a card can mark, in quotation marks like a write. */
+const LOG_VARIABLES = /** @type {const} */ (["log.view", "log.last_op_view"]);
 
 /**
  * The marks and messages that call for each tally, refusal or timer.
@@ -103,7 +105,7 @@ export function readCard({ story, card, isPast, subject: own }, marks, frame) {
   const topics = /** @type {(keyof typeof TOPICS)[]} */ (Object.keys(TOPICS));
   const isNamed = (/** @type {keyof typeof TOPICS} */ topic) => TOPICS[topic].some((each) => named.includes(each));
   // No caption describes a lesson's attack, but its first card says which details matter.
-  const details = story.lesson ? marksAt(story, 1).shows : shows;
+  const details = story.lesson ? marksAt(story, 1) : { shows, writes };
   return {
     shows,
     arrowTerms,
@@ -117,8 +119,9 @@ export function readCard({ story, card, isPast, subject: own }, marks, frame) {
     /** Quorums and other clients' replies would give the decision away. */
     hidesAcks: isDeciding || decisionAt(story, card + 1) === card + 1,
     offTopic: topics.filter((topic) => (isDeciding && topic !== "timer") || !isNamed(topic)),
-    isAboutDisk: details.includes("disk"),
-    isAboutNumbers: details.includes("request numbers"),
+    isAboutDisk: details.shows.includes("disk"),
+    isAboutNumbers: details.shows.includes("request numbers"),
+    variables: LOG_VARIABLES.filter((name) => details.writes.includes(name)),
     terms: termsOf(story.answered?.story ?? story),
   };
 }

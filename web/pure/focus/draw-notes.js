@@ -69,6 +69,18 @@ export function drawFault(label, id, canvas) {
   return placeNear([note], replica, TOWARDS.right, canvas);
 }
 
+/** @param {string[]} lines @param {Point & Size} row the replica's tiles @param {Canvas} canvas */
+export function drawVariables(lines, row, canvas) {
+  const { layout, colours } = canvas;
+  const size = fontSize(layout);
+  const width = Math.max(...lines.map((each) => textWidth(each, size)));
+  const height = 1.2 * size * lines.length;
+  const style = { ...BOLD, ...halo(colours.stage) };
+  const rowY = (/** @type {number} */ index) => 1.2 * size * (index + 0.5) - height / 2;
+  const markup = lines.map((each, index) => fitted(rowY(index), each, size, width, colours.ink, style)).join("");
+  return placeNear([{ width, height, markup }], row, TOWARDS.below, canvas);
+}
+
 /** @param {Tile[]} struck @param {Point & Size} row the replica's tiles @param {Canvas} canvas */
 export function drawStruckRow(struck, row, canvas) {
   if (struck.length === 0) return "";

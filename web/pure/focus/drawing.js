@@ -8,7 +8,7 @@ import { fullNotes, layersOf, stack, uncached } from "../stage/layers.js";
 import { DIMMED } from "../stage/palette.js";
 import { at, tag } from "../draw/svg.js";
 import { drawClientBox, drawTile } from "./draw-boxes.js";
-import { drawArrow, drawArrowLabel, drawFault, drawStruckRow, drawYou } from "./draw-notes.js";
+import { drawArrow, drawArrowLabel, drawFault, drawStruckRow, drawVariables, drawYou } from "./draw-notes.js";
 
 export { slotsOf } from "./card.js";
 export { focusedLayout } from "./layout.js";
@@ -91,8 +91,12 @@ function annotate(scene, { you, logs, clients, arrows }) {
   const distinct = new Map(arrows.map((arrow) => [arrow.name + arrow.contents.join() + arrow.fate, arrow]));
   const labels = still.hidesNames ? [] : [...distinct.values()].map((arrow) => drawArrowLabel(arrow, canvas));
   const faults = logs.map(({ diskFault }, id) => (diskFault ? drawFault(diskFault, id, canvas) : ""));
+  const values = logs.map(({ variables }, id) => {
+    const isShown = log && variables?.length && !isDimmed(id);
+    return isShown ? drawVariables(variables, trayOf(layout, log, `${id}`, columns), canvas) : "";
+  });
   const usual = fullNotes(scene);
-  const over = [...shafts, badge, ...struck, ...labels, ...faults, usual.over].join("");
+  const over = [...shafts, badge, ...struck, ...labels, ...faults, ...values, usual.over].join("");
   const notes = { ...usual, stem: usual.stem + ring, over };
   if (!layout.isFocused) return notes;
   return {

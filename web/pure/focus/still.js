@@ -5,6 +5,7 @@
 
 import { guidedStill } from "../stage/subject.js";
 import { isClient, splitOf } from "../stage/sides.js";
+import { shortViewText } from "../views.js";
 import { arrowsOf } from "./arrows.js";
 import { readCard, slotsOf } from "./card.js";
 import { reportsOf } from "./clients.js";
@@ -35,7 +36,8 @@ export function focusedStill(frame, packets, now, { cue, ...context }) {
   const subject = /** @type {Subject} */ (guided.subject);
   const logs = logsOf(frame, packets, card, ops).map((log, id) => {
     const fault = frame.replicas[id].disk.faults.find((each) => each.is_on_disk);
-    return card.isAboutDisk ? { ...log, diskFault: fault?.label } : log;
+    const variables = card.variables.map((name) => variableText(name, frame.replicas[id]));
+    return { ...log, variables, diskFault: card.isAboutDisk ? fault?.label : undefined };
   });
   const arrows = arrowsOf(frame, packets, card).filter(({ fate }) => !cue.isMoving || fate === "held");
   const involved = [`${card.you}`, ...arrows.flatMap(({ from, to }) => [from, to])];
@@ -72,6 +74,12 @@ export function focusedStill(frame, packets, now, { cue, ...context }) {
     },
     focus: { slots, you: card.you, logs, clients, arrows, quorumTerm, isMoving: cue.isMoving ?? false },
   };
+}
+
+/** @param {Card["variables"][number]} name @param {Frame["replicas"][number]} replica */
+function variableText(name, { log, log_view }) {
+  const view = name === "log.view" ? log_view : log.at(-1)?.view;
+  return `${name} = ${shortViewText(view ?? 0)}`;
 }
 
 /** @param {StillReplica} replica @param {Card} card */

@@ -41,6 +41,8 @@ export interface Log {
   struck: Tile[];
   /** Such as `slow disk`, if the card is about disks. */
   diskFault?: string | undefined;
+  /** Such as `log.view = 1`, for each that the card marks. */
+  variables?: string[];
 }
 
 /** A line in a client's box. */
