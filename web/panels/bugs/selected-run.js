@@ -2,7 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
-import { drawRun, faultCount, runHeight } from "../../pure/bugs/strips.js";
+import { drawRun, faultCount, runHeight, tagRowsHeight } from "../../pure/bugs/strips.js";
 import { capitalised, counted } from "../../pure/format.js";
 import { clusterOf, mergeLink, pairsOf } from "../../pure/link.js";
 import { PAGE_COLOURS } from "../../pure/strip/bar.js";
@@ -23,6 +23,7 @@ import { openRun } from "./task.js";
 const COLOURS = { ...PAGE_COLOURS, bad: "var(--bad)" };
 /** From this window height on, lanes are taller. An embed has less around its strips. */
 const ROOMY_HEIGHT = isEmbed ? 660 : 850;
+const CARD_ROOMY_HEIGHT = 720;
 /** @type {Selected} */
 const NO_RUN = { name: "", link: "", hasFailed: false };
 
@@ -80,6 +81,11 @@ export class SelectedRun extends Panel {
     return /** @type {BugTask} */ (this.getAttribute("task"));
   }
 
+  /** On a story's card, the strips have the whole stage. */
+  get #isAlone() {
+    return this.hasAttribute("bare");
+  }
+
   get #selected() {
     return this.state.jobs.selected[this.#task];
   }
@@ -113,11 +119,11 @@ export class SelectedRun extends Panel {
     const probability = html`<vsr-probability .app=${this.app} .link=${run.link}></vsr-probability>`;
     return html`<div class="row title">
         <p class="num">${this.#title(run)}</p>
-        ${isEmbed || this.hasAttribute("bare") ? nothing : html`<div class="row actions">${this.#actions(run)}</div>`}
+        ${isEmbed || this.#isAlone ? nothing : html`<div class="row actions">${this.#actions(run)}</div>`}
       </div>
       ${run.text ? html`<p class=${run.hasFailed ? "bad" : "soft"}>${run.text}</p>` : nothing}
       ${run.error ? html`<p role="alert">${run.error}</p>` : nothing}
-      ${strip(run, run.whole, !hasShrink)} ${hasShrink ? this.#shrinkSection(run) : nothing}
+      ${strip(run, run.whole, !hasShrink, this.#isAlone)} ${hasShrink ? this.#shrinkSection(run) : nothing}
       ${estimateFor(this.state, run.link) ? probability : nothing}`;
   }
 
@@ -178,7 +184,7 @@ export class SelectedRun extends Panel {
   #shrinkSection(run) {
     return html`<section aria-label="Shrink">
       <p class="num" role="status" aria-busy=${Boolean(run.shrinking)}>${shrinkText(run)}</p>
-      ${strip(run, run.shrunk, true)} ${run.reproduction ? this.#reproduction(run.reproduction) : nothing}
+      ${strip(run, run.shrunk, true, this.#isAlone)} ${run.reproduction ? this.#reproduction(run.reproduction) : nothing}
     </section>`;
   }
 
@@ -197,15 +203,22 @@ export class SelectedRun extends Panel {
   }
 }
 
-/** Both strips of a run have the same time axis. @param {Selected} run @param {Summary | null | undefined} summary @param {boolean} isLast */
-function strip({ whole, shrunk, replay, reproduction, hasFailed }, summary, isLast) {
+/**
+ * Both strips of a run have the same time axis.
+ * @param {Selected} run
+ * @param {Summary | null | undefined} summary
+ * @param {boolean} isLast
+ * @param {boolean} hasTagRows
+ */
+function strip({ whole, shrunk, replay, reproduction, hasFailed }, summary, isLast, hasTagRows) {
   const replicas = summary?.strip.replicas ?? 3;
-  const lane = innerHeight < ROOMY_HEIGHT || replicas > 5 ? 14 : 20;
+  const lane = innerHeight < (hasTagRows ? CARD_ROOMY_HEIGHT : ROOMY_HEIGHT) || replicas > 5 ? 14 : 20;
   const until = Math.max(1, whole?.strip.now ?? 0, shrunk?.strip.now ?? 0);
-  const form = { lane, until, hasKey: isLast || !hasFailed, colours: COLOURS };
+  const form = { lane, until, hasKey: isLast || !hasFailed, hasTagRows, colours: COLOURS };
   const harm = isLast && !reproduction ? replay : null;
   const draw = (/** @type {{ width: number }} */ { width }) => (summary ? drawRun(summary, { ...form, width }, harm) : "");
-  return html`<vsr-picture .minHeight=${runHeight(replicas, lane, isLast)} .draw=${draw}></vsr-picture>`;
+  const height = runHeight(replicas, lane, isLast) + (hasTagRows && summary ? tagRowsHeight(summary.strip) : 0);
+  return html`<vsr-picture .minHeight=${height} .draw=${draw}></vsr-picture>`;
 }
 
 /** @param {Selected} run */

@@ -1,6 +1,7 @@
 /** Draws a failing run and its shrunk form as run strips on one time axis, with the violation and the write that it harms. */
 
 import { at, BOLD, line, tag, text, textWidth } from "../draw/svg.js";
+import { isBand, isOnLane, TAG_HEIGHT } from "../strip/bands.js";
 import { drawOverview, lanesHeight } from "../strip/draw.js";
 import { KEY_HEIGHT } from "../strip/key.js";
 import { label } from "../strip/marks.js";
@@ -8,7 +9,7 @@ import { label } from "../strip/marks.js";
 /**
  * @typedef {import("../types.js").Strip} Strip
  * @typedef {{ strip: Strip, violator: number | null }} Summary violator: a replica of the violation that ends the run
- * @typedef {{ width: number, lane: number, until: number, hasKey: boolean, colours: import("../strip/marks.js").Colours & { bad: string } }} Form
+ * @typedef {{ width: number, lane: number, until: number, hasKey: boolean, hasTagRows: boolean, colours: import("../strip/marks.js").Colours & { bad: string } }} Form
  */
 
 /** Right of the axis, for the violation's mark. */
@@ -21,6 +22,16 @@ const NOTE_SIZE = 12.5;
 /** @param {number} replicas @param {number} lane @param {boolean} hasKey the last strip has the key, and a row for notes */
 export const runHeight = (replicas, lane, hasKey) => lanesHeight(1 + replicas, lane) + (hasKey ? KEY_HEIGHT + NOTES_HEIGHT : 0);
 
+/**
+ * @param {Strip} strip
+ * @param {number} end a replica; by default, one past the last
+ * @returns {number} the height of the rows above its lane that name partitions and other faults of a running process
+ */
+export function tagRowsHeight({ faults, replicas }, end = replicas) {
+  const lanes = [null, ...Array(end).keys()];
+  return (TAG_HEIGHT + 1) * lanes.filter((id) => faults.some((fault) => isBand(fault) && isOnLane(fault, id))).length;
+}
+
 /** @param {Strip} strip @returns {number} crashes, partitions and lost packets */
 export const faultCount = ({ faults, brief_faults: brief }) => faults.filter(({ by }) => by !== null).length + brief.reduce((sum, [, count]) => sum + count, 0);
 
@@ -30,13 +41,16 @@ export const faultCount = ({ faults, brief_faults: brief }) => faults.filter(({ 
  * @param {import("./story.js").Replay | null} [replay]
  * @returns {string} SVG markup
  */
-export function drawRun({ strip, violator }, { width, lane, until, hasKey, colours }, replay) {
+export function drawRun({ strip, violator }, { width, lane, until, hasKey, hasTagRows, colours }, replay) {
+  // The violator's halt would look like one more injected crash, and it has the violation's mark.
+  const faults = strip.faults.filter(({ by, until, replicas }) => by !== null || until !== null || !replicas.includes(violator ?? -1));
   // Outages are not what the search is about.
-  const run = { strip: { ...strip, outages: [], timeouts: [] }, rows: 0 };
-  const height = runHeight(strip.replicas, lane, hasKey) - (hasKey ? NOTES_HEIGHT : 0);
+  const run = { strip: { ...strip, faults, outages: [], timeouts: [] }, rows: 0 };
+  const tagsAbove = (/** @type {number} */ id) => (hasTagRows && id >= 0 ? tagRowsHeight(strip, id) : 0);
+  const height = runHeight(strip.replicas, lane, hasKey) + tagsAbove(strip.replicas) - (hasKey ? NOTES_HEIGHT : 0);
   const drawing = drawOverview({ runs: [run], range: { from: 0, to: until } }, { width: width - MARGIN, height, colours, hasKey });
   const x = (/** @type {number} */ tick) => drawing.xOf({ tick, step: 0 });
-  const laneCentre = (/** @type {number} */ id) => (id + 1.5) * lane;
+  const laneCentre = (/** @type {number} */ id) => (id + 1.5) * lane + tagsAbove(id);
   const end = x(strip.now) + MARK_OFFSET;
   let { markup } = drawing;
   if (violator !== null) {
