@@ -59,7 +59,7 @@ export function togetherStages(catalog, check) {
   const furthest = cases.find(({ state }) => state !== "passed") ?? cases.at(-1);
   const count = catalog.flatMap((info) => info.cases).length;
   return html`<ol class="stages" aria-label="Stages">
-      ${stageItem(counted(count, "scripted case"), furthest?.state, check)}
+      ${stageItem(`Scripted runs for ${counted(count, "case")}`, furthest?.state, check)}
       ${stageItem(`${countText(seedsOf(catalog))} random seeds`, progress?.steps.at(-1)?.state, check)}
     </ol>
     ${progress && seedSquares(progress)}`;
