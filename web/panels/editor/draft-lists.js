@@ -9,6 +9,8 @@ import { listStyles } from "./styles.js";
 
 /** @typedef {import("../../state/editor/drafts.js").Draft} Draft */
 
+const STORAGE_NOTE = "Drafts are stored in this browser only. Safari may delete them after seven days without a visit.";
+
 /** Deleted drafts, kept until the tab closes. @type {{ title: string, undo: () => void }[]} */
 const deleted = [];
 
@@ -45,7 +47,7 @@ class DraftList extends StoredList {
     const all = drafts.list();
     const last = deleted.at(-1);
     return html`<vsr-authoring .app=${this.app} .listsDrafts=${false}></vsr-authoring>
-      <p class="soft">${all.length === 0 ? "No drafts yet." : "Drafts are stored in this browser only."}</p>
+      <p class="soft">${all.length === 0 ? "No drafts yet." : STORAGE_NOTE}</p>
       ${last ? html`<p role="status">Deleted “${last.title}”. <button class="link undo" @click=${this.#undoDelete}>Undo</button></p>` : nothing}
       <ul aria-label="Drafts">${all.map((draft) => this.#row(draft))}</ul>`;
   }

@@ -56,7 +56,8 @@ export class CoursePage extends Panel {
       <div class="units">
         ${hasEnding ? this.#ending() : nothing} ${UNITS.map((_, index) => this.#unit(index, progress, next))}
         ${this.#finale(hasEnding)} ${this.#deeper(progress)}
-      </div>`;
+      </div>
+      ${this.#controls.storageNote()}`;
   }
 
   #ending() {

@@ -13,6 +13,7 @@ import { UrlCopier } from "../story/url-copier.js";
 /** @import { Panel } from "../panel.js" */
 
 const NOT_SAVED = "This browser is not saving your progress, so a reload loses it. Copy the progress URL to keep it.";
+const STORAGE_NOTE = "Progress is stored in this browser only. Safari may delete it after seven days without a visit.";
 
 /** @param {string} name */
 const ruleKey = (name) => `progress-${name}`;
@@ -58,6 +59,10 @@ export class ProgressControls {
   messages() {
     const messages = [this.#importError, savedProgress.isSaved ? "" : NOT_SAVED].filter(Boolean);
     return html`${messages.map((text) => html`<p role="alert">${text}</p>`)}${this.#copier.field("Progress URL")}`;
+  }
+
+  storageNote() {
+    return savedProgress.isSaved && savedProgress.read().size > 0 ? html`<p class="soft">${STORAGE_NOTE}</p>` : nothing;
   }
 
   #resetOrUndo() {
