@@ -111,7 +111,7 @@ test("behind a clog packets wait, with their count on the link, and then come al
   const name = (await person.link(0, 1).getAttribute("aria-label")) ?? "";
   const waiting = Number(/R0 to R1 clogged, (\d+) queued, until 4\.05 s/.exec(name)?.[1]);
   assert.ok(waiting >= 3, name);
-  const drawn = person.page.locator("vsr-stage").getByText(`${waiting} queued · 1.0 s`, { exact: true });
+  const drawn = person.page.locator("vsr-stage").getByText(`${waiting} queued · 1.0 s left`, { exact: true });
   assert.equal(await drawn.count(), 1, "the count is on the link");
   await person.seconds(1);
   await person.link(0, 1, "$").waitFor();

@@ -189,9 +189,20 @@ function drawArrival(shape, lane, scene) {
   const isSelected = scene.packet !== null && mark.items?.some(({ packet }) => packet === scene.packet);
   const chip = tinted(name ? shape : { ...shape, height: 12 }, hue, scene.colours, name ? 4 : 1, isSelected ? 3 : 1.4);
   const middle = (left + right) / 2;
-  const flap = `M${round(left)} ${round(y - 5)}L${round(middle)} ${round(y + 1)}L${round(right)} ${round(y - 5)}`;
-  const content = name ? label(middle, y, name, scene.size - 0.5, hue, { ...BOLD, ...CENTRED }) : line(flap, hue, 1);
+  const content = name ? label(middle, y, name, scene.size - 0.5, hue, { ...BOLD, ...CENTRED }) : flapOf(shape, hue);
   return tag("g", { class: "arrival" }, chip + content);
+}
+
+/** @param {Bar} envelope @param {string} hue */
+function flapOf({ left, right, y }, hue) {
+  const tip = `${round((left + right) / 2)} ${round(y + 1)}`;
+  return line(`M${round(left)} ${round(y - 5)}L${tip}L${round(right)} ${round(y - 5)}`, hue, 1);
+}
+
+/** An arrival without its name, for the key. @param {number} left @param {number} y @param {Colours} colours */
+export function envelopeMark(left, y, colours) {
+  const bar = { left, right: left + ENVELOPE_WIDTH - 1, y, height: 11 };
+  return tinted(bar, colours.soft, colours, 1, 1.2) + flapOf(bar, colours.soft);
 }
 
 /**

@@ -6,7 +6,7 @@ import { round } from "../stage/geometry.js";
 import { FAULT } from "../stage/palette.js";
 import { at, BOLD, fitted, line, tag, textWidth } from "../draw/svg.js";
 import { box, faultBox, fitLabel, label } from "../strip/marks.js";
-import { barOf, CENTRED, drawLane, pollMark, stateLine } from "./draw-lane.js";
+import { barOf, CENTRED, drawLane, envelopeMark, pollMark, stateLine } from "./draw-lane.js";
 import { foldIdle, lanesOf } from "./lanes.js";
 import { fontSize, HEAD_HEIGHT, heightOf, KEY_HEIGHT, layOut, NAME_HEIGHT, POLL_RADIUS, ROW } from "./layout.js";
 import { cursorAt, entryAt, positionOf } from "./schedule.js";
@@ -166,7 +166,7 @@ function drawKey(y, { colours, right }) {
   const state = (isReady) => (x) => stateLine(x, x + 14, y, isReady, colours);
   /** @type {{ long?: string, short: string, draw?: (x: number) => string }[]} */
   const entries = [
-    { long: "pump: the event loop that handles an inbox and timers", short: "pump: event loop" },
+    { long: "pump: a replica’s event loop", short: "pump: event loop" },
     {
       long: "poll: one task runs until its next await",
       short: "poll",
@@ -174,6 +174,7 @@ function drawKey(y, { colours, right }) {
     },
     { short: "ready", draw: state(true) },
     { short: "asleep", draw: state(false) },
+    { long: "enters the inbox", short: "inbox", draw: (x) => envelopeMark(x, y, colours) },
   ];
   let [markup, x] = ["", 0];
   for (const { short, long = short, draw } of entries) {

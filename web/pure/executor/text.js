@@ -80,6 +80,11 @@ export function pollLabels(entry) {
   const hop = effects.find((effect) => effect.kind === "hop");
   if (violationOf(entry)) return ["violates an invariant", "fails"];
   if (decision) {
+    // "Ignores it" needs its object, which an envelope does not name.
+    const isSurplus = decision.kind === "other" && decision.topic === "other" && decision.weight > 0;
+    if (took && (decision.kind === "refusal" || isSurplus)) {
+      return [...decision.labels.slice(0, -1), `${itemLabels([took])[0]}: ${decision.labels.at(-1)}`];
+    }
     const hasShortLabel = decision.labels.some(({ length }) => length <= SHORT_LABEL_LETTERS);
     return hasShortLabel || !took ? decision.labels : [...decision.labels, "handles it"];
   }

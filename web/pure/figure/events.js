@@ -1,10 +1,12 @@
 /** The events on which a figure can rest, each with the sentence that Share proposes for it. */
 
 import { changesBetween } from "../editor/captions.js";
-import { capitalised, durationText } from "../format.js";
+import { capitalised, durationText, listText } from "../format.js";
+import { nodeLabel } from "../stage/sides.js";
 import { viewText } from "../views.js";
 
 /**
+ * @import { StripFault } from "../engine-types.js"
  * @import { Moment, MomentKind } from "../types.js"
  * @import { Recording } from "./steps.js"
  * @typedef {MomentKind | "fault-end"} EventKind
@@ -12,7 +14,9 @@ import { viewText } from "../views.js";
  *   fault: the id of the one that begins or ends
  */
 
-const opName = (/** @type {Moment} */ { op, word }) => (word ? `op ${op} (“${[...word].slice(0, 24).join("")}”)` : `op ${op}`);
+export const quoted = (/** @type {string} */ word) => `“${[...word].slice(0, 24).join("")}”`;
+const opName = (/** @type {Moment} */ { op, word }) => (word ? `op ${op} (${quoted(word)})` : `op ${op}`);
+const sender = (/** @type {Moment} */ { client }) => (client === null ? "a client" : `C${client}`);
 const viewName = (/** @type {Moment} */ { view }) => `view ${viewText(view ?? 0)}`;
 const ownLog = (/** @type {Moment} */ { others, replica }) => (others.includes(replica ?? -1) ? ", counting its own" : "");
 const withReason = (/** @type {Moment} */ { text }) => text;
@@ -21,7 +25,7 @@ const brief = (/** @type {Moment} */ { title }) => `${title}.`;
 /** The most important first. @type {Partial<Record<MomentKind, (moment: Moment) => string>>} */
 const SENTENCES = {
   "start-view": (it) => `R${it.replica} took over as the primary of ${viewName(it)}.`,
-  truncation: brief,
+  truncation: withReason,
   merge: (it) => `R${it.replica} had a quorum of logs${ownLog(it)}, and chose the log for ${viewName(it)}.`,
   "view-change": brief,
   abdication: withReason,
@@ -31,12 +35,41 @@ const SENTENCES = {
   repair: brief,
   reply: (it) => `C${it.client} got its reply${it.op ? ` for ${opName(it)}` : ""} after ${durationText(it.latency ?? 0)}.`,
   commit: withReason,
-  prepared: (it) => `The primary R${it.replica} added a client’s request to its log as ${opName(it)}.`,
+  prepared: (it) => `The primary R${it.replica} added ${sender(it)}’s request to its log as ${opName(it)}.`,
   synced: (it) => `R${it.replica} finished the fsync of ${opName(it)}.`,
   stored: (it) => `R${it.replica} received ${opName(it)}.`,
   retry: withReason,
 };
 export const MOMENT_KINDS = /** @type {MomentKind[]} */ (Object.keys(SENTENCES));
+
+/** @param {StripFault} fault a one-way partition */
+function blockedText({ links }) {
+  const ends = (/** @type {0 | 1} */ end) => listText([...new Set(links.map((link) => nodeLabel(link[end])))]);
+  return `messages from ${ends(0)} to ${ends(1)}`;
+}
+
+/** @param {StripFault} fault */
+function beginningText(fault) {
+  const { icon, label, verb, replicas } = fault;
+  if (icon === "partition") return `The network split: ${label}.`;
+  if (icon === "one-way") return `A one-way partition blocked ${blockedText(fault)}.`;
+  return verb === "kill" ? `R${replicas[0]} was killed.` : `${capitalised(label)}.`;
+}
+
+/** @param {StripFault} fault */
+function endText({ icon, label, replicas }) {
+  if (icon === "partition" || icon === "one-way") return "The partition healed";
+  if (icon === "down") return `R${replicas[0]} restarted`;
+  return icon === "pause" ? `R${replicas[0]} resumed` : `The fault (${label}) ended`;
+}
+
+/** @param {StripFault} fault @returns {string} a sentence for a step that shows the fault, but not its beginning */
+export function lastingText(fault) {
+  const { icon, label, replicas } = fault;
+  if (icon === "partition") return `The network was split: ${label}.`;
+  if (icon === "down") return `R${replicas[0]} was down.`;
+  return icon === "pause" ? `R${replicas[0]} was paused.` : beginningText(fault);
+}
 
 /** @type {WeakMap<Recording, RunEvent[]>} */
 const known = new WeakMap();
@@ -54,14 +87,11 @@ function* listEvents({ samples, strip, moments }) {
     const harm = changesBetween(samples[index].summary, summary).find(({ kind }) => kind === "lost" || kind === "violation");
     if (harm) yield { tick, kind: "violation", sentence: `${harm.title}.` };
   }
-  for (const { id: fault, from, until, label, icon, replicas, verb } of strip.faults) {
-    const isPartition = icon === "partition";
-    const named = verb === "kill" ? `R${replicas[0]} was killed` : capitalised(label);
-    yield { tick: from, kind: "fault", fault, sentence: isPartition ? `The network split: ${label}.` : `${named}.` };
+  for (const span of strip.faults) {
+    const { id: fault, from, until } = span;
+    yield { tick: from, kind: "fault", fault, sentence: beginningText(span) };
     if (until === null || until === from) continue;
-    const end = isPartition ? "The partition healed" : `The fault (${label}) ended`;
-    const what = icon === "down" ? `R${replicas[0]} restarted` : end;
-    yield { tick: until, kind: "fault-end", fault, sentence: `${what} after ${durationText(until - from)}.` };
+    yield { tick: until, kind: "fault-end", fault, sentence: `${endText(span)} after ${durationText(until - from)}.` };
   }
   for (const kind of MOMENT_KINDS) {
     for (const moment of moments) if (moment.kind === kind) yield { ...moment, sentence: SENTENCES[kind]?.(moment) ?? "" };

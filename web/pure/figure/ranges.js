@@ -1,7 +1,8 @@
 /** What Share proposes for each view of a figure: its steps, its axis, its text alternative and its poster's step. */
 
-import { durationText } from "../format.js";
-import { eventsOf, MOMENT_KINDS } from "./events.js";
+import { durationText, listText } from "../format.js";
+import { viewText } from "../views.js";
+import { eventsOf, lastingText, MOMENT_KINDS, quoted } from "./events.js";
 
 /**
  * @import { Frame, Moment, MomentKind } from "../types.js"
@@ -15,6 +16,7 @@ import { eventsOf, MOMENT_KINDS } from "./events.js";
  * @property {Recording} recording with the moments around it
  * @property {ReturnType<typeof incidentOf>} incident
  * @property {Beat} caughtUp when those that the fault left behind were level again
+ * @property {Beat} stalled when a view change waited for a primary that could not take part
  * @property {Moment[]} write the Prepare of a nearby write, and the fsyncs after it; empty if there is none
  * @typedef {{ tick: number, sentence: string } | undefined | false} Beat
  */
@@ -23,51 +25,69 @@ const TICKS = { before: 5, after: 30, open: 1000, baseline: 200, catchUp: 300, v
 /** Each gives the crash grid about five rows. */
 const FSYNCS_MAX = 5;
 const FAULTS_MAX = 3;
+const WRITES_TRIED = 8;
 const SENTENCE_MAX = 160;
 
 /** @satisfies {Record<string, (focus: Focus) => Beat[]>} */
 const PLOTS = {
-  cluster({ incident: it, caughtUp }) {
-    const opening = [it.harm, ...it.faults, it.quorumLost, it.before];
+  cluster({ incident: it, caughtUp, stalled }) {
+    const opening = [it.harm, ...it.faults, it.quorumLost, it.before, ...it.sent];
     if (it.takeover) {
       const isServedFirst = it.reply && it.reply.tick < (it.healed?.tick ?? Infinity);
-      return [...opening, it.timeout, it.crowned, ...(isServedFirst ? [] : it.ends), it.served];
+      const truncation = it.truncation && it.truncation.tick <= (it.served?.tick ?? 0) && it.truncation;
+      const change = [it.timeout, stalled, stalled && it.secondTimeout, it.crowned];
+      return [...opening, ...change, truncation, ...(isServedFirst ? [] : it.ends), it.served];
     }
     if (it.resumed) return [...opening, ...it.ends, it.resumed];
-    return [...opening, it.prepared, it.commit, ...it.ends, caughtUp];
+    return [...opening, it.prepared, it.commit, stalled, ...it.ends, caughtUp];
   },
-  logs({ incident: it, caughtUp }) {
+  logs({ incident: it, caughtUp, stalled }) {
     const middle = it.takeover ? [it.stranded, it.crowned] : [!it.healed && it.prepared];
     // The logs do not show whose acks were counted.
     const [before, commit] = [it.before, it.resumed ?? it.commit].map((event) => {
       return event && { ...event, sentence: `The primary R${event.replica} committed op ${event.op}.` };
     });
-    const recovery = !it.resumed && (caughtUp ?? it.truncation);
-    return [it.harm, ...it.faults, it.quorumLost, before, ...middle, commit, ...it.ends, recovery];
+    const opening = [it.harm, ...it.faults, it.quorumLost, before, ...it.sent];
+    return [...opening, ...middle, stalled, commit, ...it.ends, it.truncation, !it.resumed && caughtUp];
   },
-  clients({ incident: it, recording }) {
+  clients({ incident: it, recording, stalled }) {
     const last = Math.max(it.start, it.reply?.tick ?? 0, it.ends.at(-1)?.tick ?? 0);
     // A chart's last column would otherwise count only part of a second.
     const to = Math.floor(Math.min(recording.axis.to, last + TICKS.baseline + TICKS.visible) / TICKS.second) * TICKS.second;
-    const beats = inOrder([...it.faults, it.quorumLost, it.crowned, ...it.ends, (it.takeover || it.faults.length === 0) && it.reply]);
-    // At its own tick, an event has no width on this axis. Events that appear together share a step.
-    const shown = beats.map((beat) => {
-      const { tick } = beats.findLast((next) => next.tick <= beat.tick + TICKS.visible) ?? beat;
-      return { ...beat, tick: Math.max(tick, Math.min(to - 1, tick + TICKS.visible)) };
-    });
-    return [...shown, it.harm ?? outcomeFor(recording, it.start, Math.max(to, last))];
+    const reply = (it.takeover || it.resumed || it.faults.length === 0) && it.reply;
+    const beats = inOrder([...it.faults, it.quorumLost, stalled, it.crowned, ...it.ends, reply]);
+    const shown = beats.map((beat, index) => ({ ...beat, tick: visibleAt(beats.slice(index), to - 1) }));
+    const replyStep = reply && shown[beats.indexOf(reply)];
+    const waiting = replyStep && stillWaiting(recording, replyStep.tick);
+    return [...shown, waiting, it.harm ?? outcomeFor(recording, it.start, Math.max(to, last))];
   },
-  messages({ incident: it }) {
-    const served = it.reply && { ...it.reply, sentence: `Then, in the new view, ${it.reply.sentence}` };
-    // This axis starts at the fault, so it also shows one that has ended.
-    if (it.takeover) return [withFaults({ ...it, ends: [] }, it.voted), it.merge, it.announced, served];
-    return [withFaults(it, it.replicated), it.commit, it.reply];
+  messages({ incident: it, stalled }) {
+    if (it.takeover) {
+      const { voted, merge, reply } = it;
+      const served = reply && { ...reply, sentence: `Then, in the new view, ${reply.sentence}` };
+      const causes = [...it.faults, ...it.sent.filter(({ tick }) => tick < (voted?.tick ?? 0))];
+      // The end of a fault has no arrow, so the next step tells of it.
+      const ends = it.ends.filter(({ tick }) => tick > (voted?.tick ?? 0) && tick <= (merge?.tick ?? 0));
+      // A wait has its width on this axis only as it ends.
+      const stallEnd = Math.min(...inOrder([...ends, it.secondTimeout, it.takeover]).map(({ tick }) => tick));
+      const stall = stalled && { ...stalled, tick: Math.max(stalled.tick, stallEnd - 1) };
+      const middle = [stall, preceded([stalled && it.secondTimeout, ...ends], merge)];
+      return [preceded(causes, voted), ...middle, it.announced, served];
+    }
+    const blockedUntil = it.resumed && it.healed ? it.healed.tick - 1 : it.start;
+    const prepared = it.prepared && { ...it.prepared, tick: Math.max(blockedUntil, it.prepared.tick) };
+    const opening = preceded([...lastingAt(it, prepared?.tick), it.quorumLost], prepared);
+    const ends = it.ends.filter(({ tick }) => tick > (prepared?.tick ?? 0) && tick <= (it.replicated?.tick ?? 0));
+    return [opening, preceded(ends, it.replicated), it.commit, it.reply];
   },
   executor({ incident: it }) {
-    if (!it.prepared) return [it.votes, it.merge, it.takeover];
-    // Only a few ticks fit, so a backup that gets the op much later is another picture.
-    const isPrompt = it.stored && it.stored.tick - it.prepared.tick < TICKS.after;
-    return [it.prepared, isPrompt && it.stored, it.synced];
+    if (!it.quietWrite) return [it.votes, it.merge, it.takeover];
+    const { prepared, stored, synced } = it.quietWrite;
+    const takeover = it.takeover && { ...it.takeover, sentence: `R${it.takeover.replica} had won the view change.` };
+    const lasting = lastingAt(it, prepared.tick);
+    const ends = it.ends.filter(({ tick }) => tick <= prepared.tick);
+    const faults = ends.length === 0 ? [...lasting, it.quorumLost] : [...lasting, ...ends];
+    return [preceded([...faults, takeover], prepared), stored, synced];
   },
   crashes({ write, incident }) {
     const from = write[0]?.tick ?? incident.start;
@@ -83,11 +103,45 @@ const PLOTS = {
 /** @param {Beat[]} beats */
 const inOrder = (beats) => beats.flatMap((beat) => beat || []).sort((a, b) => a.tick - b.tick);
 
-/** Names the faults that still last, for a first step. @param {Focus["incident"]} incident @param {Beat} beat */
-function withFaults({ faults, ends }, beat) {
+/** @param {Focus["incident"]} incident @param {number} tick @returns {Beat[]} its faults that last at that tick */
+function lastingAt({ spans }, tick = 0) {
+  const lasting = spans.filter(({ from, until }) => from <= tick && (until ?? Infinity) > tick);
+  return lasting.map((fault) => ({ tick, sentence: lastingText(fault) }));
+}
+
+/** @param {Beat[]} context as much of it as fits is told first @param {Beat} beat */
+function preceded(context, beat) {
   if (!beat) return beat;
-  const lasting = faults.filter(({ fault }) => !ends.some((end) => end.fault === fault && end.tick <= beat.tick));
-  return { tick: beat.tick, sentence: joined([...lasting, beat]) };
+  const told = context.flatMap((it) => it || []);
+  const sentenceOf = () => [...told, beat].map(({ sentence }) => sentence).join(" ");
+  while (told.length > 0 && sentenceOf().length > SENTENCE_MAX) told.pop();
+  return { tick: beat.tick, sentence: sentenceOf() };
+}
+
+/**
+ * At its own tick, an event has no width on the axis of Overview. Events that appear together share a step.
+ * @param {{ tick: number }[]} beats in order
+ * @param {number} limit
+ * @returns {number} the tick of the step that shows the first of them
+ */
+function visibleAt([{ tick }, ...later], limit) {
+  const wanted = tick + TICKS.visible;
+  // The chart has no throughput for the first half of a second.
+  const shown = Math.max(wanted, wanted - (wanted % TICKS.second) + TICKS.second / 2);
+  const next = later[0]?.tick ?? Infinity;
+  if (next <= wanted) return visibleAt(later, limit);
+  const uncrowded = shown < next ? shown : wanted - (wanted % TICKS.second) - 1;
+  return Math.max(tick, Math.min(limit, uncrowded));
+}
+
+/** @param {Recording} recording @param {number} tick @returns {Beat} the clients that an outage still affects */
+function stillWaiting(recording, tick) {
+  if (!recording.strip.outages.some(({ from, until }) => from < tick && (until ?? Infinity) > tick)) return undefined;
+  const past = eventsOf(recording).filter((it) => it.tick <= tick && (it.kind === "retry" || it.kind === "reply"));
+  const latest = new Map(past.map(({ client, kind }) => [client, kind]));
+  const names = [...latest].flatMap(([client, kind]) => (kind === "retry" ? `C${client}` : []));
+  if (names.length === 0) return undefined;
+  return { tick, sentence: `${listText(names.sort())} ${names.length > 1 ? "were" : "was"} still waiting.` };
 }
 
 /** @param {{ sentence: string }[]} beats @returns {string} as many of their sentences as fit in a step */
@@ -135,10 +189,11 @@ export function defaultSteps(focus, view) {
 export function axisOf({ incident, recording }, view, steps) {
   const [first, to] = [steps[0].tick, steps[steps.length - 1].tick];
   // An outage stands out only beside normal operation.
-  if (scaleOf(view) === "clients") return { from: Math.max(0, first - TICKS.baseline), to };
+  if (scaleOf(view) === "clients") return { from: Math.max(0, first - (first % TICKS.second) - TICKS.baseline), to };
   if (view !== "messages") return null;
-  const { voted, start, replicated, reply } = incident;
-  const sent = reply && first === replicated?.tick ? reply.tick - (reply.latency ?? 0) : first - TICKS.before;
+  const { voted, start, takeover, reply } = incident;
+  const isInWrite = reply && !takeover && first <= reply.tick;
+  const sent = isInWrite ? reply.tick - (reply.latency ?? 0) : first - TICKS.before;
   return { from: Math.max(recording.axis.from, Math.min(first, first === voted?.tick ? start : sent) - 1), to };
 }
 
@@ -149,12 +204,16 @@ export function textAlternative({ recording }, view, sentences) {
 }
 
 /** @param {Recording} recording @param {number} from @param {number} tick @returns what clients saw in between */
-function outcomeFor({ strip }, from, tick) {
+function outcomeFor({ strip, moments }, from, tick) {
   const outages = strip.outages.filter((it) => it.from < tick && (it.until ?? tick) > from);
   const open = outages.find(({ until }) => until === null || until > tick);
   const [longest] = outages.toSorted((a, b) => b.ticks - a.ticks);
   if (open) return { tick, sentence: `${open.who ?? "Clients"} still had no reply after ${durationText(tick - open.from)}.` };
-  if (longest) return { tick, sentence: `In all, the outage lasted ${longest.length}.` };
+  if (longest) {
+    const slowest = moments.find(({ kind, latency }) => kind === "reply" && latency === longest.ticks);
+    const whose = slowest ? `C${slowest.client}’s, at ` : "";
+    return { tick, sentence: `Replies had resumed. The longest wait was ${whose}${longest.length}.` };
+  }
   const isServing = strip.replies.some(([at]) => at > from && at <= tick);
   return { tick, sentence: isServing ? "Clients got their replies, with no outage." : "No request completed in this time." };
 }
@@ -179,23 +238,43 @@ export async function findFocus(whole, shown, openAt) {
   const incident = incidentOf(recording, together.slice(-FAULTS_MAX), shown);
   const replied = (strip.replies.findLast(([tick]) => tick <= (together[0]?.from ?? shown)) ?? strip.replies.at(0))?.[0];
   const write = replied === undefined ? [] : await findWrite(openAt, { from: axis.from, to: replied });
-  return { recording, incident, write, caughtUp: await findCatchUp(openAt, incident) };
+  const [caughtUp, stalled] = [await findCatchUp(openAt, incident), await findStall(openAt, incident)];
+  return { recording, incident, write, caughtUp, stalled };
+}
+
+/** @param {OpenAt} openAt @param {Focus["incident"]} incident @returns {Promise<Beat>} */
+async function findStall(openAt, { entered, takeover, spans }) {
+  if (!entered) return undefined;
+  const tick = entered.tick + TICKS.after;
+  if (takeover && takeover.tick <= tick) return undefined;
+  const frame = (await openAt(tick))?.frame();
+  const id = entered.replica ?? 0;
+  if (!frame || frame.replicas[id].view !== entered.view) return undefined;
+  const { primary } = frame.views[id];
+  const lasting = spans.filter(({ from, until }) => from <= entered.tick && (until ?? Infinity) > tick);
+  const isBetween = (/** @type {string[]} */ link) => link.includes(`${id}`) && link.includes(`${primary}`);
+  const isCut = lasting.some(({ kind, links }) => kind === "cut" && primary !== id && links.some(isBetween));
+  const isPaused = lasting.some(({ icon, replicas }) => icon === "pause" && replicas.includes(primary));
+  const state = (!frame.replicas[primary].up && "down") || (isPaused && "paused") || (isCut && "cut off");
+  if (!state) return undefined;
+  const cause = `R${primary}, the designated primary of view ${viewText(entered.view)}, was ${state}`;
+  return { tick, sentence: `The view change stalled, because ${cause}.` };
 }
 
 /** @param {OpenAt} openAt @param {Focus["incident"]} incident @returns {Promise<Beat>} */
 async function findCatchUp(openAt, { ends, settled, truncation }) {
   if (!settled) return undefined;
-  const before = (await openAt(ends[ends.length - 1].tick))?.frame().replicas ?? [];
+  const end = ends[ends.length - 1].tick;
+  const before = (await openAt(end))?.frame().replicas ?? [];
   const after = (await openAt(settled.tick))?.frame().replicas ?? [];
   const committed = Math.max(...before.map(({ commit_max }) => commit_max));
   // A healthy backup can be one op behind.
-  const behind = before.filter(({ id, head }) => head < committed - 1 || id === truncation?.replica);
+  const isStale = (/** @type {number} */ id) => id === truncation?.replica && truncation.tick >= end;
+  const behind = before.filter(({ id, head }) => head < committed - 1 || isStale(id));
   const level = behind.filter(({ id }) => after[id]?.up && after[id].commit_min >= (settled.op ?? 0) - 1);
   if (level.length === 0) return undefined;
-  const names = new Intl.ListFormat("en-GB").format(level.map(({ id }) => `R${id}`));
-  const hasTruncated = level.length === 1 && level[0].id === truncation?.replica;
-  const what = hasTruncated ? "replaced the stale end of its log, and caught up" : "caught up";
-  return { tick: settled.tick, sentence: `${names} ${what} with the primary R${settled.replica}.` };
+  const names = listText(level.map(({ id }) => `R${id}`));
+  return { tick: settled.tick, sentence: `${names} caught up with the primary R${settled.replica}.` };
 }
 
 /**
@@ -215,11 +294,21 @@ function incidentOf(recording, faults, shown) {
   const healed = ends.at(0);
   const end = ends.at(-1)?.tick;
   const horizon = Math.max((end ?? 0) + TICKS.catchUp, start + TICKS.open);
-  const takeover = faults.length > 0 ? all("start-view", start, horizon).at(0) : undefined;
+  const entered = faults.length > 0 ? all("view-change", start, horizon).at(0) : undefined;
+  // A view change that stalls takes another timeout.
+  const deadline = Math.max(horizon, (entered?.tick ?? 0) + TICKS.open);
+  const takeover = faults.length > 0 ? all("start-view", start, deadline).at(0) : undefined;
   /** @param {EventKind} kind */
   const leadUp = (kind) => (takeover ? all(kind, start, takeover.tick) : []);
   const isNewPrimary = (/** @type {RunEvent} */ { replica }) => !takeover || replica === takeover.replica;
-  const prepared = all("prepared", takeover?.tick ?? start).find(isNewPrimary);
+  const phase = recording.samples.find(({ tick }) => tick === start)?.summary.phase ?? "available";
+  // While an op awaits its acks, the diagnosis names that wait instead.
+  const isMajorityDown = 2 * faults.filter(({ icon }) => icon === "down").length > recording.strip.replicas;
+  const hasNoQuorum = phase === "no-quorum" || (phase !== "available" && isMajorityDown);
+  const resumed = hasNoQuorum && !takeover ? all("commit", healed?.tick).at(0) : undefined;
+  const prepares = all("prepared", takeover?.tick ?? start).filter(isNewPrimary);
+  const blocked = resumed && all("prepared", 0, resumed.tick).findLast(({ op }) => op === resumed.op);
+  const prepared = blocked ?? prepares.at(0);
   /** @param {EventKind} kind */
   const ofWrite = (kind) => all(kind, prepared?.tick).filter(({ op }) => op === prepared?.op);
   const adopted = all("adopted", takeover?.tick).at(0);
@@ -235,17 +324,20 @@ function incidentOf(recording, faults, shown) {
     const fsyncs = all("synced", end, tick).filter((it) => it.op === op);
     return affected.every((id) => fsyncs.some(({ replica }) => replica === id));
   };
-  const hasNoQuorum = recording.samples.some(({ tick, summary }) => tick === start && summary.phase === "no-quorum");
   return {
     start,
+    spans: faults,
+    sent: sentWords(recording, first - TICKS.second, reply?.tick ?? start),
+    entered,
     faults: all("fault", first, start).filter(isOwn),
     ends,
     quorumLost: hasNoQuorum && { tick: start, sentence: "No quorum was left." },
-    resumed: hasNoQuorum && !takeover ? all("commit", healed?.tick).at(0) : undefined,
+    resumed,
     served: all("commit", takeover?.tick).find(({ op }) => op === reply?.op) ?? commit,
     before: faults.length > 0 && all("commit", 0, first - 1).at(-1),
     stranded: leadUp("prepared").at(-1),
     timeout,
+    secondTimeout: leadUp("timeout").find(({ view }) => view === entered?.view),
     // By the time that anyone has a quorum of votes, their arrows are drawn.
     voted: timeout && counted ? { ...timeout, tick: Math.max(timeout.tick, counted.tick) } : counted,
     votes: leadUp("view-change").findLast(isNewPrimary),
@@ -255,8 +347,7 @@ function incidentOf(recording, faults, shown) {
     crowned: takeover && { ...takeover, tick: adopted?.tick ?? takeover.tick },
     announced: takeover && lastAdopted && { ...takeover, tick: lastAdopted.tick },
     prepared,
-    stored: ofWrite("stored").at(0),
-    synced: ofWrite("synced").find(({ replica }) => replica === prepared?.replica),
+    quietWrite: quietWriteOf(prepares, events),
     replicated: ofWrite("stored").find(({ replica }) => commit?.others?.includes(replica ?? -1)) ?? prepared,
     commit,
     reply,
@@ -265,6 +356,42 @@ function incidentOf(recording, faults, shown) {
     settled: later.find(isOnAllAffected) ?? later.at(0),
     harm: all("violation", first, horizon).at(0),
   };
+}
+
+/** @param {Recording} recording @param {number} from @param {number} to @returns the last word that the author sent */
+function sentWords(recording, from, to) {
+  const writes = recording.samples.flatMap(({ summary }) => summary.writes);
+  const write = writes.findLast(({ text, tick }) => text && tick >= from && tick <= to);
+  if (!write?.text) return [];
+  // The logs show it once it has arrived.
+  const arrival = eventsOf(recording).find(({ kind, word, tick }) => {
+    return kind === "prepared" && word === write.text && tick >= write.tick && tick <= write.tick + TICKS.after;
+  });
+  return [{ tick: arrival?.tick ?? write.tick, sentence: `C${write.client} sent the write ${quoted(write.text)}.` }];
+}
+
+/**
+ * The polls of another op would crowd the picture of Tasks, and hide this one's request.
+ * @param {RunEvent[]} prepares
+ * @param {RunEvent[]} events
+ * @returns the first of the next few writes that overlaps no other, or else the first
+ */
+function quietWriteOf(prepares, events) {
+  const writes = prepares.slice(0, WRITES_TRIED).map((prepared) => {
+    const { op, replica, tick } = prepared;
+    // Only a few ticks fit, so a backup that gets the op much later is another picture.
+    const near = events.filter((it) => it.tick >= tick && it.tick < tick + TICKS.after);
+    const stores = near.filter((it) => it.kind === "stored" && it.op === op);
+    const backups = stores.filter((it) => it.tick === stores[0].tick).map((it) => `R${it.replica}`);
+    const stored = stores[0] && { tick: stores[0].tick, sentence: `${listText(backups.sort())} received op ${op}.` };
+    const synced = near.find((it) => it.kind === "synced" && it.op === op && it.replica === replica);
+    const last = Math.max(tick, stored?.tick ?? 0, synced?.tick ?? 0);
+    // A backup saves a new view to its disk for a few ticks.
+    const isSaving = events.some((it) => it.kind === "adopted" && it.tick < tick && it.tick > tick - TICKS.after);
+    const isQuiet = !isSaving && near.every((it) => it.op === op || it.tick > last + TICKS.before);
+    return { prepared, stored, synced, isQuiet };
+  });
+  return writes.find(({ isQuiet }) => isQuiet) ?? writes.at(0);
 }
 
 /** @param {OpenAt} openAt @param {Range} range @returns {Promise<Focus["write"]>} one of its last */

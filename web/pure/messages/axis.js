@@ -24,8 +24,10 @@ const OVERHANG = 12;
 const pathThrough = (points) => `M${points.map(({ x, y }) => `${round(x)} ${round(y)}`).join("L")}`;
 
 /** @param {Stretch} fold @param {Sheet} sheet @returns {string[]} longest first */
-function foldTexts({ from, to, wait, isInFlight }, { isFiltered }) {
+function foldTexts({ from, to, wait, isInFlight }, { isFiltered, isEssential }) {
   const length = durationText(to - from);
+  // Its few lanes have room to say what was awaited.
+  if (isEssential) return [`${length} skipped`, `+${length}`];
   const quiet = isFiltered ? "later" : "idle";
   const pause = isInFlight ? "in flight" : quiet;
   if (!wait || (isInFlight && wait.kind === "reply")) return [`${length} ${pause}`, `+${length}`];

@@ -12,6 +12,7 @@ import { decisionKey } from "./subject.js";
 /** @typedef {{ decision: LaneDecision, centre: Point, rank: number, label?: Label | null }} Dot */
 
 export const DOT_RADIUS = 5;
+const ARROWHEAD_CLEARANCE = 10;
 /** What is added to a decision's weight. */
 const BONUS = { subject: 10, mainLane: 0.5, selected: 100 };
 /** In a larger cluster, only one of the replicas that decide the same says so. */
@@ -48,17 +49,25 @@ export function labelDots(dots, { lanes, run }, { labels, colours, barHeight, fo
     if (run.replicas > SMALL_CLUSTER && said.some((other) => other.decision.lane !== decision.lane)) continue;
     if (said.length > 0 && decision.kind === "mutation") continue;
     const sides = centre.y === lanes.at(-1)?.y ? [1, -1] : [-1, 1];
-    const spots = (/** @type {Point} */ half) => {
+    const spots = (/** @type {Point} */ half, lift = 0) => {
       const centred = Math.max(scale.left + half.x, Math.min(scale.right - half.x, centre.x));
       return sides.flatMap((side) => {
-        const y = centre.y + side * (barHeight / 2 + half.y + 0.5);
+        const y = centre.y + side * (barHeight / 2 + half.y + 0.5 + lift);
         return [centred, centre.x + half.x - DOT_RADIUS, centre.x - half.x].map((x) => ({ x, y }));
       });
     };
     const style = { size: fontSize, fill: decision.kind === "violation" ? colours.bad : colours.ink, isBold: true };
     const isMinor = decision.kind === "commit" || said.length > 0 || dots.indexOf(dot) >= NARROW.reasons;
     const isBrief = width < NARROW.width && isMinor;
-    dot.label = labels.place(decision.labels.slice(isBrief ? -1 : 0), style, spots, said.length === 0);
+    const texts = decision.labels.slice(isBrief ? -1 : 0);
+    if (!run.isEssential) {
+      dot.label = labels.place(texts, style, spots, said.length === 0);
+      continue;
+    }
+    // Every arrow of a reduced run matters. If a label must cross one, it leaves the head visible.
+    const lifted = (/** @type {Point} */ half) => spots(half, ARROWHEAD_CLEARANCE);
+    dot.label = labels.place(texts, style, (half) => [...spots(half), ...lifted(half)]);
+    dot.label ??= labels.place(texts, style, (half) => [...lifted(half), ...spots(half)], true);
   }
 }
 

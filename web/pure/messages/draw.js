@@ -19,7 +19,7 @@ import { subjectOf } from "./subject.js";
 /** @import { Drawing, Range, Target } from "../timeline/types.js" */
 /** @import { Form, Lane, Messages, Piece, Recording, Sheet, Track } from "./types.js" */
 
-/** @typedef {Pick<Sequence, "replicas" | "clients" | "own_client"> & Partial<Sequence>} Cluster */
+/** @typedef {Pick<Sequence, "replicas" | "clients" | "own_client"> & Partial<Recording>} Cluster */
 
 /**
  * The distance between two lanes. The least has room for a bar and one label. Below `ownClients`, clients share a
@@ -44,7 +44,9 @@ function hasMarks(node, { arrows = [], waits = [], decisions = [] }) {
 /** @param {Cluster} cluster @param {boolean} isShared whether the workload's clients share a lane */
 function rowsOf(cluster, isShared) {
   const { replicas, clients, own_client: own } = cluster;
-  const row = (/** @type {string} */ node) => ({ name: node === `c${own}` ? "You" : nodeLabel(node), nodes: [node] });
+  // The reader of a figure is not its client.
+  const you = cluster.isEssential ? null : `c${own}`;
+  const row = (/** @type {string} */ node) => ({ name: node === you ? "You" : nodeLabel(node), nodes: [node] });
   const others = nodeNames(clients, "c").filter((node) => node !== `c${own}`);
   return [
     ...(isShared && others.length > 1 ? [{ name: "clients", nodes: others }] : others.map(row)),
@@ -95,8 +97,9 @@ function arrange({ runs, range }, form) {
   const bounds = { left: scale.left - 4, right: width, top: 0, bottom: bottom + AXIS_HEIGHT };
   const labels = new Labels(form.colours.on, bounds);
   const barHeight = Math.min(20, Math.max(13, Math.floor(laneGap * 0.42)));
+  const fontSize = laneGap < 36 || width < 600 ? 12 : 13.5;
   /** @type {Sheet} */
-  const sheet = { ...form, scale, labels, laneGap, barHeight, fontSize: laneGap < 36 || width < 600 ? 12 : 13.5 };
+  const sheet = { ...form, scale, labels, laneGap, barHeight, fontSize, isEssential: runs[0].isEssential ?? false };
   const tracks = runs.map((run, index) => {
     const start = (index + 1) * heading + totalShare(rows.slice(0, index).flat()) * laneGap;
     const lanes = rows[index].map((row, place, all) => {

@@ -48,6 +48,7 @@ function writeOf(run, reply, from) {
   const takesPart = (/** @type {string} */ lane) => acks.length === 0 || lanes.includes(lane);
   return {
     ...run,
+    isEssential: true,
     arrows: arrows.filter((arrow) => arrow.kind === "Request" || [arrow.from, arrow.to].every(takesPart)),
     waits: run.waits.filter((wait) => wait === reply || (belongs(wait, wait.from) && takesPart(wait.lane))),
     decisions: run.decisions.filter((it) => it.kind === "violation" || (belongs(it, it.tick) && takesPart(it.lane))),
@@ -60,7 +61,9 @@ function viewChangeOf(run, merge) {
   const counted = run.arrows.filter(({ topic, effect }) => topic === "view-change" && effect === "counted");
   const votes = counted.filter(({ kind }) => kind === "StartViewChange");
   // The new primary may have joined a view change whose votes another replica counted.
-  const counter = (votes.find(({ to }) => to === merge.lane) ?? votes.at(0))?.to;
+  const entered = run.decisions.find(({ kind }) => kind === "view-change")?.lane;
+  const voteTo = (/** @type {string | undefined} */ lane) => votes.find(({ to }) => to === lane);
+  const counter = (voteTo(merge.lane) ?? voteTo(entered) ?? votes.at(0))?.to;
   const firstVotes = run.arrows.filter(({ kind, from, effect }) => {
     return kind === "StartViewChange" && from === opening?.lane && effect === "counted";
   });
@@ -69,12 +72,17 @@ function viewChangeOf(run, merge) {
     if (votes.includes(arrow)) return arrow.to === counter;
     return counted.includes(arrow) && (arrow.from === merge.lane || arrow.to === merge.lane);
   };
+  const abdicated = run.decisions.filter(({ kind }) => kind === "abdication").map(({ lane }) => lane);
+  const oldPrimary = run.strip.roles.findLast(({ role, from }) => role === "primary" && from < merge.tick)?.replica;
+  /** The old primary's timeout explains nothing unless it led to the view change. @param {string} lane */
+  const isCause = (lane) => lane !== String(oldPrimary) || abdicated.includes(lane) || lane === opening?.lane;
   return {
     ...run,
+    isEssential: true,
     arrows: run.arrows.filter((arrow) => arrow === firstVote || isKept(arrow)),
-    waits: run.waits.filter(({ kind, topic, from, until }) => {
+    waits: run.waits.filter(({ kind, topic, lane, from, until }) => {
       if (kind === "reply") return from < merge.tick && (until ?? Infinity) > merge.tick;
-      return kind === "timeout" && topic === "view-change";
+      return kind === "timeout" && topic === "view-change" && isCause(lane);
     }),
     decisions: run.decisions.filter((it) => it.kind === "violation" || it === merge || it === opening),
   };

@@ -96,7 +96,7 @@ export function subjectOf(run, range, focus, length) {
   const mainOp = main ? main.reply?.op : firstPrepare?.op;
   const isMainOp = aboutOp(run, mainOp);
   const includes = (/** @type {Mark} */ mark) => {
-    if (mark === selected || isMainOp(mark)) return true;
+    if (run.isEssential || mark === selected || isMainOp(mark)) return true;
     if (mark.topic === "heartbeat" || isAside(mark, run.replicas)) return false;
     if (mark.topic === "view-change") return true;
     if (main?.topic !== "repair") return isCalm || (mark.topic === "repair" && main?.topic !== "view-change");

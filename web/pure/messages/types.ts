@@ -8,7 +8,12 @@ import type { Scale } from "./scale.js";
 import type { Subject } from "./subject.js";
 
 /** What one run did in a range. */
-export type Recording = Sequence & { strip: Strip; breakdowns: Map<number, Breakdown> };
+export type Recording = Sequence & {
+  strip: Strip;
+  breakdowns: Map<number, Breakdown>;
+  /** It is reduced to what its decisions counted, for the readers of a figure. */
+  isEssential?: boolean;
+};
 
 export type Messages = {
   /** One run, or two to compare. */
@@ -45,7 +50,14 @@ export type Form = {
 };
 
 /** The geometry of one drawing. */
-export type Sheet = Form & { scale: Scale; labels: Labels; barHeight: number; laneGap: number; fontSize: number };
+export type Sheet = Form & {
+  scale: Scale;
+  labels: Labels;
+  barHeight: number;
+  laneGap: number;
+  fontSize: number;
+  isEssential: boolean;
+};
 
 /** A row of the drawing. Clients can share one. */
 export type Lane = { name: string; nodes: string[]; y: number };

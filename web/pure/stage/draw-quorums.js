@@ -22,6 +22,9 @@ const ALONG = [0.2, 0.35, 0.5, 0.65, 0.8];
 export function drawQuorums(still, layout, colours, taken) {
   const quorums = still.subject?.quorums ?? [];
   const lanes = quorums.length === 0 ? [] : linkBoxes(still, layout);
+  const borders = layout.regions.flatMap(({ x, y, width, height }) => {
+    return [x, x + width].map((side) => boxAround({ x: side, y: y + height / 2 }, 6, height));
+  });
   let [bands, labels] = ["", ""];
   for (const [index, quorum] of quorums.entries()) {
     const colour = colours.views[quorum.hue] ?? colours.ink;
@@ -33,7 +36,9 @@ export function drawQuorums(still, layout, colours, taken) {
     // The tally says the same, with its count.
     if (quorum.awaits && quorum.awaits === still.decision?.kind) continue;
     const rays = labelRays(points, layout);
-    const place = (/** @type {Box[]} */ avoided) => bestSpot(layout, avoided, labelSpots(quorum.labels, rays, reach, layout));
+    const place = (/** @type {Box[]} */ avoided) => {
+      return bestSpot(layout, [...avoided, ...borders], labelSpots(quorum.labels, rays, reach, layout));
+    };
     const rivals = quorums.flatMap((other) => (other === quorum ? [] : bandBoxes(other.members, layout)));
     // If it can, a label stays off the other band, and off the links, where packets travel.
     const label = place([...taken, ...lanes, ...rivals]) ?? place([...taken, ...rivals]) ?? place(taken);

@@ -4,6 +4,7 @@
  */
 
 import { isHandover } from "../data.js";
+import { counted as countedText } from "../format.js";
 import { classOf, KINDS, packetText } from "../message-kinds.js";
 import { isDownRole } from "../replica-state.js";
 import { stillOf } from "../share/still.js";
@@ -199,22 +200,26 @@ function quorumsOf(frame, { op, write, cells }) {
   const view = change && replicas[change.primary].view;
   // Those who ack an op of an earlier view to the new primary need not be those who stored it first.
   const isInherited = change?.is_started && commit && commit.tick > change.tick && entry?.view !== view;
-  const verb = isInherited ? "acked" : "first stored";
+  const verb = isInherited ? "acked" : "quorum for";
   const stored = `${hasSpread ? verb : "stored"} ${text ? `“${text}”` : `op ${op}`}`;
+  const ackWords = commit ? { labels: [stored] } : incomplete("acks", acks.length);
   /** @type {Quorum[]} */
-  const quorums = [{ members: acks, hue: entry?.hue ?? 0, ...(commit ? { labels: [stored] } : incomplete("acks")) }];
+  const quorums = [{ members: acks, hue: entry?.hue ?? 0, ...ackWords }];
   // A configuration's first view begins without an election.
   if (change && view !== frame.first_view && (!change.is_started || (commit && commit.tick <= change.tick))) {
     const isComplete = change.is_started || change.from.length >= sizes.view_change;
-    const words = isComplete ? { labels: [`reported to R${change.primary}`] } : incomplete("logs");
+    const words = isComplete ? { labels: [`reported to R${change.primary}`] } : incomplete("logs", change.from.length);
     quorums.push({ members: change.from, hue: hueIndex(view ?? 0), isViewChange: true, ...words });
   }
   // A quorum of former members says nothing about the present ones.
   return quorums.filter(({ members }) => members.length > 0 && members.every((id) => frame.membership.members.includes(id)));
 }
 
-/** The count itself is drawn as a decision. @param {"acks" | "logs"} awaits */
-const incomplete = (awaits) => ({ awaits, labels: [`${awaits} so far`] });
+/** @param {"acks" | "logs"} awaits @param {number} count */
+function incomplete(awaits, count) {
+  const amount = countedText(count, awaits === "acks" ? "ack" : "log");
+  return { awaits, labels: [`${amount} so far`, amount] };
+}
 
 /**
  * @template {Packet} P

@@ -40,6 +40,8 @@ const REACH = { shown: 3000, action: 1100 };
 const HIDDEN = { messages: "extras", logs: "extras", clients: "sessions", charts: "sessions" };
 const STRIP_COLUMNS = 250;
 const CRASH_GRID_HEIGHT = 470;
+/** The usual height fits three replicas. With more, labels would cover arrows and each other. */
+const LARGE_CLUSTER = { replicas: 3, extraHeight: 120 };
 /** Cards have more words than steps, and may have answers or a rule editor. */
 const STORY_HEIGHT = 600;
 
@@ -159,7 +161,9 @@ export class FigureDraft {
   get height() {
     const { height, show } = this.edits.options;
     if (this.keptStory) return Number(height) || STORY_HEIGHT;
-    return Number(height) || (show === "crashes" ? CRASH_GRID_HEIGHT : this.#elementHeight);
+    if (show === "crashes") return Number(height) || CRASH_GRID_HEIGHT;
+    const isLarge = (this.recording?.strip.replicas ?? 0) > LARGE_CLUSTER.replicas;
+    return Number(height) || this.#elementHeight + (isLarge && show !== "experiment" ? LARGE_CLUSTER.extraHeight : 0);
   }
 
   get #elementHeight() {

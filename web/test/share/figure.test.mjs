@@ -62,6 +62,33 @@ test("a proposal names faults of one tick, a lost quorum, and a replica that cau
   assert.doesNotMatch(wordsOf(await lag.posterOf("logs", "extras")), /checkpoint|snapshot/);
 });
 
+const toldIn = ({ focus }, view) => defaultSteps(focus, view).map(({ proposed }) => proposed);
+
+test("a proposal says why a view change stalled", async () => {
+  const stalled = await record("load=0.1&replicas=5", "180.cut.01-234_950.heal", 1200);
+  const cause = "The view change stalled, because R1, the designated primary of view 1, was cut off.";
+  for (const view of ["cluster", "logs", "clients", "messages"]) assert.ok(toldIn(stalled, view).includes(cause), view);
+  assert.doesNotMatch(toldIn(failover, "cluster").join(), /stalled/);
+  assert.match(toldIn(failover, "executor")[0], /^R0 was down\. R1 had won the view change\. The primary R1 added/);
+});
+
+test("a proposal introduces the author's word, and names the client that still waits", async () => {
+  const settings = "seed=45&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
+  const split = await record(settings, "140.cut.0c0-12_170.send.c0.fig_820.heal", 1100);
+  for (const view of ["cluster", "logs", "messages"]) assert.match(toldIn(split, view).join(), /C0 sent .*“fig”/);
+  assert.match(toldIn(split, "clients").join(), /C1 got its reply.*C0 was still waiting.*longest wait was C0’s/);
+  assert.match(toldIn(split, "logs").join(), /healed.*R0 truncated op 10/);
+  const messages = wordsOf(await split.posterOf("messages", "extras"));
+  assert.match(messages, /\|C0\|.* s skipped/);
+  assert.doesNotMatch(messages, /abdication|waiting for a commit/);
+});
+
+test("Messages tells of a lost quorum before the restart that ends it", async () => {
+  const told = toldIn(await record("load=0.1", "200.crash.1_260.crash.2_700.restart.2", 1300), "messages");
+  assert.match(told[0], /^R1 was down\. R2 was down\. No quorum was left\./);
+  assert.match(told[1], /^R2 restarted/);
+});
+
 test("without a fault, the range is that of the latest write, however long ago", async () => {
   const { posterOf } = await record("load=0", "20.send.c0.hi", 900);
   assert.match(wordsOf(await posterOf("messages")), /Request “hi”/);

@@ -47,8 +47,8 @@ test("the quorums are the replicas that were counted, and they overlap in the on
   const quorumsAt = (link, tick) => sceneAt(link, tick).still.subject.quorums.map(({ members, labels }) => `${labels[0]} ${members.join("")}`);
   assert.deepEqual(quorumsAt(RESCUE, 27), ["stored “hi” 02"]);
   assert.deepEqual(quorumsAt(RESCUE, 60), ["stored “hi” 02", "reported to R1 12"]);
-  assert.deepEqual(quorumsAt(RESCUE, 200), ["first stored “hi” 02", "reported to R1 12"]);
-  assert.deepEqual(quorumsAt(`v=1&load=0&${QUICK}&act=20.cut.0-12_20.send.c0.hi`, 30), ["acks so far 0"]);
+  assert.deepEqual(quorumsAt(RESCUE, 200), ["quorum for “hi” 02", "reported to R1 12"]);
+  assert.deepEqual(quorumsAt(`v=1&load=0&${QUICK}&act=20.cut.0-12_20.send.c0.hi`, 30), ["1 ack so far 0"]);
   assert.deepEqual(quorumsAt("v=1&story=m88", 400), [], "a change of members is no election");
   const split = `v=1&load=0&clients=2&${QUICK}&act=20.cut.0c0-12c1_21.send.c1.jam_22.send.c0.tea`;
   assert.deepEqual(quorumsAt(split, 200), ["stored “jam” 12"], "the followed write is “tea”, which has the same op on R0");
