@@ -4,7 +4,7 @@
  */
 
 import { hasRun } from "../pure/link.js";
-import { isTitled } from "../pure/story/url.js";
+import { isTitled } from "../pure/story/playback.js";
 import { decodeText } from "../pure/text-encoding.js";
 
 /** @typedef {import("../state/store.js").Store} Store */

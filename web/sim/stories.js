@@ -3,7 +3,8 @@
  * custom stories need the parser, which is a second wasm module.
  */
 
-import { isTitled, STORY_BYTES_MAX, splitStory, unpackStory } from "../pure/story/url.js";
+import { isTitled } from "../pure/story/playback.js";
+import { STORY_BYTES_MAX, splitStory, unpackStory } from "../pure/story/url.js";
 import { loadModule } from "./compile.js";
 
 /** @typedef {import("../pure/types.js").Telling} Telling */

@@ -2,7 +2,8 @@
 
 import { hasRun, mergeLink, runOf, valueIn } from "../pure/link.js";
 import { onDemand } from "../pure/on-demand.js";
-import { isTitled, packStory, STORY_BYTES_MAX, splitChallenge, splitStory, unpackStory } from "../pure/story/url.js";
+import { packStory, STORY_BYTES_MAX, splitChallenge, splitStory, unpackStory } from "../pure/story/url.js";
+import { isTitled } from "../pure/story/playback.js";
 import { EngineTrap } from "../sim/engine.js";
 import { OPENING, parseStory, StoryLoadError } from "../sim/stories.js";
 import { messageOf } from "./errors.js";

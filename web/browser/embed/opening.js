@@ -4,7 +4,8 @@ import { isEmbedsOnly } from "../site.js";
 import { parseCursor } from "../../pure/analysis/poll-cursor.js";
 import { valueIn } from "../../pure/link.js";
 import { isPictureCue } from "../../pure/story/picture-cue.js";
-import { isTitled, splitChallenge, splitStory, unpackStory } from "../../pure/story/url.js";
+import { isTitled } from "../../pure/story/playback.js";
+import { splitChallenge, splitStory, unpackStory } from "../../pure/story/url.js";
 import { parseStory } from "../../sim/stories.js";
 
 /**

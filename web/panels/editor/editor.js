@@ -6,7 +6,7 @@ import { OWN_DRAG } from "../../browser/given.js";
 import { save } from "../../browser/picture-files.js";
 import { titleOf } from "../../pure/editor/versions.js";
 import { counted } from "../../pure/format.js";
-import { isTitled } from "../../pure/story/url.js";
+import { isTitled } from "../../pure/story/playback.js";
 import { drafts, EditorSession } from "../../state/editor/session.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";

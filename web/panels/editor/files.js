@@ -2,7 +2,8 @@
 
 import { textOfFile } from "../../browser/given.js";
 import { hasRun } from "../../pure/link.js";
-import { isTitled, STORY_BYTES_MAX } from "../../pure/story/url.js";
+import { isTitled } from "../../pure/story/playback.js";
+import { STORY_BYTES_MAX } from "../../pure/story/url.js";
 import { DRAFT_LENGTH_MAX } from "../../state/editor/drafts.js";
 
 /**

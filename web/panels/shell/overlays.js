@@ -6,7 +6,7 @@
 import { css, html, nothing } from "lit";
 import { reloadPage } from "../../browser/address.js";
 import { copyText } from "../../browser/clipboard.js";
-import { isTitled } from "../../pure/story/url.js";
+import { isTitled } from "../../pure/story/playback.js";
 import { shared, Panel } from "../panel.js";
 
 /** Passing messages, and what is said to people who do not see the stage. */

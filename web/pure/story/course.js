@@ -9,7 +9,8 @@ export const UNITS = [
   ["fix-commit", "fix-retry", "fix-read", "fix-fsync", "fix-log"],
   ["your-seed", "fuzz-it", "seed-144", "rolling-bug"],
 ];
-export const LESSONS = UNITS.flat();
+// The annotations let the bundler drop these lists from an embed's poster.
+export const LESSONS = /* @__PURE__ */ UNITS.flat();
 export const FINALE_ID = "finale";
 /** The optional lessons of “Go deeper”. */
 export const DEEPER = ["what-to-report", "late-prepare", "pull-the-plug", "unreadable-entry", "m13", "mid-await", "sleeping-shard", "endless-view-change"];
@@ -31,7 +32,8 @@ export const SUCCESSORS = {
   "same-length": "seed-144",
   "rolling-restart": "rolling-bug",
 };
-export const COURSE_IDS = [...LESSONS, FINALE_ID, ...DEEPER, ...CHALLENGES, ...Object.keys(SUCCESSORS)];
+const REPLACED = /* @__PURE__ */ Object.keys(SUCCESSORS);
+export const COURSE_IDS = /* @__PURE__ */ [LESSONS, FINALE_ID, DEEPER, CHALLENGES, REPLACED].flat();
 
 /** @param {{ name: string | null } | null | undefined} story @returns {boolean} whether it is any kind of lesson */
 export const isInCourse = (story) => [...LESSONS, ...DEEPER].includes(story?.name ?? "");

@@ -7,6 +7,7 @@ import { mergeLink, runOf, valueIn } from "../link.js";
 import { subjectIn } from "./marks.js";
 import { questionAt } from "./outcomes.js";
 import { isPictureCue } from "./picture-cue.js";
+import { STORY_BYTES_MAX } from "./url.js";
 
 /** @typedef {import("../types.js").Telling} Telling */
 /** @typedef {import("../types.js").StoryCard} StoryCard */
@@ -192,6 +193,14 @@ export function cardsAt(ticks, tick) {
  */
 export function paceBetween(pace, ticksSince, left) {
   return pace + Math.max(0, Math.min(ticksSince, left)) / EASE_SECONDS;
+}
+
+/**
+ * @param {string} text
+ * @returns {boolean} whether it has a Markdown heading or front matter, and so is worth loading the parser for
+ */
+export function isTitled(text) {
+  return /^[\uFEFF \t>]*(?:#\s|##|<h[12]|(?:=+|-{3,}|\+{3})[ \t]*$)/m.test(text.slice(0, STORY_BYTES_MAX));
 }
 
 /**

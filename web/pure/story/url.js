@@ -92,14 +92,6 @@ export function splitStory(text) {
 }
 
 /**
- * @param {string} text
- * @returns {boolean} whether it has a Markdown heading or front matter, and so is worth loading the parser for
- */
-export function isTitled(text) {
-  return /^[\uFEFF \t>]*(?:#\s|##|<h[12]|(?:=+|-{3,}|\+{3})[ \t]*$)/m.test(text.slice(0, STORY_BYTES_MAX));
-}
-
-/**
  * @param {Uint8Array} bytes
  * @returns {ReadableStream<BufferSource>}
  */

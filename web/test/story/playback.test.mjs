@@ -5,8 +5,7 @@ import { test } from "node:test";
 import { rootBranch } from "../../state/branches.js";
 import { Store } from "../../state/store.js";
 import { StoryPlayback } from "../../state/story/playback.js";
-import { cardInMotion, cardsAt, isOfStory, paceBetween, readingMs } from "../../pure/story/playback.js";
-import { isTitled } from "../../pure/story/url.js";
+import { cardInMotion, cardsAt, isOfStory, isTitled, paceBetween, readingMs } from "../../pure/story/playback.js";
 import { storyAfter } from "../../pure/story/topics.js";
 
 const RUN = "v=1&do=2.crash.0";

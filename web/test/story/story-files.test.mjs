@@ -3,8 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { readingMs } from "../../pure/story/playback.js";
-import { isTitled } from "../../pure/story/url.js";
+import { isTitled, readingMs } from "../../pure/story/playback.js";
 import { parseSources } from "../../pure/story/sources.js";
 import { decodeText } from "../../pure/text-encoding.js";
 import { dist } from "../../tools/server.mjs";

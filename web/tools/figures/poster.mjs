@@ -5,8 +5,8 @@ import { inflateSync } from "node:zlib";
 import { faceRule, SANS } from "../../pure/fonts.js";
 import { actsOf, mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { withAnswerIn } from "../../pure/story/alternatives.js";
-import { narrationFor } from "../../pure/story/playback.js";
-import { isTitled, STORY_BYTES_MAX, splitChallenge, splitStory } from "../../pure/story/url.js";
+import { isTitled, narrationFor } from "../../pure/story/playback.js";
+import { STORY_BYTES_MAX, splitChallenge, splitStory } from "../../pure/story/url.js";
 import { cardTicks, renderPoster } from "../../sim/poster.js";
 
 /** @typedef {import("../../pure/types.js").Telling} Telling */
