@@ -184,7 +184,8 @@ export class SelectedRun extends Panel {
   #shrinkSection(run) {
     return html`<section aria-label="Shrink">
       <p class="num" role="status" aria-busy=${Boolean(run.shrinking)}>${shrinkText(run)}</p>
-      ${strip(run, run.shrunk, true, this.#isAlone)} ${run.reproduction ? this.#reproduction(run.reproduction) : nothing}
+      ${strip(run, run.shrunk, true, this.#isAlone)}
+      ${run.reproduction ? this.#reproduction(run.reproduction) : nothing}
     </section>`;
   }
 

@@ -9,7 +9,8 @@ import { label } from "../strip/marks.js";
 /**
  * @typedef {import("../types.js").Strip} Strip
  * @typedef {{ strip: Strip, violator: number | null }} Summary violator: a replica of the violation that ends the run
- * @typedef {{ width: number, lane: number, until: number, hasKey: boolean, hasTagRows: boolean, colours: import("../strip/marks.js").Colours & { bad: string } }} Form
+ * @typedef {import("../strip/marks.js").Colours & { bad: string }} Colours
+ * @typedef {{ width: number, lane: number, until: number, hasKey: boolean, hasTagRows: boolean, colours: Colours }} Form
  */
 
 /** Right of the axis, for the violation's mark. */
@@ -43,7 +44,9 @@ export const faultCount = ({ faults, brief_faults: brief }) => faults.filter(({ 
  */
 export function drawRun({ strip, violator }, { width, lane, until, hasKey, hasTagRows, colours }, replay) {
   // The violator's halt would look like one more injected crash, and it has the violation's mark.
-  const faults = strip.faults.filter(({ by, until, replicas }) => by !== null || until !== null || !replicas.includes(violator ?? -1));
+  const faults = strip.faults.filter((fault) => {
+    return fault.by !== null || fault.until !== null || !fault.replicas.includes(violator ?? -1);
+  });
   // Outages are not what the search is about.
   const run = { strip: { ...strip, faults, outages: [], timeouts: [] }, rows: 0 };
   const tagsAbove = (/** @type {number} */ id) => (hasTagRows && id >= 0 ? tagRowsHeight(strip, id) : 0);
