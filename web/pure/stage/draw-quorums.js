@@ -36,12 +36,11 @@ export function drawQuorums(still, layout, colours, taken) {
     // The tally says the same, with its count.
     if (quorum.awaits && quorum.awaits === still.decision?.kind) continue;
     const rays = labelRays(points, layout);
-    const place = (/** @type {Box[]} */ avoided) => {
-      return bestSpot(layout, [...avoided, ...borders], labelSpots(quorum.labels, rays, reach, layout));
-    };
+    const place = (/** @type {Box[]} */ avoided) => bestSpot(layout, avoided, labelSpots(quorum.labels, rays, reach, layout));
     const rivals = quorums.flatMap((other) => (other === quorum ? [] : bandBoxes(other.members, layout)));
-    // If it can, a label stays off the other band, and off the links, where packets travel.
-    const label = place([...taken, ...lanes, ...rivals]) ?? place([...taken, ...rivals]) ?? place(taken);
+    // If it can, a label stays off the other band, the borders of panels, and the links, where packets travel.
+    const crowded = [...taken, ...borders, ...rivals];
+    const label = place([...crowded, ...lanes]) ?? place(crowded) ?? place([...taken, ...rivals]) ?? place(taken);
     if (!label) continue;
     taken.push(boxAround(label, label.width + 2, label.height + 2));
     labels += at(label, fitted(0, label.text, label.size, label.width, colour, { ...BOLD, ...halo(colours.stage, 3) }));

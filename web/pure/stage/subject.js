@@ -200,7 +200,8 @@ function quorumsOf(frame, { op, write, cells }) {
   const view = change && replicas[change.primary].view;
   // Those who ack an op of an earlier view to the new primary need not be those who stored it first.
   const isInherited = change?.is_started && commit && commit.tick > change.tick && entry?.view !== view;
-  const verb = isInherited ? "acked" : "quorum for";
+  // A bug can commit without a quorum.
+  const verb = isInherited || acks.length < sizes.replication ? "acked" : "quorum for";
   const stored = `${hasSpread ? verb : "stored"} ${text ? `“${text}”` : `op ${op}`}`;
   const ackWords = commit ? { labels: [stored] } : incomplete("acks", acks.length);
   /** @type {Quorum[]} */
