@@ -86,6 +86,11 @@ export class SelectedRun extends Panel {
     return this.hasAttribute("bare");
   }
 
+  /** Otherwise a fault's name lies on its lane. */
+  get #hasTagRows() {
+    return this.#isAlone || (isEmbed && innerHeight >= CARD_ROOMY_HEIGHT);
+  }
+
   get #selected() {
     return this.state.jobs.selected[this.#task];
   }
@@ -123,7 +128,7 @@ export class SelectedRun extends Panel {
       </div>
       ${run.text ? html`<p class=${run.hasFailed ? "bad" : "soft"}>${run.text}</p>` : nothing}
       ${run.error ? html`<p role="alert">${run.error}</p>` : nothing}
-      ${strip(run, run.whole, !hasShrink, this.#isAlone)} ${hasShrink ? this.#shrinkSection(run) : nothing}
+      ${strip(run, run.whole, !hasShrink, this.#hasTagRows)} ${hasShrink ? this.#shrinkSection(run) : nothing}
       ${estimateFor(this.state, run.link) ? probability : nothing}`;
   }
 
@@ -184,7 +189,7 @@ export class SelectedRun extends Panel {
   #shrinkSection(run) {
     return html`<section aria-label="Shrink">
       <p class="num" role="status" aria-busy=${Boolean(run.shrinking)}>${shrinkText(run)}</p>
-      ${strip(run, run.shrunk, true, this.#isAlone)}
+      ${strip(run, run.shrunk, true, this.#hasTagRows)}
       ${run.reproduction ? this.#reproduction(run.reproduction) : nothing}
     </section>`;
   }

@@ -45,7 +45,7 @@ export function drawField(outcomes, { bad, on, ink, rule, ok }, selected = -1, c
     });
   const crosses = path("failed", (x, y) => `M${x - 3.5} ${y - 3.5}l7 7m0-7l-7 7`);
   const checks = path("fixed", (x, y) => `M${x - 4} ${y}l3 3.5l5-7`);
-  const ring = tag("rect", { x: -10, y: -10, width: 20, height: 20, rx: 4, fill: "none", stroke: ink, "stroke-width": 3 });
+  const ring = tag("rect", { x: -8.5, y: -8.5, width: 17, height: 17, rx: 3, fill: "none", stroke: ink, "stroke-width": 3 });
   return (
     squares("not run", rule, 0.4) +
     squares("passed", ok, 0.28) +
