@@ -119,14 +119,14 @@ impl Members<'_> {
         let voters = running.without(select(wiped, &|id| {
             self.in_flight(id, StartView).is_empty()
         }));
-        if select(voters, &|id| self.can_lead(voters, id)).is_empty() {
+        if !voters.iter().any(|id| self.can_lead(voters, id)) {
             let most = voters.iter().map(|id| self.voters_for(voters, id).len());
             let it = it.share(most.max().unwrap_or(0), self.quorums.view_change);
             return Some(it.by(self.all).is(Kind::TooFewToElect));
         }
         // A primary can rebuild the wiped replicas.
         let (need, mut most) = (self.quorums.replication, 0);
-        for id in select(running, &|id| self.can_lead(running, id)).iter() {
+        for id in running.iter().filter(|&id| self.can_lead(running, id)) {
             let able = self.senders(
                 select(running, &|from| self.may_ever_ack(from, id)),
                 id,
@@ -161,19 +161,20 @@ impl Members<'_> {
 
     /// Whether a member is a primary, or could collect enough logs to become one.
     fn can_lead(&self, voters: ReplicaSet, id: ReplicaId) -> bool {
-        let logs = self
-            .voters_for(voters, id)
-            .union(self.in_flight(id, DoViewChange));
+        let logs = || {
+            self.voters_for(voters, id)
+                .union(self.in_flight(id, DoViewChange))
+        };
         let has_logs = match self.replica(id) {
             Some(it) if it.leads() && (it.is_durable() || it.status() == Status::Normal) => {
                 return true;
             }
             Some(it) if it.is_primary() && it.status() == Status::ViewChange => {
-                it.leads() || logs.union(it.do_view_change_senders()).len() >= it.logs_needed()
+                it.leads() || logs().union(it.do_view_change_senders()).len() >= it.logs_needed()
             }
             // It may be about to start its configuration's first view.
             None if self.newest_view.configuration() > 1 => true,
-            _ => logs.len() >= self.quorums.view_change,
+            _ => logs().len() >= self.quorums.view_change,
         };
         has_logs && self.can_change_view(id)
     }

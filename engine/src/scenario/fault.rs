@@ -204,8 +204,12 @@ impl FaultSet {
     }
 
     pub(crate) fn iter(self) -> impl Iterator<Item = FaultKind> {
-        let kinds = FaultKind::ALL.iter().copied();
-        kinds.filter(move |&kind| self.contains(kind))
+        let mut bits = self.0;
+        std::iter::from_fn(move || {
+            let lowest = *FaultKind::ALL.get(bits.trailing_zeros() as usize)?;
+            bits &= bits - 1;
+            Some(lowest)
+        })
     }
 
     pub(crate) fn impairs(self) -> bool {
