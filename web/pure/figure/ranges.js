@@ -211,8 +211,8 @@ function outcomeFor({ strip, moments }, from, tick) {
   if (open) return { tick, sentence: `${open.who ?? "Clients"} still had no reply after ${durationText(tick - open.from)}.` };
   if (longest) {
     const slowest = moments.find(({ kind, latency }) => kind === "reply" && latency === longest.ticks);
-    const whose = slowest ? `C${slowest.client}’s, at ` : "";
-    return { tick, sentence: `Replies had resumed. The longest wait was ${whose}${longest.length}.` };
+    const whose = slowest ? `, for C${slowest.client}` : "";
+    return { tick, sentence: `Replies had resumed. The highest latency was ${longest.length}${whose}.` };
   }
   const isServing = strip.replies.some(([at]) => at > from && at <= tick);
   return { tick, sentence: isServing ? "Clients got their replies, with no outage." : "No request completed in this time." };
@@ -335,7 +335,7 @@ function incidentOf(recording, faults, shown) {
     resumed,
     served: all("commit", takeover?.tick).find(({ op }) => op === reply?.op) ?? commit,
     before: faults.length > 0 && all("commit", 0, first - 1).at(-1),
-    stranded: leadUp("prepared").at(-1),
+    stranded: leadUp("prepared").findLast((it) => !isNewPrimary(it)),
     timeout,
     secondTimeout: leadUp("timeout").find(({ view }) => view === entered?.view),
     // By the time that anyone has a quorum of votes, their arrows are drawn.

@@ -41,7 +41,8 @@ export function slotsOf(story) {
   /** @param {unknown} _ @param {number} index */
   const countAt = (_, index) => {
     const subject = subjectAt(story, index + 1);
-    const implied = questionAt(story, index + 1) ? READER_SLOTS : marksAt(story, index + 1).writes.length;
+    const writes = marksAt(story, index + 1).writes.filter((word) => !LOG_VARIABLES.some((name) => name === word));
+    const implied = questionAt(story, index + 1) ? READER_SLOTS : writes.length;
     const count = subject ? subject.ops.length || implied : 0;
     const hasTable = cuedTable(story.cues, { step: "card", told: { number: index + 1 } })?.mode;
     return hasTable ? Math.min(count, TABLE_SLOTS) : count;

@@ -168,7 +168,7 @@ export function nameBundles(bundles, track, sheet) {
     const outcome = outcomeOf(arrow);
     const text = outcome ? `${name}: ${outcome}` : name;
     const { x } = pointOn(bundle.line, 0.5);
-    const reach = isRoomy ? 0 : sheet.width * REPEAT_DISTANCE;
+    const reach = isRoomy && !sheet.isEssential ? 0 : sheet.width * REPEAT_DISTANCE;
     const equals = named.filter((other) => other.text === text);
     if (equals.some((other) => other.sent === arrow.sent || Math.abs(other.x - x) < reach)) continue;
     const style = { size: sheet.fontSize, fill: colourOf(bundle, sheet), isBold: bundle.rank === RANK.selected };

@@ -57,10 +57,12 @@ function coverOf({ wait, bar, slot }) {
 const axisAt = ({ scale: { x, range }, colours }, live) => ({ x, from: range.from, until: range.to, live, colours });
 
 /** @param {Placed} placed @param {number} now @param {Sheet} sheet @returns {string[]} longest first */
-function textsOf({ wait: { labels, awaited, kind, from, until }, owner, isPartlyHidden }, now, { countsTicks }) {
+function textsOf({ wait: { labels, awaited, kind, from, until }, owner, isPartlyHidden }, now, { countsTicks, isEssential }) {
   // A timeout that has expired has its length in its first label.
   const plain = kind === "timeout" && until !== null ? labels.slice(1) : labels;
-  if (countsTicks || until === null || until > now) return plain.map((text) => owner + text);
+  // In a figure, a length that includes a hidden part would seem to disagree with the axis.
+  const hidesLength = countsTicks || (isEssential && isPartlyHidden && kind === "peers");
+  if (hidesLength || until === null || until > now) return plain.map((text) => owner + text);
   const length = durationText(until - from) + (isPartlyHidden ? " in all" : "");
   const withLength = (/** @type {string} */ text) => `${owner}${text}, ${length}`;
   // What a disk does matters more than a bare length.

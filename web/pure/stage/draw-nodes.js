@@ -49,7 +49,7 @@ export function drawReplica({ role, view, commit, lag, isInFirstView, hidesView,
       (isDown || role === "paused"
         ? pill(below, role, size, FAULT.fill, FAULT.ink)
         : lag && role === "backup"
-          ? pill(below, `${lag.ops} behind`, size, ink, stage)
+          ? pill(below, `${lag.ops} behind`, size, ink, on)
           : fitted(below, isNext ? "next primary" : role + suffix, size, captionWidth(r) - 2, role === "backup" ? soft : hue, {
               ...halo(stage),
               ...(role !== "backup" && BOLD),

@@ -76,7 +76,7 @@ test("a proposal introduces the author's word, and names the client that still w
   const settings = "seed=45&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
   const split = await record(settings, "140.cut.0c0-12_170.send.c0.fig_820.heal", 1100);
   for (const view of ["cluster", "logs", "messages"]) assert.match(toldIn(split, view).join(), /C0 sent .*“fig”/);
-  assert.match(toldIn(split, "clients").join(), /C1 got its reply.*C0 was still waiting.*longest wait was C0’s/);
+  assert.match(toldIn(split, "clients").join(), /C1 got its reply.*C0 was still waiting.*highest latency was .*, for C0/);
   assert.match(toldIn(split, "logs").join(), /healed.*R0 truncated op 10/);
   const messages = wordsOf(await split.posterOf("messages", "extras"));
   assert.match(messages, /\|C0\|.* s skipped/);
