@@ -95,6 +95,12 @@ function viewIn(query) {
   return view ?? (query.has("vary") ? "experiment" : null);
 }
 
+/** Chromium can lose the state of a history entry that was written just before a reload. */
+function isRevisit() {
+  const [load] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+  return history.state !== null || load?.type === "reload";
+}
+
 /**
  * Chooses the screen for a run that has just opened.
  * @param {import("../state/parts.js").App} app
@@ -112,7 +118,7 @@ export function showRoute({ store, audience }, query, isFromStart) {
     else audience.hide();
     store.story.setFixing(Boolean(telling?.lesson) && query.get("step") === "fix");
     showPlanted(store, query);
-    showExercise(store, query, history.state !== null);
+    showExercise(store, query, isRevisit());
     showExperiment(store, query);
     store.route.showView(viewIn(query) ?? (isFromStart && isAboutExecutor(telling, cluster) ? "executor" : "overview"));
   });
