@@ -5,8 +5,8 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
-import { test } from "node:test";
 import { dist } from "../tools/server.mjs";
+import { sized, sweep, test } from "./soak.mjs";
 
 const glue = await import(`data:text/javascript;base64,${btoa(await readFile(`${dist}sim-wasm.js`, "latin1"))}`);
 glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
@@ -64,10 +64,10 @@ function started(link) {
   return run;
 }
 
-test("no argument makes a method of a run panic", () => {
+sweep("no argument makes a method of a run panic", () => {
   const methods = Object.getOwnPropertyNames(glue.Playground.prototype).filter((name) => !/^(constructor|free|__)/.test(name));
   assert.ok(methods.includes("disk") && methods.includes("advance_until"));
-  for (const link of RUNS) {
+  for (const link of sized(RUNS.slice(0, 1), RUNS)) {
     for (const name of methods) {
       const run = started(link);
       const lists = argumentLists(run[name]);

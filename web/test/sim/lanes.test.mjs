@@ -2,7 +2,6 @@
 
 import "./node-engine.mjs";
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { drawTasks, tasksPicture } from "../../pure/executor/draw.js";
 import { lanesOf } from "../../pure/executor/lanes.js";
 import { pageAround } from "../../pure/executor/layout.js";
@@ -11,8 +10,9 @@ import { readTasks, windowAround } from "../../pure/executor/trace.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { Engine } from "../../sim/engine.js";
 import { inspect } from "../stage/covered.mjs";
+import { sized, sweep, test } from "../soak.mjs";
 
-const [FIRST, LAST] = process.argv[2]?.split("..").map(Number) ?? [1, 100];
+const [FIRST, LAST] = process.argv[2]?.split("..").map(Number) ?? [1, sized(15, 100)];
 const SIZES = [
   { width: 1380, height: 250 },
   { width: 700, height: 700 },
@@ -116,7 +116,7 @@ function assertHandled(sim, ticks, context) {
   }
 }
 
-test("in random runs, every poll, inbox message and await matches the trace, and no labels overlap", async (t) => {
+sweep("in random runs, every poll, inbox message and await matches the trace, and no labels overlap", async (t) => {
   const totals = { poll: 0, arrival: 0, await: 0 };
   for (let seed = FIRST; seed <= LAST; seed += 1) {
     const { link, tick } = randomRun(seed);

@@ -2,7 +2,6 @@
 
 import "../sim/node-engine.mjs";
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { TICKS } from "../../pure/bugs/ladder.js";
 import { mergeLink } from "../../pure/link.js";
 import { harmOf, QUICKLY_FOUND, rulesOf } from "../../pure/story/consequences.js";
@@ -15,6 +14,7 @@ import { playAhead, StoryLookahead } from "../../state/story/lookahead.js";
 import { dist } from "../../tools/server.mjs";
 import { excerptsOf } from "../../tools/site/excerpts.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
+import { sized, sweep, test } from "../soak.mjs";
 
 const stories = (await builtInStories(dist)).filter(({ alternatives }) => alternatives);
 const twoLogs = stories.find(({ name }) => name === "two-logs");
@@ -138,9 +138,9 @@ for (const [name, expected] of Object.entries(KNOWLEDGE)) {
   });
 }
 
-test("the search that a wrong answer offers finds its bug within 100 seeds", async () => {
+sweep("the search that a wrong answer offers finds its bug within 100 seeds", async () => {
   const engine = await Engine.make();
-  for (const rule of QUICKLY_FOUND) {
+  for (const rule of sized(["M17"], QUICKLY_FOUND)) {
     const seeds = { first: 1, last: 100, step: 1, ticks: TICKS, isAll: true, isSingle: true };
     const advance = engine.errand({ kind: "sweep", run: `v=1&mutations=${rule}`, ...seeds });
     const found = [];

@@ -2,7 +2,6 @@
 
 import "../sim/node-engine.mjs";
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { layOutMessages, messagesPicture } from "../../pure/messages/draw.js";
 import { episodesOf } from "../../pure/messages/episodes.js";
 import { readMessages } from "../../pure/messages/read.js";
@@ -11,6 +10,7 @@ import { PALETTES } from "../../pure/stage/palette.js";
 import { startRun } from "../../sim/replay.js";
 import { inspect } from "../stage/covered.mjs";
 import { randomOf } from "../truth/generate.mjs";
+import { sized, sweep, test } from "../soak.mjs";
 
 const FAILOVER = "seed=4&act=200.crash.0";
 const WIDE = { width: 1400, height: 260, colours: PALETTES.light };
@@ -244,9 +244,10 @@ function randomRun(random, seed) {
   return { link, from: pick([1, 55, 125, 135, 185, 260]), size: pick(SIZES), capacity: pick([pageCapacity, fullCapacity]) };
 }
 
-test("in random runs, every arrow, wait and decision matches the trace, and no label is covered", async (context) => {
+sweep("in random runs, every arrow, wait and decision matches the trace, and no label is covered", async (context) => {
   const seen = { arrows: 0, decisions: 0, disks: 0, waits: 0, labels: 0 };
-  for (let seed = 1; seed <= 100; seed += 1) {
+  const seeds = sized(25, 100);
+  for (let seed = 1; seed <= seeds; seed += 1) {
     const random = randomOf(seed);
     const { link, from, size, capacity } = randomRun(random, seed);
     const form = { width: size[0], height: size[1] };
@@ -275,7 +276,7 @@ test("in random runs, every arrow, wait and decision matches the trace, and no l
   }
   context.diagnostic(JSON.stringify(seen));
   assert.ok(
-    Object.values(seen).every((count) => count > 300),
+    Object.values(seen).every((count) => count > 3 * seeds),
     JSON.stringify(seen),
   );
 });
