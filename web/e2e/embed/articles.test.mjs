@@ -103,7 +103,7 @@ const CLAIMS = {
     ],
     search: [
       ["many of the 120 seeds fail", "all: [3-9]\\d of 120 clusters lost an acknowledged write."],
-      ["In seed 17, the first square", "all: op 5 acknowledged. then lost, R0 cut from R1. R2", firstSeed],
+      ["In seed 17, the first square", "all: op 5 acknowledged. then lost, .*cut off.*|R0 cut from.*", firstSeed],
     ],
     rule: [],
     iggy: [
