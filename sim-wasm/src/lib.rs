@@ -484,7 +484,6 @@ pub fn read_link(text: &str) -> Result<JsValue, JsError> {
         clients: run.cluster.clients,
         partitions: run.cluster.partitions,
         story: run.story.name(),
-        written_rules: run.written_rules(),
         acts: engine::scenario::write_acts(&run.acts),
         settings: encode(&Run {
             epoch: engine::scenario::EPOCH,

@@ -1918,7 +1918,6 @@ export type ParsedLink = {
   start: string,
   /** The run without any script. It spells out the settings that a story implies. */
   settings: string,
-  written_rules?: Array<WrittenRule>,
 };
 
 export type ParsedRule = {

@@ -76,7 +76,7 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   return posterOf(
     drawn.flatMap((panes) => panes(subject)),
     moment.step ?? null,
-    { ...form, rules: writtenLabel(glue.read_link(link)) },
+    { ...form, rules: writtenLabel(withRun(glue, link, 0, (run) => run.frame())) },
   );
 }
 

@@ -216,8 +216,6 @@ pub struct ParsedLink {
     pub start: String,
     /// The run without any script. It spells out the settings that a story implies.
     pub settings: String,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub written_rules: Vec<rules::WrittenRule>,
 }
 
 /// What a challenge asks for and allows.

@@ -66,7 +66,7 @@ test("posters and images quote a rule as text", () => {
 test("every way to fuzz a run keeps its written rule", () => {
   for (const mode of Object.keys(FAULT_MODES)) {
     const run = fuzzedRun(`${RUN}&story=a1`, { replicas: 3, clients: 1, mutations: [] }, mode);
-    assert.equal(writtenLabel(glue.read_link(run)), "Written commit rule: 1 < acks", mode);
+    assert.equal(writtenLabel(new glue.Playground(run).frame()), "Written commit rule: 1 < acks", mode);
   }
   assert.ok(sweepCommand([], 1, 1, RUN).endsWith(` --set ${KEY}`));
 });
