@@ -20,7 +20,7 @@ import { marksInText } from "../story/prose-marks.js";
  * @property {boolean} togglesReplicas whether a press crashes or restarts one, instead of opening its card
  * @property {boolean} loops
  * @property {boolean} hidesNames of messages
- * @property {boolean} hidesSessions whether totals leave out registrations and expected errors
+ * @property {boolean} hidesSessions whether totals leave out registrations
  * @property {boolean} hidesDetails whether a replica's card has only its title and actions
  * @property {boolean} countsTicks whether Messages has an axis of ticks instead of seconds
  * @property {boolean} hasSteps whether it rests on the cards of its story, instead of playing a range

@@ -40,7 +40,7 @@ export function overviewPicture(overview, form, hidesSessions = false) {
   const { colours } = form;
   const lines = overview.runs.flatMap(({ strip: { headline }, name }) => {
     const writes = `${name ? `${name}: ` : ""}${headline.acknowledged}, ${headline.lost}`;
-    const others = otherRepliesText(hidesSessions ? { ...headline, registrations: "", refusals: "" } : headline);
+    const others = otherRepliesText(hidesSessions ? { ...headline, registrations: "" } : headline);
     // The width alone decides, so that the lanes do not move as the totals grow.
     const texts = form.width < 520 ? [writes, others] : [[writes, others].filter(Boolean).join(", ")];
     return texts.map((text) => ({ text, fill: headline.is_harmed ? colours.bad : colours.ink }));
