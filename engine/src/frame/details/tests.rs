@@ -337,8 +337,23 @@ fn check_fields(card: &Details, frame: &Frame) -> usize {
 
 #[test]
 fn ci_a_message_has_the_fields_that_were_sent() {
+    check_sent_fields(50);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_a_message_has_the_fields_that_were_sent() {
+    check_sent_fields(300);
+}
+
+/// Goes on past `seeds_min` until enough types of message have been seen.
+fn check_sent_fields(seeds_min: u64) {
+    const TYPES_MIN: usize = 18;
     let mut types = BTreeSet::new();
     for seed in 1..=300 {
+        if seed > seeds_min && types.len() >= TYPES_MIN {
+            break;
+        }
         let link = format!(
             "seed={seed}&faults=swarm&act=100.crash.0_{}.wipe.0_400.restart.0",
             300 + 100 * (seed % 3)
@@ -364,5 +379,5 @@ fn ci_a_message_has_the_fields_that_were_sent() {
         assert_eq!(sim.hash(), hash);
         types.append(&mut seen);
     }
-    assert!(types.len() >= 18, "{types:?}");
+    assert!(types.len() >= TYPES_MIN, "{types:?}");
 }

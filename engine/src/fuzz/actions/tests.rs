@@ -26,12 +26,22 @@ fn fuzzed(strategy: Strategy, run: Run) -> FuzzRun {
 
 #[test]
 fn fuzzed_runs_within_the_fault_model_converge() {
+    check_convergence(5);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_fuzzed_runs_within_the_fault_model_converge() {
+    check_convergence(20);
+}
+
+fn check_convergence(staged_seeds: u64) {
     // The fuzzer may stop the workload before any client has a reply.
     let mut vacuous = Vec::new();
     for (strategy, seeds) in [
-        (Strategy::Random, 100),
-        (Strategy::ViewChange, 20),
-        (Strategy::Recovery, 20),
+        (Strategy::Random, 5 * staged_seeds),
+        (Strategy::ViewChange, staged_seeds),
+        (Strategy::Recovery, staged_seeds),
     ] {
         for seed in 1..=seeds {
             let run = fuzzed(strategy, strategy.initial_run(seed));

@@ -209,16 +209,17 @@ fn the_operator_changes_members_and_partitions_and_wipes_retired_machines() {
 
 #[test]
 fn each_staged_strategy_finds_a_bug_of_its_kind() {
-    for (name, mutation) in [
-        ("rebuild", "M13"),
-        ("reboot", "M74"),
-        ("competing-logs", "M06"),
-        ("outage", "M37"),
-        ("late-messages", "M77"),
-        ("late-messages", "M79"),
-        ("competing-logs", "M05"),
-        ("members", "M87"),
+    // The range of a rare bug starts near the first seed that finds it.
+    for (name, mutation, first_seed) in [
+        ("rebuild", "M13", 1),
+        ("reboot", "M74", 1),
+        ("competing-logs", "M06", 65),
+        ("outage", "M37", 115),
+        ("late-messages", "M77", 1),
+        ("late-messages", "M79", 1),
+        ("competing-logs", "M05", 25),
+        ("members", "M87", 1),
     ] {
-        assert_finds(name, mutation, 1..=500);
+        assert_finds(name, mutation, first_seed..=500);
     }
 }

@@ -91,10 +91,20 @@ fn soak_right_rules_pass_all_their_seeds() {
 }
 
 #[test]
-fn ci_three_right_rules_pass_a_thousand_seeds_together() {
-    let outcome = check(&decode(&format!("v=1&{RIGHT}")).unwrap(), None, None);
+fn three_right_rules_pass_together() {
+    check_right_rules(Some(50), " 50 random seeds");
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_three_right_rules_pass_a_thousand_seeds_together() {
+    check_right_rules(None, "000 random seeds");
+}
+
+fn check_right_rules(seeds: Option<u32>, tried: &str) {
+    let outcome = check(&decode(&format!("v=1&{RIGHT}")).unwrap(), None, seeds);
     assert!(
-        matches!(&outcome, RuleOutcome::Passed { summary, .. } if summary.contains("000 random seeds")),
+        matches!(&outcome, RuleOutcome::Passed { summary, .. } if summary.contains(tried)),
         "{outcome:?}"
     );
 }

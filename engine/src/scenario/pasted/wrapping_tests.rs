@@ -20,7 +20,18 @@ fn generated_urls() -> Vec<String> {
 
 #[test]
 fn ci_generated_url_survives_a_line_break_at_any_position() {
-    for link in generated_urls() {
+    check_line_breaks(10);
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_every_generated_url_survives_a_line_break_at_any_position() {
+    check_line_breaks(1);
+}
+
+fn check_line_breaks(stride: usize) {
+    // The last URL has the most kinds of parameter, so every stride starts there.
+    for link in generated_urls().into_iter().rev().step_by(stride) {
         let expected = decode(&link).unwrap();
         for index in 1..link.len() {
             let (before, behind) = link.split_at(index);

@@ -222,7 +222,8 @@ fn successive_disk_wipes_lose_no_acknowledged_op() {
 }
 
 #[test]
-fn ci_successive_disk_wipes_lose_no_acknowledged_op() {
+#[ignore = "soak"]
+fn soak_successive_disk_wipes_lose_no_acknowledged_op() {
     check_wipes(SEEDS);
 }
 

@@ -33,18 +33,23 @@ fn the_backup_of_two_members_may_be_wiped_once_they_serve() {
 
 #[test]
 fn ci_a_fault_that_the_new_members_cannot_survive_is_allowed_until_it_is_fatal() {
-    for (new, faults) in [
-        ("3", "crash.3 wipe.3"),
-        ("234", "crash.3 wipe.3 crash.4 wipe.4"),
-        ("123", "crash.3 wipe.3 crash.1 wipe.1"),
-    ] {
-        // While a report or a superblock write is in flight, chance decides.
-        let (refused, needless) = refusals("members=012", new, faults);
-        assert!(
-            refused > 0 && needless <= 3,
-            "{faults} for {new}: {needless} of {refused}"
-        );
-    }
+    assert_refused_once_fatal("123", "crash.3 wipe.3 crash.1 wipe.1");
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_a_fault_that_other_new_members_cannot_survive_is_allowed_until_it_is_fatal() {
+    assert_refused_once_fatal("3", "crash.3 wipe.3");
+    assert_refused_once_fatal("234", "crash.3 wipe.3 crash.4 wipe.4");
+}
+
+fn assert_refused_once_fatal(new: &str, faults: &str) {
+    // While a report or a superblock write is in flight, chance decides.
+    let (refused, needless) = refusals("members=012", new, faults);
+    assert!(
+        refused > 0 && needless <= 3,
+        "{faults} for {new}: {needless} of {refused}"
+    );
 }
 
 #[test]
