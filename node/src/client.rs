@@ -43,6 +43,8 @@ type Received = (ReplicaId, Result<Record>);
 
 /// A client of the first topic partition.
 pub(crate) struct RemoteClient {
+    cluster: u64,
+    addresses: Vec<Address>,
     codec: Codec,
     links: Vec<Link>,
     inbox: mpsc::Receiver<Received>,
@@ -105,6 +107,8 @@ impl RemoteClient {
             Link::dial(address, endpoint)
         };
         Ok(Self {
+            cluster,
+            addresses: addresses.to_vec(),
             codec,
             links: (0..).zip(addresses.iter().cloned()).map(dial).collect(),
             inbox,
@@ -118,6 +122,14 @@ impl RemoteClient {
             started: Instant::now(),
             settings: None,
         })
+    }
+
+    /// Starts again with new connections, so that no reply to an earlier request can arrive.
+    pub(crate) fn reconnect(&mut self) -> Result<()> {
+        let settings = self.settings.take();
+        *self = Self::connect(self.cluster, &self.addresses)?;
+        self.settings = settings;
+        Ok(())
     }
 
     fn now(&self) -> Tick {

@@ -163,8 +163,8 @@ impl Operator {
         Ok(())
     }
 
-    /// Polls, and fails unless this is still the latest command. A poll that takes too long was suspended. Its replies may
-    /// be stale, and the machines may since have obeyed a later command and forgotten it in a restart.
+    /// Polls, and fails unless this is still the latest command. A poll that takes too long was suspended. Any unread
+    /// reply may be stale, and the machines may since have obeyed a later command and forgotten it in a restart.
     async fn poll_for_ticket(&mut self) -> Result<()> {
         let mut resumed: Option<Instant> = None;
         loop {
@@ -177,6 +177,7 @@ impl Operator {
             let before = std::mem::replace(&mut self.polled, SystemTime::now());
             if before.elapsed().unwrap_or_default() > SUSPENSION {
                 resumed.get_or_insert_with(Instant::now);
+                self.client.reconnect()?;
             } else if resumed.is_none() || self.survey().in_group(GROUP_METADATA).next().is_some() {
                 return Ok(());
             }

@@ -149,12 +149,20 @@ fn a_suspended_command_stays_superseded_after_every_machine_has_restarted() {
         let mut earlier = nodes.spawn_client("members 02", "earlier");
         nodes.wait_for_text("earlier", "R2");
         let pid = Pid::from_child(&earlier.0);
-        kill_process(pid, Signal::STOP).unwrap();
+        // R0 replies to some polls only once the command is suspended, so the command reads stale replies later.
+        let r0 = Pid::from_child(&nodes.running[0].as_ref().unwrap().0);
+        for (pid, signal) in [(r0, Signal::STOP), (pid, Signal::STOP), (r0, Signal::CONT)] {
+            kill_process(pid, signal).unwrap();
+            std::thread::sleep(std::time::Duration::from_millis(450));
+        }
         nodes.client(&format!("members {member}"));
         (0..3).for_each(|id| nodes.kill(id));
-        (0..3).for_each(|id| nodes.start(id));
+        (1..3).for_each(|id| nodes.start(id));
         std::thread::sleep(std::time::Duration::from_secs(1));
         kill_process(pid, Signal::CONT).unwrap();
+        // Until R0 is back, no fresh reply replaces its stale ones.
+        std::thread::sleep(std::time::Duration::from_millis(450));
+        nodes.start(0);
         assert_eq!(earlier.0.wait().unwrap().code(), Some(1));
         nodes.wait_for_text("earlier", "superseded this one");
         nodes.wait_for_configuration(member, configuration);
