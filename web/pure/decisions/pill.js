@@ -26,6 +26,8 @@ const WIDTH_MIN = 160;
 const GAPS = [8, 14, 22, 32, 44, 58, 76, 100, 130, 170, 220];
 /** In radians, from the upper right outwards. */
 const ANGLES = /* @__PURE__ */ Array.from({ length: 32 }, (_, index) => ((-1) ** index * Math.ceil(index / 2) - 4) * (Math.PI / 16));
+/** From the middle of a wall. */
+const WALL_MARGIN = 16;
 /** What each flaw of a place is worth, in pixels of distance. */
 const COSTS = { onLink: 40, onBusyLink: 160, nearOther: 50, beyondWall: 120, smallerShape: 18, thirdLine: 80 };
 
@@ -76,11 +78,13 @@ export function placePill(pill, still, layout, taken) {
   const links = linkBoxes(still, layout);
   // A focused card draws its own arrows, which are taken. Elsewhere, a message can be anywhere on a link.
   const onLink = still.focus ? COSTS.onLink : COSTS.onBusyLink;
-  /** @param {Box} box @param {Point} spot */
-  const penaltyOf = (box, { x }) =>
+  /** @param {number} wall @param {Box} box */
+  const isAtOrBeyond = (wall, { left, right }) => (wall < centre.x ? left - wall : wall - right) < WALL_MARGIN;
+  /** @param {Box} box */
+  const penaltyOf = (box) =>
     onLink * Number(!isFree(layout, links, box)) +
     COSTS.nearOther * Number(others.some((other) => gapBetween(box, other) < gapBetween(box, centre))) +
-    COSTS.beyondWall * Number(layout.walls.some((wall) => (wall - x) * (wall - centre.x) < 0));
+    COSTS.beyondWall * Number(layout.walls.some((wall) => isAtOrBeyond(wall, box)));
   const best = bestSpot(layout, taken, spotsOf(shapesOf(pill, layout), centre, layout), penaltyOf);
   return best && { ...best.shape, x: best.x, y: best.y };
 }

@@ -163,7 +163,8 @@ function tileOf(cell, op, name, rivals) {
   if (!cell.isDamaged && (cell.state === "" || cell.state === "header")) return { word: `no ${name}`, status };
   if (rivals.length === 0 || !cell.request || cell.request.text) return { word: tileWord(cell, op), status };
   const isRetry = rivals.every(({ request }) => !request || request.client === cell.request?.client);
-  return { word: `${tileWord(cell, op)} (${isRetry ? `view ${shortViewText(cell.view ?? 0)}` : `C${cell.request.client}`})`, status };
+  const mark = isRetry ? `v${shortViewText(cell.view ?? 0)}` : `C${cell.request.client}`;
+  return { word: `${tileWord(cell, op)} (${mark})`, status };
 }
 
 /** @param {Cell} cell @param {number} op 0 for a request */
@@ -202,7 +203,7 @@ function quorumsOf(frame, { op, write, cells }) {
   const isInherited = change?.is_started && commit && commit.tick > change.tick && entry?.view !== view;
   // A bug can commit without a quorum.
   const verb = isInherited || acks.length < sizes.replication ? "acked" : "quorum for";
-  const stored = `${hasSpread ? verb : "stored"} ${text ? `“${text}”` : `op ${op}`}`;
+  const stored = `${hasSpread || !text ? verb : "stored"} ${text ? `“${text}”` : `op ${op}`}`;
   const ackWords = commit ? { labels: [stored] } : incomplete("acks", acks.length);
   /** @type {Quorum[]} */
   const quorums = [{ members: acks, hue: entry?.hue ?? 0, ...ackWords }];
