@@ -132,7 +132,7 @@ test("from the front page, eight actions and some sentences make a stepped figur
   await person.button("Clog").click();
   await page.getByRole("button", { name: /^Link/ }).first().press("Enter");
   await openTab();
-  await page.getByPlaceholder("R0–R1 clogged.").first().waitFor();
+  await page.getByPlaceholder("A clog held back messages between R0 and R1.").first().waitFor();
   const strip = page.locator("vsr-range-strip");
   const { width } = await strip.boundingBox();
   await strip.dragTo(strip, { sourcePosition: { x: 10, y: 50 }, targetPosition: { x: width / 3, y: 50 } });
@@ -160,14 +160,15 @@ test("from the front page, eight actions and some sentences make a stepped figur
     (await fields.all()).some((_, index) => posterAt(index) === saved),
     "the npm command draws the same poster",
   );
-  assert.match(saved, /\d queued/);
+  assert.match(saved, />(clogged|\d+ queued)/);
 
   assert.match(code, /highlight="R1"/);
   const { embed, close } = await host.post(code, CALM);
   await embed.getByText(sentences[0]).waitFor();
-  await embed.getByText(/\d queued/).waitFor();
+  const clogLabel = embed.getByText(/^(clogged|\d+ queued)/);
+  await clogLabel.waitFor();
   await embed.getByRole("slider").press("End");
   await embed.getByText(sentences[1]).waitFor();
-  await embed.getByText(/\d queued/).waitFor({ state: "detached" });
+  await clogLabel.waitFor({ state: "detached" });
   await Promise.all([close(), person.close()]);
 });

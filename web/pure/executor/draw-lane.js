@@ -152,7 +152,7 @@ function hueAt(replica, place, { model, colours }) {
 }
 
 /** @param {Bar} bar @param {string} hue @param {Colours} colours @param {number} rx @param {number} outline */
-function tinted(bar, hue, colours, rx, outline) {
+export function tinted(bar, hue, colours, rx, outline) {
   const tint = { rx, fill: hue, "fill-opacity": 0.12, stroke: hue, "stroke-width": outline };
   return box(bar, { rx, fill: colours.sheet }) + box(bar, tint);
 }

@@ -72,8 +72,10 @@ export function drawTasks(runs, form) {
   const focus = shapes.find(({ mark }) => !mark.items && scene.model.places[mark.at].entry === scene.selected);
   const lanes = parts.map(({ markup }) => markup).join("");
   const playhead = focus ? drawPlayhead(focus, bottom, colours) : "";
+  const hasEnvelope = parts.some((part) => part.shapes.some(({ mark, name }) => mark.items && !name));
+  const key = drawKey(bottom + KEY_HEIGHT - 7, hasEnvelope, scene);
   return {
-    markup: drawColumns(columns, detailed, bottom, scene) + playhead + lanes + drawKey(bottom + KEY_HEIGHT - 7, scene),
+    markup: drawColumns(columns, detailed, bottom, scene) + playhead + lanes + key,
     height: bottom + KEY_HEIGHT,
     // The timeline's playhead would strike through the words of other polls.
     bottom: focus ? 0 : bottom,
@@ -159,8 +161,8 @@ function drawDown(down, y, scene) {
   return faultBox("down", bar, colours) + (fit ? label(left + 5, y, fit.text, size - 1, FAULT.fill, BOLD) : "");
 }
 
-/** @param {number} y @param {Scene} scene */
-function drawKey(y, { colours, right }) {
+/** @param {number} y @param {boolean} hasEnvelope @param {Scene} scene */
+function drawKey(y, hasEnvelope, { colours, right }) {
   const size = 11.5;
   /** @type {(isReady: boolean) => (x: number) => string} */
   const state = (isReady) => (x) => stateLine(x, x + 14, y, isReady, colours);
@@ -174,8 +176,8 @@ function drawKey(y, { colours, right }) {
     },
     { short: "ready", draw: state(true) },
     { short: "asleep", draw: state(false) },
-    { long: "enters the inbox", short: "inbox", draw: (x) => envelopeMark(x, y, colours) },
   ];
+  if (hasEnvelope) entries.push({ long: "enters the inbox", short: "inbox", draw: (x) => envelopeMark(x, y, colours) });
   let [markup, x] = ["", 0];
   for (const { short, long = short, draw } of entries) {
     const words = right < 680 ? short : long;

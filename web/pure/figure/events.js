@@ -3,6 +3,7 @@
 import { changesBetween } from "../editor/captions.js";
 import { capitalised, durationText, listText } from "../format.js";
 import { nodeLabel } from "../stage/sides.js";
+import { mergedFaults } from "../strip/bands.js";
 import { viewText } from "../views.js";
 
 /**
@@ -42,22 +43,29 @@ const SENTENCES = {
 };
 export const MOMENT_KINDS = /** @type {MomentKind[]} */ (Object.keys(SENTENCES));
 
-/** @param {StripFault} fault a one-way partition */
+/** @param {StripFault} fault of links */
 function blockedText({ links }) {
   const ends = (/** @type {0 | 1} */ end) => listText([...new Set(links.map((link) => nodeLabel(link[end])))]);
-  return `messages from ${ends(0)} to ${ends(1)}`;
+  const isTwoWay = links.some(([from, to]) => from === links[0][1] && to === links[0][0]);
+  return isTwoWay ? `messages between ${ends(0)}` : `messages from ${ends(0)} to ${ends(1)}`;
 }
 
 /** @param {StripFault} fault */
 function beginningText(fault) {
-  const { icon, label, verb, replicas } = fault;
+  const { icon, kind, label, verb, replicas } = fault;
   if (icon === "partition") return `The network split: ${label}.`;
   if (icon === "one-way") return `A one-way partition blocked ${blockedText(fault)}.`;
+  if (kind === "clog") return `A clog held back ${blockedText(fault)}.`;
+  if (kind === "slow-disk") return `R${replicas[0]}’s disk became slow.`;
+  if (kind === "hung-disk") return `R${replicas[0]}’s disk hung.`;
+  if (icon === "pause") return `R${replicas[0]} was paused.`;
   return verb === "kill" ? `R${replicas[0]} was killed.` : `${capitalised(label)}.`;
 }
 
 /** @param {StripFault} fault */
-function endText({ icon, label, replicas }) {
+function endText({ icon, kind, label, replicas }) {
+  if (kind === "clog") return "The clog cleared";
+  if (kind === "slow-disk" || kind === "hung-disk") return `R${replicas[0]}’s disk recovered`;
   if (icon === "partition" || icon === "one-way") return "The partition healed";
   if (icon === "down") return `R${replicas[0]} restarted`;
   return icon === "pause" ? `R${replicas[0]} resumed` : `The fault (${label}) ended`;
@@ -65,10 +73,10 @@ function endText({ icon, label, replicas }) {
 
 /** @param {StripFault} fault @returns {string} a sentence for a step that shows the fault, but not its beginning */
 export function lastingText(fault) {
-  const { icon, label, replicas } = fault;
+  const { icon, kind, label, replicas } = fault;
   if (icon === "partition") return `The network was split: ${label}.`;
   if (icon === "down") return `R${replicas[0]} was down.`;
-  return icon === "pause" ? `R${replicas[0]} was paused.` : beginningText(fault);
+  return kind === "slow-disk" ? `R${replicas[0]}’s disk was slow.` : beginningText(fault);
 }
 
 /** @type {WeakMap<Recording, RunEvent[]>} */
@@ -87,7 +95,7 @@ function* listEvents({ samples, strip, moments }) {
     const harm = changesBetween(samples[index].summary, summary).find(({ kind }) => kind === "lost" || kind === "violation");
     if (harm) yield { tick, kind: "violation", sentence: `${harm.title}.` };
   }
-  for (const span of strip.faults) {
+  for (const span of mergedFaults(strip.faults)) {
     const { id: fault, from, until } = span;
     yield { tick: from, kind: "fault", fault, sentence: beginningText(span) };
     if (until === null || until === from) continue;

@@ -1,7 +1,7 @@
 /** What the pictures of figures share: their size and colours, and the range of Overview. */
 
 /** @typedef {{ width: number, height: number, colours: import("../strip/marks.js").Colours }} Form */
-/** @typedef {{ from: number, to: number }} Range in ticks */
+/** @typedef {{ from: number, to: number, isOnePage?: boolean }} Range in ticks. isOnePage: Tasks follows one write */
 
 /** The least length of a strip without an end. */
 const OPEN_TICKS = 1000;

@@ -1,6 +1,8 @@
 /** What Share proposes for each view of a figure: its steps, its axis, its text alternative and its poster's step. */
 
+import { WRITE_TICKS_MAX } from "../executor/essentials.js";
 import { durationText, listText } from "../format.js";
+import { mergedFaults } from "../strip/bands.js";
 import { viewText } from "../views.js";
 import { eventsOf, lastingText, MOMENT_KINDS, quoted } from "./events.js";
 
@@ -21,11 +23,10 @@ import { eventsOf, lastingText, MOMENT_KINDS, quoted } from "./events.js";
  * @typedef {{ tick: number, sentence: string } | undefined | false} Beat
  */
 
-const TICKS = { before: 5, after: 30, open: 1000, baseline: 200, catchUp: 300, visible: 50, second: 100 };
+const TICKS = { leadIn: 2, before: 5, after: 30, open: 1000, baseline: 200, catchUp: 300, visible: 50, second: 100 };
 /** Each gives the crash grid about five rows. */
 const FSYNCS_MAX = 5;
 const FAULTS_MAX = 3;
-const WRITES_TRIED = 8;
 const SENTENCE_MAX = 160;
 
 /** @satisfies {Record<string, (focus: Focus) => Beat[]>} */
@@ -42,19 +43,26 @@ const PLOTS = {
     return [...opening, it.prepared, it.commit, stalled, ...it.ends, caughtUp];
   },
   logs({ incident: it, caughtUp, stalled }) {
-    const middle = it.takeover ? [it.stranded, it.crowned] : [!it.healed && it.prepared];
+    const middle = it.takeover ? [it.stranded, it.crowned] : [!it.healed && it.prepared, it.blocked];
     // The logs do not show whose acks were counted.
     const [before, commit] = [it.before, it.resumed ?? it.commit].map((event) => {
       return event && { ...event, sentence: `The primary R${event.replica} committed op ${event.op}.` };
     });
     const opening = [it.harm, ...it.faults, it.quorumLost, before, ...it.sent];
-    return [...opening, ...middle, stalled, commit, ...it.ends, it.truncation, !it.resumed && caughtUp];
+    const ends = it.ends.map((end) => {
+      const isResume = it.spans.some(({ id, icon }) => id === end.fault && icon === "pause");
+      return isResume ? { ...end, sentence: `${end.sentence} It handled the messages that had queued up.` } : end;
+    });
+    return [...opening, ...middle, stalled, commit, ...ends, it.truncation, !it.resumed && caughtUp];
   },
   clients({ incident: it, recording, stalled }) {
     const last = Math.max(it.start, it.reply?.tick ?? 0, it.ends.at(-1)?.tick ?? 0);
     // A chart's last column would otherwise count only part of a second.
     const to = Math.floor(Math.min(recording.axis.to, last + TICKS.baseline + TICKS.visible) / TICKS.second) * TICKS.second;
-    const reply = (it.takeover || it.resumed || it.faults.length === 0) && it.reply;
+    const first = (it.takeover || it.resumed || it.faults.length === 0) && it.reply;
+    // The chart shows no ops, and rounds the length of an outage.
+    const outage = first && recording.strip.outages.find(({ ticks }) => ticks === first.latency);
+    const reply = outage ? { ...first, sentence: `C${first.client} got its reply after ${outage.length}.` } : first;
     const beats = inOrder([...it.faults, it.quorumLost, stalled, it.crowned, ...it.ends, reply]);
     const shown = beats.map((beat, index) => ({ ...beat, tick: visibleAt(beats.slice(index), to - 1) }));
     const replyStep = reply && shown[beats.indexOf(reply)];
@@ -74,20 +82,26 @@ const PLOTS = {
       const middle = [stall, preceded([stalled && it.secondTimeout, ...ends], merge)];
       return [preceded(causes, voted), ...middle, it.announced, served];
     }
-    const blockedUntil = it.resumed && it.healed ? it.healed.tick - 1 : it.start;
-    const prepared = it.prepared && { ...it.prepared, tick: Math.max(blockedUntil, it.prepared.tick) };
+    const prepared = it.prepared && { ...it.prepared, tick: it.blocked ? it.blocked.tick : it.prepared.tick };
     const opening = preceded([...lastingAt(it, prepared?.tick), it.quorumLost], prepared);
-    const ends = it.ends.filter(({ tick }) => tick > (prepared?.tick ?? 0) && tick <= (it.replicated?.tick ?? 0));
-    return [opening, preceded(ends, it.replicated), it.commit, it.reply];
+    const ends = it.ends.filter(({ tick }) => tick > (prepared?.tick ?? 0) && tick <= (it.counted?.tick ?? 0));
+    return [opening, preceded(ends, it.counted), it.commit, it.reply];
   },
   executor({ incident: it }) {
-    if (!it.quietWrite) return [it.votes, it.merge, it.takeover];
-    const { prepared, stored, synced } = it.quietWrite;
-    const takeover = it.takeover && { ...it.takeover, sentence: `R${it.takeover.replica} had won the view change.` };
-    const lasting = lastingAt(it, prepared.tick);
-    const ends = it.ends.filter(({ tick }) => tick <= prepared.tick);
-    const faults = ends.length === 0 ? [...lasting, it.quorumLost] : [...lasting, ...ends];
-    return [preceded([...faults, takeover], prepared), stored, synced];
+    const { prepared, commit, synced, acked } = it;
+    if (!prepared) return [it.votes, it.merge, it.takeover];
+    const { op, replica, tick } = prepared;
+    const pump = it.takeover ? `The pump of the new primary, R${replica},` : `R${replica}’s pump`;
+    const opening = { tick, sentence: `${pump} added a request as op ${op}, and spawned an append task.` };
+    const stored = `R${replica}’s append task wrote and fsynced op ${op}, and then its header.`;
+    const own = synced && { tick: synced.tick, sentence: `${stored} The pump counted that as R${replica}’s own ack.` };
+    const beats = [preceded([...lastingAt(it, tick), it.quorumLost], opening), own];
+    if (!commit || commit.replica !== replica || commit.tick > tick + WRITE_TICKS_MAX) return beats;
+    const ends = it.ends.filter((end) => end.tick > tick && end.tick <= (acked?.tick ?? 0));
+    const early = synced ? "" : " before its own fsync";
+    const quorum = `R${replica}’s pump had acks from ${namesOf(commit.others ?? [])}, a quorum`;
+    const committed = { tick: commit.tick, sentence: `${quorum}, and committed op ${op}${early}.` };
+    return [...beats, preceded(ends, acked), committed];
   },
   crashes({ write, incident }) {
     const from = write[0]?.tick ?? incident.start;
@@ -99,6 +113,9 @@ const PLOTS = {
     return [from, to].map((tick) => ({ tick, sentence: "" }));
   },
 };
+
+/** @param {unknown[]} ids of replicas */
+const namesOf = (ids) => listText([...new Set(ids)].sort().map((id) => `R${id}`));
 
 /** @param {Beat[]} beats */
 const inOrder = (beats) => beats.flatMap((beat) => beat || []).sort((a, b) => a.tick - b.tick);
@@ -126,8 +143,8 @@ function preceded(context, beat) {
  */
 function visibleAt([{ tick }, ...later], limit) {
   const wanted = tick + TICKS.visible;
-  // The chart has no throughput for the first half of a second.
-  const shown = Math.max(wanted, wanted - (wanted % TICKS.second) + TICKS.second / 2);
+  // The chart only estimates the throughput of an unfinished second.
+  const shown = wanted - (wanted % TICKS.second) + TICKS.second - 1;
   const next = later[0]?.tick ?? Infinity;
   if (next <= wanted) return visibleAt(later, limit);
   const uncrowded = shown < next ? shown : wanted - (wanted % TICKS.second) - 1;
@@ -189,11 +206,14 @@ export function defaultSteps(focus, view) {
 export function axisOf({ incident, recording }, view, steps) {
   const [first, to] = [steps[0].tick, steps[steps.length - 1].tick];
   // An outage stands out only beside normal operation.
-  if (scaleOf(view) === "clients") return { from: Math.max(0, first - (first % TICKS.second) - TICKS.baseline), to };
+  const baseline = first - (first % TICKS.second) - TICKS.baseline;
+  // The totals count from tick 0, so an axis that starts there has a mark for each reply.
+  if (scaleOf(view) === "clients") return { from: baseline > TICKS.catchUp ? baseline : 0, to };
   if (view !== "messages") return null;
   const { voted, start, takeover, reply } = incident;
   const isInWrite = reply && !takeover && first <= reply.tick;
-  const sent = isInWrite ? reply.tick - (reply.latency ?? 0) : first - TICKS.before;
+  // The lead-in keeps the first arrows off the label of a fault.
+  const sent = isInWrite ? reply.tick - (reply.latency ?? 0) - TICKS.leadIn : first - TICKS.before;
   return { from: Math.max(recording.axis.from, Math.min(first, first === voted?.tick ? start : sent) - 1), to };
 }
 
@@ -226,7 +246,7 @@ function outcomeFor({ strip, moments }, from, tick) {
  */
 export async function findFocus(whole, shown, openAt) {
   const { strip, axis } = whole;
-  const faults = strip.faults.filter(({ from }) => from >= axis.from && from <= shown + 1);
+  const faults = mergedFaults(strip.faults).filter(({ from }) => from >= axis.from && from <= shown + 1);
   const latest = faults.findLast(({ by }) => by === "person") ?? faults.at(-1);
   // An earlier fault belongs to the story if it still lasts.
   const together = faults.filter((it) => it === latest || (latest && it.from <= latest.from && (it.until ?? axis.to) > latest.from));
@@ -273,7 +293,7 @@ async function findCatchUp(openAt, { ends, settled, truncation }) {
   const behind = before.filter(({ id, head }) => head < committed - 1 || isStale(id));
   const level = behind.filter(({ id }) => after[id]?.up && after[id].commit_min >= (settled.op ?? 0) - 1);
   if (level.length === 0) return undefined;
-  const names = listText(level.map(({ id }) => `R${id}`));
+  const names = namesOf(level.map(({ id }) => id));
   return { tick: settled.tick, sentence: `${names} caught up with the primary R${settled.replica}.` };
 }
 
@@ -307,22 +327,28 @@ function incidentOf(recording, faults, shown) {
   const hasNoQuorum = phase === "no-quorum" || (phase !== "available" && isMajorityDown);
   const resumed = hasNoQuorum && !takeover ? all("commit", healed?.tick).at(0) : undefined;
   const prepares = all("prepared", takeover?.tick ?? start).filter(isNewPrimary);
-  const blocked = resumed && all("prepared", 0, resumed.tick).findLast(({ op }) => op === resumed.op);
-  const prepared = blocked ?? prepares.at(0);
+  const waiting = resumed && all("prepared", 0, resumed.tick).findLast(({ op }) => op === resumed.op);
+  const prepared = waiting ?? prepares.at(0);
   /** @param {EventKind} kind */
   const ofWrite = (kind) => all(kind, prepared?.tick).filter(({ op }) => op === prepared?.op);
   const adopted = all("adopted", takeover?.tick).at(0);
   const repaired = end && (all("repair", end, end + TICKS.catchUp).at(-1)?.tick ?? end);
   const timeout = inOrder([...leadUp("abdication"), ...leadUp("timeout")]).at(0);
-  const counted = leadUp("view-change").at(0);
+  const votes = leadUp("view-change").findLast(isNewPrimary);
+  const tallied = votes?.view === entered?.view ? votes : leadUp("view-change").at(0);
   const commit = ofWrite("commit").at(0);
+  const fsyncs = ofWrite("synced").filter(({ tick }) => tick <= (commit?.tick ?? Infinity));
+  const backups = fsyncs.filter(({ replica }) => replica !== prepared?.replica);
+  const counted = backups.filter(({ replica }) => commit?.others?.includes(replica ?? -1));
+  const isHeldBack = prepared && healed && prepared.tick + TICKS.after < healed.tick;
+  const isBlocked = isHeldBack && !takeover && commit && commit.tick >= healed.tick;
   const reply = (takeover ? all("reply", takeover.tick) : ofWrite("reply")).at(0);
   const lastAdopted = adopted && all("adopted", adopted.tick, Math.min(adopted.tick + TICKS.after, (reply?.tick ?? Infinity) - 1)).at(-1);
   const later = repaired ? all("commit", repaired + TICKS.after, repaired + TICKS.catchUp) : [];
   const affected = faults.flatMap(({ replicas }) => replicas);
   const isOnAllAffected = (/** @type {RunEvent} */ { op, tick }) => {
-    const fsyncs = all("synced", end, tick).filter((it) => it.op === op);
-    return affected.every((id) => fsyncs.some(({ replica }) => replica === id));
+    const repairs = all("synced", end, tick).filter((it) => it.op === op);
+    return affected.every((id) => repairs.some(({ replica }) => replica === id));
   };
   return {
     start,
@@ -338,17 +364,19 @@ function incidentOf(recording, faults, shown) {
     stranded: leadUp("prepared").findLast((it) => !isNewPrimary(it)),
     timeout,
     secondTimeout: leadUp("timeout").find(({ view }) => view === entered?.view),
-    // By the time that anyone has a quorum of votes, their arrows are drawn.
-    voted: timeout && counted ? { ...timeout, tick: Math.max(timeout.tick, counted.tick) } : counted,
-    votes: leadUp("view-change").findLast(isNewPrimary),
+    // By the time that the votes are counted, their arrows are drawn.
+    voted: timeout && tallied ? { ...timeout, tick: Math.max(timeout.tick, tallied.tick) } : tallied,
+    votes,
     merge: leadUp("merge").at(-1),
     takeover,
     // A new primary may have to repair its log before it acts as one.
     crowned: takeover && { ...takeover, tick: adopted?.tick ?? takeover.tick },
     announced: takeover && lastAdopted && { ...takeover, tick: lastAdopted.tick },
     prepared,
-    quietWrite: quietWriteOf(prepares, events),
-    replicated: ofWrite("stored").find(({ replica }) => commit?.others?.includes(replica ?? -1)) ?? prepared,
+    blocked: isBlocked && { tick: healed.tick - 1, sentence: `Op ${prepared.op} could not commit without a quorum.` },
+    synced: fsyncs.find((it) => !backups.includes(it)),
+    counted: ackedBy(counted),
+    acked: ackedBy(backups.filter(({ tick }) => tick <= (counted.at(-1)?.tick ?? 0))),
     commit,
     reply,
     healed,
@@ -356,6 +384,12 @@ function incidentOf(recording, faults, shown) {
     settled: later.find(isOnAllAffected) ?? later.at(0),
     harm: all("violation", first, horizon).at(0),
   };
+}
+
+/** @param {RunEvent[]} fsyncs of one op on backups, in order */
+function ackedBy(fsyncs) {
+  const [last, names] = [fsyncs.at(-1), namesOf(fsyncs.map(({ replica }) => replica))];
+  return last && { tick: last.tick, sentence: `${names} received op ${last.op}, and stored it on disk.` };
 }
 
 /** @param {Recording} recording @param {number} from @param {number} to @returns the last word that the author sent */
@@ -368,30 +402,6 @@ function sentWords(recording, from, to) {
     return kind === "prepared" && word === write.text && tick >= write.tick && tick <= write.tick + TICKS.after;
   });
   return [{ tick: arrival?.tick ?? write.tick, sentence: `C${write.client} sent the write ${quoted(write.text)}.` }];
-}
-
-/**
- * The polls of another op would crowd the picture of Tasks, and hide this one's request.
- * @param {RunEvent[]} prepares
- * @param {RunEvent[]} events
- * @returns the first of the next few writes that overlaps no other, or else the first
- */
-function quietWriteOf(prepares, events) {
-  const writes = prepares.slice(0, WRITES_TRIED).map((prepared) => {
-    const { op, replica, tick } = prepared;
-    // Only a few ticks fit, so a backup that gets the op much later is another picture.
-    const near = events.filter((it) => it.tick >= tick && it.tick < tick + TICKS.after);
-    const stores = near.filter((it) => it.kind === "stored" && it.op === op);
-    const backups = stores.filter((it) => it.tick === stores[0].tick).map((it) => `R${it.replica}`);
-    const stored = stores[0] && { tick: stores[0].tick, sentence: `${listText(backups.sort())} received op ${op}.` };
-    const synced = near.find((it) => it.kind === "synced" && it.op === op && it.replica === replica);
-    const last = Math.max(tick, stored?.tick ?? 0, synced?.tick ?? 0);
-    // A backup saves a new view to its disk for a few ticks.
-    const isSaving = events.some((it) => it.kind === "adopted" && it.tick < tick && it.tick > tick - TICKS.after);
-    const isQuiet = !isSaving && near.every((it) => it.op === op || it.tick > last + TICKS.before);
-    return { prepared, stored, synced, isQuiet };
-  });
-  return writes.find(({ isQuiet }) => isQuiet) ?? writes.at(0);
 }
 
 /** @param {OpenAt} openAt @param {Range} range @returns {Promise<Focus["write"]>} one of its last */

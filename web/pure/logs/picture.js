@@ -3,6 +3,7 @@
 import { DETAIL } from "../stage/areas.js";
 import { drawReplica } from "../stage/draw-nodes.js";
 import { at, BOLD, escaped, line, pill, tag, text, textWidth } from "../draw/svg.js";
+import { mergedFaults } from "../strip/bands.js";
 import { label } from "../strip/marks.js";
 import { drawAnnotations } from "./annotations.js";
 import { briefGrid } from "./brief.js";
@@ -54,14 +55,14 @@ export function drawLogs(data, form) {
 }
 
 /**
- * A picture has no cluster beside it to show a network fault.
+ * A picture has no cluster beside it to show a network fault, or a slow disk.
  * @param {StripFault[]} cuts
  * @param {Target[][]} rows
  * @param {Palette} colours
  */
 function drawCuts(cuts, rows, { ink, on }) {
   const marks = rows.map(([heading, ...tiles]) => {
-    const cut = cuts.find(({ replicas }) => replicas.includes(heading.replica ?? -1));
+    const [cut] = mergedFaults(cuts.filter(({ replicas }) => replicas.includes(heading.replica ?? -1)));
     if (!cut) return "";
     const box = { ...heading, left: tiles[0]?.left ?? heading.left, right: Math.max(heading.right, ...tiles.map(({ right }) => right)) };
     const outline = band(box, 4, { fill: "none", stroke: ink, "stroke-width": 1.5, "stroke-dasharray": "6 4" });

@@ -237,8 +237,10 @@ export function bundlePieces(bundle, sheet) {
   };
   // A name that tells the outcome waits for it.
   const isKnownAtOnce = outcomeOf(arrows[0]) === (isHeld ? "held" : "");
+  // At a figure's step, an arrow in flight would point at the wrong lane, far from its name.
+  const shown = sheet.isEssential && !isHeld && sheet.scale.has(ended) ? (ended ?? from) : from;
   return {
-    mark: { from, event, draw: (now) => drawBundle(bundle, sheet, now), targets },
-    name: { from: isKnownAtOnce ? from : (ended ?? from), event, draw: () => name?.markup ?? "" },
+    mark: { from: shown, event, draw: (now) => drawBundle(bundle, sheet, now), targets },
+    name: { from: isKnownAtOnce ? shown : (ended ?? from), event, draw: () => name?.markup ?? "" },
   };
 }

@@ -39,9 +39,12 @@ function writeOf(run, reply, from) {
   const requests = run.breakdowns.get(reply.event ?? -1)?.requests ?? [];
   /** @param {Mark} mark @param {number} tick */
   const belongs = ({ topic, op }, tick) => topic !== "view-change" && op === reply.op && tick >= from;
+  // A retry that crossed the reply changed nothing.
+  const answer = run.arrows.find(({ kind, op, effect }) => kind === "Reply" && op === reply.op && effect === "counted");
   const arrows = run.arrows.filter((arrow) => {
     if (arrow.effect !== "counted" || (arrow.ended ?? from) < from) return false;
-    return arrow.kind === "Request" ? requests.includes(arrow.key) : belongs(arrow, arrow.sent);
+    if (arrow.kind !== "Request") return belongs(arrow, arrow.sent);
+    return requests.includes(arrow.key) && arrow.sent <= (answer?.sent ?? Infinity);
   });
   const acks = arrows.filter(({ kind }) => kind === "PrepareOk");
   const lanes = [reply.lane, ...acks.flatMap((ack) => [ack.from, ack.to])];

@@ -5,6 +5,7 @@ import { controlsIn, isOn } from "../embed-options.js";
 import { focusedStill } from "../focus/still.js";
 import { KINDS } from "../message-kinds.js";
 import { stillOf } from "./still.js";
+import { lastOp } from "../stage/logs.js";
 import { isSession } from "../stage/subject.js";
 import { mergeMarks } from "../story/marks.js";
 import { marksInText } from "../story/prose-marks.js";
@@ -16,7 +17,7 @@ import { marksInText } from "../story/prose-marks.js";
  * @property {number} to Infinity if it never stops
  * @property {import("../figure/forms.js").Range} range the ticks that its picture has room for. Those of steps are known once the story is open
  * @property {number | null} axisFrom where the time axis of steps starts, if that is before the first
- * @property {boolean} hidesExtras whether Messages has only what was counted, and Logs only the entries
+ * @property {boolean} hidesExtras whether Messages has only what was counted, Logs only the entries, and Tasks one write
  * @property {boolean} togglesReplicas whether a press crashes or restarts one, instead of opening its card
  * @property {boolean} loops
  * @property {boolean} hidesNames of messages
@@ -32,6 +33,9 @@ import { marksInText } from "../story/prose-marks.js";
  */
 
 export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names", "quorums", "minor", "details", "seconds", "extras"];
+
+/** About as many as fit beside a replica. */
+const TILES_SHOWN = 5;
 
 /** The decisions that would speak of a hidden layer. @type {Record<string, Still["hiddenDecisions"]>} */
 const LAYER_DECISIONS = {
@@ -84,21 +88,37 @@ export function figureOf(options) {
       const writes = frame.data.writes.flatMap(({ text }) => text ?? []);
       const emphasised = highlight.trim() ? mergeMarks(marksInText(highlight, writes), marks) : marks;
       const still = isGuided ? focusedStill(frame, packets, now, { marks: emphasised, cue }) : stillOf(frame, packets, now);
-      return withDecision(frame, withoutLayers({ ...still, packets: still.packets.filter(shows) }, hidden), marks);
+      const shown = { ...still, replicas: withLogEnds(still, frame), packets: still.packets.filter(shows) };
+      return withDecision(frame, withoutLayers(shown, hidden), marks);
     },
     error: errors[0] ?? "",
   };
 }
 
 /** @param {Figure} figure @param {Figure["range"]} range of its steps */
-export function widened({ axisFrom }, range) {
-  return axisFrom === null ? range : { ...range, from: Math.min(axisFrom, range.from) };
+export function widened({ axisFrom, hasSteps, hidesExtras }, range) {
+  return { ...range, from: Math.min(axisFrom ?? range.from, range.from), isOnePage: hasSteps && hidesExtras };
 }
 
 /** @param {import("../types.js").Telling} story @returns {{ title: string, text: string }[]} all that a step can say */
 export function sentencesOf(story) {
   const { cards, questions, alternatives = [] } = story.answered?.story ?? story;
   return [...cards, ...questions.flatMap(({ outcomes }) => outcomes), ...alternatives.flatMap((each) => each.cards)];
+}
+
+/**
+ * Without a followed op, a log that ends before the newest ops would have no tile at all.
+ * @param {Still} still
+ * @param {import("../types.js").Frame} frame
+ */
+function withLogEnds({ replicas, subject, focus, ops }, frame) {
+  if (focus || subject?.op !== 0) return replicas;
+  const oldest = ops.at(-TILES_SHOWN) ?? 0;
+  return replicas.map((replica, id) => {
+    const last = lastOp(frame.replicas[id]);
+    if (replica.standing !== undefined || last >= oldest) return replica;
+    return { ...replica, standing: last > 0 ? `log ends at op ${last}` : "empty log" };
+  });
 }
 
 /** @param {Still} still @param {string[]} hidden @returns {Still} */

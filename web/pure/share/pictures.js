@@ -4,6 +4,8 @@
  */
 
 import { tasksPicture } from "../executor/draw.js";
+import { WRITE_TICKS_MAX, writeTasksPicture } from "../executor/essentials.js";
+import { withTicks } from "../executor/layout.js";
 import { readTasks, windowAround } from "../executor/trace.js";
 import { stripRange } from "../figure/forms.js";
 import { entriesOnly } from "../logs/essentials.js";
@@ -23,7 +25,7 @@ import { AUTOMATIC } from "../table/choice.js";
  * @import { Source as MessageSource } from "../messages/read.js"
  * @import { Palette } from "../stage/palette.js"
  * @import { TableChoice } from "../table/choice.js"
- * @import { Range } from "../timeline/types.js"
+ * @import { Range } from "../figure/forms.js"
  * @import { Frame } from "../types.js"
  */
 
@@ -88,13 +90,23 @@ export const PICTURES = {
     pageTicks: TASK_PAGE_TICKS,
     advances: true,
     plan({ tick, range, isFitted }) {
-      const [from, to] = isFitted ? [range.from, range.to] : windowAround(Math.max(1, tick), range);
-      return { tick: Math.max(0, from - 1), range: { from, to } };
+      const isOnePage = Boolean(range.isOnePage) && tick <= range.to && range.to - range.from <= WRITE_TICKS_MAX;
+      const [from, to] = isFitted || isOnePage ? [range.from, range.to] : windowAround(Math.max(1, tick), range);
+      return { tick: Math.max(0, from - 1), range: { from, to, isOnePage } };
     },
-    read: (source, { range }) => readTasks(source, range.to),
-    draw(runs, context) {
-      const named = runs.map((ticks, index) => ({ ticks, name: context.names[index] }));
-      return tasksPicture(named, context);
+    read(source, { range: { from, to, isOnePage } }) {
+      const ticks = readTasks(source, to);
+      const { faults } = isOnePage ? source.strip(from, to, 1) : { faults: [] };
+      return { ticks, faults: faults.filter((it) => !isSetup(it) && it.from <= to && (it.until ?? Infinity) > from) };
+    },
+    draw(/** @type {Parameters<typeof writeTasksPicture>[0][]} */ runs, context) {
+      const { range, now, names } = context;
+      const write = range.isOnePage && runs.length === 1 && writeTasksPicture(runs[0], context);
+      if (write) return write;
+      const [from, to] = range.isOnePage ? windowAround(Math.max(1, now), range) : [0, Infinity];
+      const named = runs.map(({ ticks }, index) => ({ ticks, name: names[index] }));
+      const shown = withTicks(named, (tick) => tick >= from && tick <= to);
+      return tasksPicture(shown, context);
     },
   },
   logs: {
@@ -102,7 +114,8 @@ export const PICTURES = {
     read(source, { frame, choice, focus }) {
       const data = readLogs(source, frame, choice ?? AUTOMATIC, focus);
       const { faults } = data ? source.strip(frame.tick, frame.tick, 1) : { faults: [] };
-      const cuts = faults.filter((it) => it.is_network && !isSetup(it) && (it.until ?? Infinity) > frame.tick);
+      const lasting = faults.filter((it) => it.is_network || it.kind === "slow-disk" || it.kind === "hung-disk");
+      const cuts = lasting.filter((it) => !isSetup(it) && (it.until ?? Infinity) > frame.tick);
       return data && { ...data, cuts };
     },
     draw(whole, context) {

@@ -25,6 +25,34 @@ export const isOnLane = ({ replicas }, id) => (id === null ? replicas.length ===
 /** @param {string[]} lanes */
 const namesOf = (lanes) => [...new Set(lanes)].map(nodeLabel).join(", ");
 
+/**
+ * Clogs that begin and end together, from one sender or to one receiver, read as one fault.
+ * @param {StripFault[]} faults
+ * @returns {StripFault[]} each with the id of its first part
+ */
+export function mergedFaults(faults) {
+  /** @type {StripFault[]} */
+  const merged = [];
+  for (const fault of faults) {
+    const isTwin = (/** @type {StripFault} */ { kind, from, until, links }) =>
+      kind === fault.kind &&
+      from === fault.from &&
+      until === fault.until &&
+      [0, 1].some((end) => [...links, ...fault.links].every((link) => link[end] === links[0]?.[end]));
+    const index = fault.kind === "clog" ? merged.findIndex(isTwin) : -1;
+    if (index < 0) {
+      merged.push(fault);
+      continue;
+    }
+    const twin = merged[index];
+    const links = [...twin.links, ...fault.links];
+    const [senders, receivers] = [0, 1].map((end) => namesOf(links.map((link) => link[end])));
+    const replicas = [...new Set([...twin.replicas, ...fault.replicas])];
+    merged[index] = { ...twin, links, replicas, label: `${senders} → ${receivers} ${fault.word}` };
+  }
+  return merged;
+}
+
 /** @param {StripFault} fault @param {number | null} id @returns {string[]} longest first */
 function textsOf({ links, word, label: sentence }, id) {
   const own = id === null ? links : links.filter((link) => link.includes(String(id)));

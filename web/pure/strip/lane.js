@@ -2,7 +2,7 @@
 
 import { hueIndex } from "../stage/palette.js";
 import { at, BOLD, textWidth } from "../draw/svg.js";
-import { BAND_HEIGHT, drawAsides, drawBands, isBand, isOnLane, TAG_HEIGHT } from "./bands.js";
+import { BAND_HEIGHT, drawAsides, drawBands, isBand, isOnLane, mergedFaults, TAG_HEIGHT } from "./bands.js";
 import { box, crown, faultBox, faultColours, faultIcon, fitLabel, ICON_WIDTH, iconLabel, label, roleMark } from "./marks.js";
 
 /** @import { Strip, StripFault } from "../types.js" */
@@ -116,14 +116,12 @@ function placeRoles(roles, id, axis, row) {
 
 /** @param {StripFault[]} faults @param {number | null} id @param {Axis} axis @param {LaneRow} row */
 function placeFaults(faults, id, axis, row) {
-  const placed = faults
-    .filter((span) => isOnLane(span, id) && isShown(span, axis))
-    .map((span) => {
-      const bar = barOf(span, axis, isBand(span) ? bandRowOf(row) : row);
-      const least = span.by === "nemesis" && span.from !== span.until ? 2 : ICON_WIDTH - 1;
-      const left = Math.min(bar.left, axis.x(axis.until) - least);
-      return { span, bar: { ...bar, left, right: Math.max(bar.right, left + least) } };
-    });
+  const placed = mergedFaults(faults.filter((span) => isOnLane(span, id) && isShown(span, axis))).map((span) => {
+    const bar = barOf(span, axis, isBand(span) ? bandRowOf(row) : row);
+    const least = span.by === "nemesis" && span.from !== span.until ? 2 : ICON_WIDTH - 1;
+    const left = Math.min(bar.left, axis.x(axis.until) - least);
+    return { span, bar: { ...bar, left, right: Math.max(bar.right, left + least) } };
+  });
   // Shorter faults go on top, so that none is hidden.
   return placed.sort((a, b) => b.bar.right - b.bar.left - (a.bar.right - a.bar.left));
 }

@@ -38,8 +38,10 @@ function withPartialOutages(strip) {
 /** @param {Overview} overview @param {Form} form @returns {string} SVG markup */
 export function overviewPicture(overview, form, hidesSessions = false) {
   const { colours } = form;
+  // The totals include the replies before the axis.
+  const since = overview.range.from > 1 ? "Since 0 s: " : "";
   const lines = overview.runs.flatMap(({ strip: { headline }, name }) => {
-    const writes = `${name ? `${name}: ` : ""}${headline.acknowledged}, ${headline.lost}`;
+    const writes = `${name ? `${name}: ` : since}${headline.acknowledged}, ${headline.lost}`;
     const others = otherRepliesText(hidesSessions ? { ...headline, registrations: "" } : headline);
     // The width alone decides, so that the lanes do not move as the totals grow.
     const texts = form.width < 520 ? [writes, others] : [[writes, others].filter(Boolean).join(", ")];

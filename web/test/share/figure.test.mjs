@@ -14,7 +14,7 @@ const failover = await record("load=0.2&seed=1", "300.crash.0", 900);
 const wordsOf = (svg) => svg.replace(/(<[^>]*>)+/g, "|");
 
 test("each view's poster shows the failover, and the crash grid has one write", async () => {
-  const expected = { cluster: /R1\|view 1/, clients: /no reply for/, messages: /DoViewChange/, executor: /fsync/ };
+  const expected = { cluster: /R1\|view 1/, clients: /no reply for/, messages: /DoViewChange/, executor: /commits op/ };
   for (const [view, words] of Object.entries(expected)) assert.match(wordsOf(await failover.posterOf(view)), words);
   const cells = Number(/(\d+) crashes/.exec(await failover.posterOf("crashes"))[1]);
   assert.ok(cells >= 20 && cells <= 80, `${cells} cells`);
@@ -69,7 +69,7 @@ test("a proposal says why a view change stalled", async () => {
   const cause = "The view change stalled, because R1, the designated primary of view 1, was cut off.";
   for (const view of ["cluster", "logs", "clients", "messages"]) assert.ok(toldIn(stalled, view).includes(cause), view);
   assert.doesNotMatch(toldIn(failover, "cluster").join(), /stalled/);
-  assert.match(toldIn(failover, "executor")[0], /^R0 was down\. R1 had won the view change\. The primary R1 added/);
+  assert.match(toldIn(failover, "executor")[0], /^R0 was down\. The pump of the new primary, R1, added/);
 });
 
 test("a proposal introduces the author's word, and names the client that still waits", async () => {
@@ -87,6 +87,28 @@ test("Messages tells of a lost quorum before the restart that ends it", async ()
   const told = toldIn(await record("load=0.1", "200.crash.1_260.crash.2_700.restart.2", 1300), "messages");
   assert.match(told[0], /^R1 was down\. R2 was down\. No quorum was left\./);
   assert.match(told[1], /^R2 restarted/);
+});
+
+test("Tasks follows one write to its commit, and simultaneous clogs are one fault", async () => {
+  const clogs = await record("seed=65&load=0.1", "160.clog.0to1.300_160.clog.0to2.300", 800);
+  const told = toldIn(clogs, "executor").join();
+  assert.match(told, /^A clog held back messages from R0 to R1 and R2\. R0’s pump.*clog cleared.*committed op/);
+  const tasks = wordsOf(await clogs.stepOf("executor", "extras"));
+  assert.match(tasks, /Request.*commits op.*fsync.*R0 → R1, R2 clogged.*acks op/);
+  assert.doesNotMatch(tasks, /Commit|timers/);
+  assert.match(wordsOf(await clogs.stepOf("executor", "")), /\|tick \d+/);
+  assert.match(wordsOf(await clogs.posterOf("clients")), /R0 → R1, R2 clogged/);
+  assert.doesNotMatch(wordsOf(await clogs.stepOf("cluster", "", 2)), /\|0 queued/);
+});
+
+test("the totals count the marks on the axis, and a log that is far behind says where it ends", async () => {
+  const lag = await record("load=0.2", "350.crash.2_650.restart.2", 900);
+  const svg = await lag.posterOf("clients", "sessions");
+  const totals = wordsOf(svg).matchAll(/(\d+) (?:write|read|expected error)/g);
+  const sum = [...totals].reduce((sum, [, count]) => sum + Number(count), 0);
+  assert.equal(/<path d="([^"]*)"[^>]*class="replies"/.exec(svg)[1].split("M").length - 1, sum);
+  const restart = toldIn(lag, "cluster").findIndex((sentence) => sentence.startsWith("R2 restarted"));
+  assert.match(wordsOf(await lag.stepOf("cluster", "", restart + 1)), /log ends at op \d+/);
 });
 
 test("without a fault, the range is that of the latest write, however long ago", async () => {

@@ -3,6 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { MOMENT_KINDS } from "../../pure/figure/events.js";
 import { axisOf, defaultSteps, findFocus, posterStep } from "../../pure/figure/ranges.js";
+import { storyOfSteps } from "../../pure/figure/steps.js";
 import { renderPoster } from "../../sim/poster.js";
 import { Engine } from "../../sim/engine.js";
 import { replayRun } from "../../sim/replay.js";
@@ -29,5 +30,12 @@ export async function record(settings, script, shown) {
     const options = new URLSearchParams({ show, hide, ...range, at, width: 480, height: 400, theme: "light" });
     return engine.use((glue) => renderPoster(glue, { link, at: null, story: null }, options, ""));
   };
-  return { recording, posterOf, focus };
+  /** @param {number} [step] from 1; by default the last */
+  const stepOf = (show, hide, step) => {
+    const steps = defaultSteps(focus, show);
+    const story = parse(storyOfSteps(focus.recording, steps, "Figure"));
+    const options = new URLSearchParams({ show, hide, steps: 1, step: step ?? steps.length, words: "no", width: 720 });
+    return engine.use((glue) => renderPoster(glue, { link: story.link, at: null, story }, options, ""));
+  };
+  return { recording, posterOf, stepOf, focus };
 }
