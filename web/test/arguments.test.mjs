@@ -23,6 +23,10 @@ const TEXTS = [
   ...["\0", "\ud800", "%", "v=1&%f0", "# é\n\n## \n\n    a0.", "workload-fuzz --é='", "workload-fuzz replay", "x".repeat(100_000)],
 ];
 const RUNS = ["v=1&replicas=1", "v=1&load=1&act=20.crash.0_21.wipe.0", "v=1&act=110.delete.c0"];
+/** Of more combinations than this, only the soak tries all. */
+const LISTS_MAX = 10_000;
+/** A prime that divides the length of no list of values, so that each parameter still gets each value. */
+const STRIDE = sized(29, 1);
 
 /**
  * @param {string} what
@@ -70,7 +74,8 @@ sweep("no argument makes a method of a run panic", () => {
   for (const link of sized(RUNS.slice(0, 1), RUNS)) {
     for (const name of methods) {
       const run = started(link);
-      const lists = argumentLists(run[name]);
+      const all = argumentLists(run[name]);
+      const lists = all.length > LISTS_MAX ? all.filter((_, index) => index % STRIDE === 0) : all;
       for (const list of lists) attempt(`${link}: ${name}(${list})`, () => run[name](...list));
       run.advance_to(run.tick() + 2, 2 ** 32 - 1);
       assert.ok(run.frame());

@@ -1,12 +1,12 @@
 /** Tests the automatic playback speed against the real engine, without a browser. */
 
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { engine, QUICK } from "../e2e/person.mjs";
 import { AUTO, clogTicksFor, speedIn, speedParameters } from "../pure/speed.js";
 import { packetsOf } from "../sim/packets.js";
 import { Player } from "../state/player.js";
 import { Store } from "../state/store.js";
+import { sized, sweep, test } from "./soak.mjs";
 
 const { Playground } = await engine("pacing");
 const FRAME_MS = 50;
@@ -104,12 +104,13 @@ test("a speed survives a URL, and nonsense means automatic", () => {
   assert.deepEqual(paces, [200, 50, 10_000, true, true, true]);
 });
 
-test("the first minute of chaos shows a failover, a partition and a recovery", (context) => {
-  const complete = Array.from({ length: 20 }, (_, seed) => {
+sweep("the first minute of chaos shows a failover, a partition and a recovery", (context) => {
+  const seeds = sized(5, 20);
+  const complete = Array.from({ length: seeds }, (_, seed) => {
     const states = watch(context, `seed=${seed}&faults=chaos`, 60, undefined, AUTO, 0);
     const shows = (kind) => states.some(({ playback: { milestone } }) => milestone?.kind === kind);
     return shows("start-view") && shows("recovery") && states.some(({ run: { frame } }) => frame.links.some(({ cut }) => cut));
   }).filter(Boolean).length;
-  context.diagnostic(`${complete} of 20 seeds`);
-  assert.ok(complete >= 18, `${complete}`);
+  context.diagnostic(`${complete} of ${seeds} seeds`);
+  assert.ok(complete >= 0.9 * seeds, `${complete}`);
 });

@@ -96,10 +96,11 @@ function faultsIn(scene, size) {
   return faults.map((fault) => `${size.width} px${splitOf(still) ? ", partitioned" : ""}: ${fault}`);
 }
 
-sweep("at and between the cards of every story, packets show what they carry, the followed write is whole, and no labels overlap", async (context) => {
+sweep("at and between the cards of stories, packets show what they carry, the followed write is whole, and no labels overlap", async (context) => {
   const faults = [];
   let count = 0;
-  for (const { name, link, cards, stops, cues } of await builtInStories(dist)) {
+  const stories = (await builtInStories(dist)).filter((_, index) => index % sized(3, 1) === 0);
+  for (const { name, link, cards, stops, cues } of stories) {
     const sizes = Object.values(cues.some(({ query }) => !/^(follow|picture)=/.test(query)) ? ROOM_WITH_TABLE : ROOM);
     const run = start(link);
     run.set_card_stops(stops);

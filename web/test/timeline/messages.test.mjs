@@ -246,7 +246,7 @@ function randomRun(random, seed) {
 
 sweep("in random runs, every arrow, wait and decision matches the trace, and no label is covered", async (context) => {
   const seen = { arrows: 0, decisions: 0, disks: 0, waits: 0, labels: 0 };
-  const seeds = sized(25, 100);
+  const seeds = sized(8, 100);
   for (let seed = 1; seed <= seeds; seed += 1) {
     const random = randomOf(seed);
     const { link, from, size, capacity } = randomRun(random, seed);
