@@ -56,6 +56,9 @@ const HOSTING: [&str; 8] = [
 /// The environment variable that `web/test/soak.mjs` reads.
 const SOAK_VARIABLE: &str = "VSR_SOAK";
 
+/// Each file compiles the engine anew, and few run it long enough for optimising all of it to pay.
+const LATE_WASM_OPTIMISATION: &str = "--wasm-tiering-budget=100000000";
+
 /// Node 20 reports each test that a name pattern leaves out as skipped, with this reason.
 const FILTERED_OUT: &str = "test name does not match pattern";
 
@@ -159,6 +162,7 @@ fn run_files(project: &Project, tools: &ToolPaths, suites: &[Suite], is_soak: bo
 fn run_file(project: &Project, mut command: Command, file: &Path, limit: Duration) -> Outcome {
     let [log, tap] = ["log", "tap"].map(|kind| project.scratch().join(file).with_extension(kind));
     files::remove(&tap)?;
+    command.arg(LATE_WASM_OPTIMISATION);
     // The spec report is printed, and the TAP report is counted. With `--test`, Node would run the
     // file in a child process, and wait without limit for any server that the file left running.
     command.args([
