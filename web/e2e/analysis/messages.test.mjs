@@ -1,7 +1,8 @@
 /** The Messages level, by mouse and touch. */
 
 import assert from "node:assert/strict";
-import { after, before, test } from "node:test";
+import { after, before } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
@@ -18,11 +19,8 @@ const phone = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile:
 /** @param {Person} person @param {string | RegExp} text */
 const label = (person, text) => person.page.locator("vsr-timeline .messages .drawing").getByText(text, { exact: true }).first();
 
-for (const [where, options] of /** @type {const} */ ([
-  ["by mouse", {}],
-  ["on a phone", phone],
-])) {
-  test(`pressing a message breaks down its latency, its card leads to it, and later marks stay, ${where}`, async () => {
+for (const [where, options] of Object.entries({ "on a phone": phone, ...sized({}, { "by mouse": {} }) })) {
+  sweep(`pressing a message breaks down its latency, its card leads to it, and later marks stay, ${where}`, async () => {
     const person = await Person.calm(site, options);
     await person.open("v=1&story=a1&at=640", "?view=messages&range=610-640");
     // The drawing itself takes no pointer events.

@@ -1,7 +1,8 @@
 /** Free play: reaching it, sizing the cluster, what a crash cost, replacing a machine, and sleeping. */
 
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
+import { after } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
@@ -10,10 +11,10 @@ const site = await openSite();
 after(() => site.close());
 
 for (const [name, options, press] of [
-  ["keyboard", {}, (control) => control.press("Enter")],
   ["touch", { viewport: { width: 390, height: 844 }, hasTouch: true }, (control) => control.tap()],
+  ...sized([], [["keyboard", {}, (control) => control.press("Enter")]]),
 ]) {
-  test(`by ${name}, free play opens from the header, keeps its load when resized, and says what a crash cost`, async () => {
+  sweep(`by ${name}, free play opens from the header, keeps its load when resized, and says what a crash cost`, async () => {
     const person = await Person.calm(site, options);
     const { page } = person;
     await person.open("");

@@ -1,9 +1,10 @@
 /** The visitor's own client: a write on the minority's side of a partition, its card, and its field in an embed. */
 
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
+import { after } from "node:test";
 import { freePlayLink } from "../../pure/new-run.js";
 import { FREE_PLAY_SEED } from "../../pure/routes.js";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
@@ -14,12 +15,14 @@ after(() => site.close());
 const FREE = freePlayLink(FREE_PLAY_SEED);
 const field = ({ page }) => page.getByRole("textbox", { name: "Message", exact: true });
 
-for (const [way, options, use] of [
+const WAYS = [
+  ["keyboard", {}, (control) => control.press("Enter")],
   ["mouse", {}, (control) => control.click()],
   ["touch", { viewport: { width: 390, height: 844 }, hasTouch: true }, (control) => control.tap()],
-  ["keyboard", {}, (control) => control.press("Enter")],
-]) {
-  test(`by ${way}, a word on the minority's side waits, is truncated and is acknowledged`, async () => {
+];
+
+for (const [way, options, use] of WAYS.slice(0, sized(1, WAYS.length))) {
+  sweep(`by ${way}, a word on the minority's side waits, is truncated and is acknowledged`, async () => {
     const person = await Person.clocked(site, options);
     const { page } = person;
     let presses = 0;

@@ -1,8 +1,9 @@
 /** Replicas move only when the network is partitioned or healed, which dragging one of them does. */
 
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
+import { after } from "node:test";
 import { freePlayLink } from "../../pure/new-run.js";
+import { soakTest, test } from "../../test/soak.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -49,8 +50,9 @@ async function hold({ page }, input, from, to) {
 
 for (const [input, options] of Object.entries(SCREENS)) {
   const press = (target) => (input === "touch" ? target.tap() : target.click());
+  const touchOrSoak = input === "touch" ? test : soakTest;
 
-  test(`by ${input}, cards, picks, crashes and writes move none of 3, 5 or 9 replicas`, async () => {
+  touchOrSoak(`by ${input}, cards, picks, crashes and writes move none of 3, 5 or 9 replicas`, async () => {
     const person = await Person.calm(site, options);
     let before;
     for (const count of [3, 5, 9]) {

@@ -1,7 +1,8 @@
 /** The timeline: the path from an outage to a poll, zooming and panning, its URL, and its place under the cluster. */
 
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
+import { after } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
@@ -69,8 +70,8 @@ const WAYS = {
   },
 };
 
-for (const [name, { options, mark, button }] of Object.entries(WAYS)) {
-  test(`by ${name}, two presses lead from an outage to its messages, and two more to the poll`, async () => {
+for (const [name, { options, mark, button }] of Object.entries(WAYS).slice(sized(1, 0))) {
+  sweep(`by ${name}, two presses lead from an outage to its messages, and two more to the poll`, async () => {
     const person = await Person.calm(site, options);
     await person.open(`${RUN}&at=1000`);
     await person.openTimeline();

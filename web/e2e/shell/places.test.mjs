@@ -1,7 +1,8 @@
 /** Learn, Free play and Find bugs: each keeps its run, Back closes the top layer, and Undo names its action. */
 
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
+import { after } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
@@ -19,8 +20,8 @@ async function crash(person, id) {
 
 const headline = ({ page }) => page.getByRole("article", { name: "Story" }).getByRole("heading");
 
-for (const [device, options] of Object.entries({ desktop: {}, phone: PHONE })) {
-  test(`on a ${device}, each place keeps its run, also across a reload, and the bare address opens the first story`, async () => {
+for (const [device, options] of Object.entries({ phone: PHONE, ...sized({}, { desktop: {} }) })) {
+  sweep(`on a ${device}, each place keeps its run, also across a reload, and the bare address opens the first story`, async () => {
     const person = await Person.calm(site, options);
     const { page } = person;
     // An earlier release stored this, and then opened with every control.

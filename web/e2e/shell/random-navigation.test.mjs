@@ -8,7 +8,7 @@ import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
 const [first, last] = process.argv[2]?.split("..").map(Number) ?? [1, sized(1, 8)];
-const STEPS = 40;
+const STEPS = sized(20, 40);
 
 const site = await openSite();
 after(() => site.close());

@@ -1,7 +1,8 @@
 /** The game that follows the opening: losing a write while the cluster repairs itself. */
 
 import assert from "node:assert/strict";
-import { after, test } from "node:test";
+import { after } from "node:test";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
@@ -39,8 +40,8 @@ async function finish(person, how, moves) {
   await heading.waitFor();
 }
 
-for (const [how, options] of Object.entries({ click: {}, tap: PHONE })) {
-  test(`by ${how}, isolating R1 wins in five moves and speed in four, and a friend gets the score`, async () => {
+for (const [how, options] of Object.entries({ tap: PHONE, ...sized({}, { click: {} }) })) {
+  sweep(`by ${how}, isolating R1 wins in five moves and speed in four, and a friend gets the score`, async () => {
     const person = await Person.calm(site, { ...options, permissions: ["clipboard-read", "clipboard-write"] });
     const { page } = person;
     await person.open(END_OF_OPENING);
