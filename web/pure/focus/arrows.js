@@ -116,6 +116,7 @@ function wordsIn({ payloads, replicas }, { key, kind, from, op }, card) {
     return text && card.ops.includes(op) ? [`for “${text}”`] : [];
   }
   if (KINDS[kind] === "StartView") return [];
+  if (KINDS[kind] === "Commit" && card.details.includes("commit numbers")) return [`up to op ${op}`];
   if (KINDS[kind] === "DoViewChange") {
     const omitted = replicas[Number(from)].log.find((entry) => entry.op > op && card.ops.includes(entry.op));
     if (omitted) return [`without ${omitted.label?.text ? `“${omitted.label.text}”` : `op ${omitted.op}`}`];

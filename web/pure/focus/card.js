@@ -18,8 +18,6 @@ const SLOTS_MAX = 4;
 const READER_SLOTS = 2;
 /** A picture of the logs has all of its card's ops. */
 const TABLE_SLOTS = 2;
-/** The variables of the `log` rule that a card can mark, in quotation marks like a write. */
-const LOG_VARIABLES = /** @type {const} */ (["log.view", "log.last_op_view"]);
 
 /**
  * The marks and messages that call for each tally, refusal or timer.
@@ -41,8 +39,7 @@ export function slotsOf(story) {
   /** @param {unknown} _ @param {number} index */
   const countAt = (_, index) => {
     const subject = subjectAt(story, index + 1);
-    const writes = marksAt(story, index + 1).writes.filter((word) => !LOG_VARIABLES.some((name) => name === word));
-    const implied = questionAt(story, index + 1) ? READER_SLOTS : writes.length;
+    const implied = questionAt(story, index + 1) ? READER_SLOTS : marksAt(story, index + 1).writes.length;
     const count = subject ? subject.ops.length || implied : 0;
     const hasTable = cuedTable(story.cues, { step: "card", told: { number: index + 1 } })?.mode;
     return hasTable ? Math.min(count, TABLE_SLOTS) : count;
@@ -106,7 +103,7 @@ export function readCard({ story, card, isPast, subject: own }, marks, frame) {
   const topics = /** @type {(keyof typeof TOPICS)[]} */ (Object.keys(TOPICS));
   const isNamed = (/** @type {keyof typeof TOPICS} */ topic) => TOPICS[topic].some((each) => named.includes(each));
   // No caption describes a lesson's attack, but its first card says which details matter.
-  const details = story.lesson ? marksAt(story, 1) : { shows, writes };
+  const details = story.lesson ? marksAt(story, 1).shows : shows;
   return {
     shows,
     arrowTerms,
@@ -120,9 +117,9 @@ export function readCard({ story, card, isPast, subject: own }, marks, frame) {
     /** Quorums and other clients' replies would give the decision away. */
     hidesAcks: isDeciding || decisionAt(story, card + 1) === card + 1,
     offTopic: topics.filter((topic) => (isDeciding && topic !== "timer") || !isNamed(topic)),
-    isAboutDisk: details.shows.includes("disk"),
-    isAboutNumbers: details.shows.includes("request numbers"),
-    variables: LOG_VARIABLES.filter((name) => details.writes.includes(name)),
+    isAboutDisk: details.includes("disk"),
+    isAboutNumbers: details.includes("request numbers"),
+    details,
     terms: termsOf(story.answered?.story ?? story),
   };
 }

@@ -4,18 +4,33 @@
  */
 
 import { guidedStill } from "../stage/subject.js";
-import { isClient, splitOf } from "../stage/sides.js";
+import { isClient, sideOf, splitOf, walledSplitOf } from "../stage/sides.js";
 import { shortViewText } from "../views.js";
 import { arrowsOf } from "./arrows.js";
 import { readCard, slotsOf } from "./card.js";
 import { reportsOf } from "./clients.js";
 import { logsOf } from "./logs.js";
 
+/** @import { CardMark } from "../engine-types.js" */
 /** @import { Still, StillReplica } from "../share/still.js" */
 /** @import { Context, Quorum, Subject } from "../stage/subject.js" */
-/** @import { Frame, Packet } from "../types.js" */
+/** @import { Frame, Packet, Replica } from "../types.js" */
 /** @import { Card } from "./card.js" */
 /** @import { Cue, Log } from "./types.js" */
+
+/**
+ * The lines that each of these marks writes beside a replica's tiles.
+ * @type {Partial<Record<CardMark, (replica: Replica) => string[]>>}
+ */
+const VARIABLES = {
+  "log.view": ({ log_view }) => [`log.view = ${shortViewText(log_view)}`],
+  "log.last_op_view": ({ log }) => [`log.last_op_view = ${shortViewText(log.at(-1)?.view ?? 0)}`],
+  "commit numbers": ({ up, commit_max }) => (up ? [`commit number ${commit_max}`] : []),
+  "saved replies": ({ up, primary, sessions }) => {
+    const answered = sessions.filter(({ request }) => up && primary && request > 0);
+    return answered.map(({ client, request }) => `saved reply: C${client} #${request}`);
+  },
+};
 
 /**
  * Like `guidedStill`, which it is without a cue.
@@ -36,7 +51,7 @@ export function focusedStill(frame, packets, now, { cue, ...context }) {
   const subject = /** @type {Subject} */ (guided.subject);
   const logs = logsOf(frame, packets, card, ops).map((log, id) => {
     const fault = frame.replicas[id].disk.faults.find((each) => each.is_on_disk);
-    const variables = card.variables.map((name) => variableText(name, frame.replicas[id]));
+    const variables = card.details.flatMap((mark) => VARIABLES[mark]?.(frame.replicas[id]) ?? []);
     return { ...log, variables, diskFault: card.isAboutDisk ? fault?.label : undefined };
   });
   const arrows = arrowsOf(frame, packets, card).filter(({ fate }) => !cue.isMoving || fate === "held");
@@ -46,7 +61,10 @@ export function focusedStill(frame, packets, now, { cue, ...context }) {
   const dimmed = card.nodes.every(isClient) ? [] : unnamed;
   const clients = frame.clients.map(({ id }) => {
     const isDimmed = !isNamed(`c${id}`);
-    return { isDimmed, reports: isDimmed && card.hidesAcks ? [] : reportsOf(frame, id, card.quoted) };
+    const reports = isDimmed && card.hidesAcks ? [] : reportsOf(frame, id, card.quoted);
+    // In a story, the author has placed the clients, and can say why.
+    const explainsSide = cue.story.lesson && reports.length < 2 && reachesEverySide(guided, `c${id}`);
+    return { isDimmed, reports: explainsSide ? [...reports, { wordings: ["reaches every side"] }] : reports };
   });
   // The op of a lost write is used again, and its acks are then for another entry.
   const hasLoss = frame.data.writes.some(({ state, op }) => state === "lost" && op === subject.op);
@@ -76,10 +94,11 @@ export function focusedStill(frame, packets, now, { cue, ...context }) {
   };
 }
 
-/** @param {Card["variables"][number]} name @param {Frame["replicas"][number]} replica */
-function variableText(name, { log, log_view }) {
-  const view = name === "log.view" ? log_view : log.at(-1)?.view;
-  return `${name} = ${shortViewText(view ?? 0)}`;
+/** Such a client is drawn above the wall, on no side. @param {Still} still @param {string} client */
+function reachesEverySide(still, client) {
+  const split = walledSplitOf(still);
+  const isCut = still.lanes.some(({ from, to, block }) => block && (from === client || to === client));
+  return split !== null && sideOf(split, client) < 0 && !isCut;
 }
 
 /** @param {StillReplica} replica @param {Card} card */

@@ -59,6 +59,25 @@ function storyOf(titles, { hasMarks = false, header = "" } = {}) {
   return read(["# T", header, SETTINGS, ...cards].join("\n\n"));
 }
 
+test("a mark labels each replica with its value, and a write of the same name does not", () => {
+  const drawn = (/** @type {string} */ marks) => {
+    const lines = ["# T", SETTINGS, "## A", ...CARDS[0].lines, `Marks: ${marks}`];
+    return (
+      picturesOf(read(lines.join("\n\n")), "t")
+        .get("t/1")
+        ?.join() ?? ""
+    );
+  };
+  for (const [mark, label] of [
+    ["log.view", "log.view = 0"],
+    ["log.last_op_view", "log.last_op_view = 0"],
+    ["commit numbers", "commit number 2"],
+    ["saved replies", "saved reply: C0 #1"],
+  ]) {
+    assert.deepEqual([drawn(mark).includes(label), drawn(`“${mark}”`).includes(label)], [true, false], mark);
+  }
+});
+
 test("every built-in card and outcome names its marks", () => {
   const unmarked = stories.flatMap((story) => {
     const runs = [{ ...story, staging: story }, story.broken ?? [], story.alternatives ?? []].flat();

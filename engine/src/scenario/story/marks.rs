@@ -21,6 +21,8 @@ const QUOTATION_MARKS: [&str; 11] =
     ["\"＂", "“”„‟", "'‘’‚＇", "«»", "‹›", "「」｢｣", "『』", "《》", "〈〉", "〝〞〟", "״"];
 const DOUBLE_QUOTES: &str = "\"“”„‟";
 const APOSTROPHES: [char; 2] = ['\'', '’'];
+/// What stands between the words of a keyword.
+const SEPARATORS: [char; 3] = [' ', '.', '_'];
 const EXAMPLE: &str = "\"Marks: R0, “hi”, acks, quorum\" or \"Marks: none\"";
 /// In a shorter word, one changed letter usually gives another word.
 const TYPO_LETTERS_MIN: usize = 4;
@@ -42,6 +44,14 @@ pub(crate) enum CardMark {
     Disk,
     #[serde(rename = "request numbers")]
     RequestNumbers,
+    #[serde(rename = "commit numbers")]
+    CommitNumbers,
+    #[serde(rename = "saved replies")]
+    SavedReplies,
+    #[serde(rename = "log.view")]
+    LogView,
+    #[serde(rename = "log.last_op_view")]
+    LogLastOpView,
     Writers,
     Question,
     Heal,
@@ -68,7 +78,7 @@ pub(crate) enum StoryTerm {
 pub(crate) type Keyword<T> = (T, &'static [&'static str], &'static str);
 
 #[rustfmt::skip]
-pub(crate) const CARD_MARKS: [Keyword<CardMark>; 17] = [
+pub(crate) const CARD_MARKS: [Keyword<CardMark>; 21] = [
     (CardMark::Quorum, &["quorum", "majority"], "a band around the replicas that were counted"),
     (CardMark::Acks, &["acks"], "acks, and their count"),
     (CardMark::Votes, &["votes"], "votes for a view change, and their count"),
@@ -80,6 +90,10 @@ pub(crate) const CARD_MARKS: [Keyword<CardMark>; 17] = [
     (CardMark::Truncation, &["truncation"], "the subject's ops that a replica has truncated"),
     (CardMark::Disk, &["disk"], "which entries are on disk, and disk faults"),
     (CardMark::RequestNumbers, &["request numbers"], "the request number of each write"),
+    (CardMark::CommitNumbers, &["commit numbers"], "those of the replicas, and of heartbeats"),
+    (CardMark::SavedReplies, &["saved replies"], "the last reply that is kept for each client"),
+    (CardMark::LogView, &["log.view"], "the view in which each replica installed its log"),
+    (CardMark::LogLastOpView, &["log.last_op_view"], "the view of each replica's last op"),
     (CardMark::Writers, &["writers"], "the clients that sent the named writes"),
     (CardMark::Question, &["question"], "images leave out counts that would answer it"),
     (CardMark::Heal, &["heal"], "highlights the Heal button"),
@@ -363,7 +377,7 @@ fn take_keyword<'a, T: Copy>(
     words: &'a [&'a str],
 ) -> Option<(T, &'a [&'a str])> {
     let strip = |spelling: &str| {
-        spelling.split(' ').try_fold(words, |words, wanted| {
+        spelling.split(SEPARATORS).try_fold(words, |words, wanted| {
             let (word, rest) = words.split_first()?;
             (word.trim_end_matches('s') == wanted.trim_end_matches('s')).then_some(rest)
         })
@@ -406,7 +420,7 @@ pub(super) fn near_miss(line: &str) -> Option<Problem> {
     let value = value.to_lowercase();
     let mut words = words_of(&value);
     words.retain(|word| word.contains(char::is_alphabetic));
-    let keywords = || CARD_MARKS.iter().flat_map(|it| it.1[0].split(' '));
+    let keywords = || CARD_MARKS.iter().flat_map(|it| it.1[0].split(SEPARATORS));
     let is_known = |word: &str| {
         ["r", "c", "op", "ops", "to", "and"].contains(&word)
             || message_kind(word).is_some()
