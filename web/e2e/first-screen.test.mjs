@@ -97,7 +97,7 @@ sweep("at every size, the first screen has the fault tools and Share, and the ca
   ].filter((_, index) => index % sized(2, 1) === 0)) {
     await page.setViewportSize({ width, height });
     await person.open("");
-    const buttons = ["Crash", "Partition", "Clog", "Heal", "Invariants hold", "Course", "Share", "Open in free play"].map((name) => person.button(name));
+    const buttons = ["Crash", "Partition", "Clog", "Heal", "Course", "Share", "Open in free play"].map((name) => person.button(name));
     for (const control of buttons) {
       const box = await control.boundingBox();
       assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height, `${control} at ${width}`);

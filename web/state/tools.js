@@ -78,8 +78,10 @@ export class Tools {
     const current = this.split;
     const selected = selection.kind === "replicas" ? selection.ids.map(String) : [];
     const others = current?.sides.slice(0, -1) ?? [selected];
-    // The reader then has to pick only the first side of the partition that a story asks for.
-    const askedClients = this.#asked(/cut\.[c\d]+-([c\d]+)/)?.match(/c\d/g) ?? [];
+    // The reader then has to pick only the first side of the partition that a story asks for, or that a lesson needs.
+    const lastSide = /cut\.[c\d]+-([c\d]+)/;
+    const asked = this.#asked(lastSide) ?? branchOf(this.#store.state)?.telling?.lesson?.attack.match(lastSide)?.[1];
+    const askedClients = asked?.match(/c\d/g) ?? [];
     const clients = new Set([...(current?.sides.flat().filter(isClient) ?? []), ...askedClients]);
     const last = [...nodeNames(frame.replica_count), ...clients].filter((node) => !others.flat().includes(node));
     return { kind: "partition", name: "partition", draft: { sides: [...others, last], flow: current?.flow ?? "both" } };

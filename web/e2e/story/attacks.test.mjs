@@ -68,6 +68,15 @@ for (const how of /** @type {const} */ (["tap", "keyboard"])) {
   });
 }
 
+test("on a phone, the partition builder leaves the tools uncovered", async () => {
+  const person = await Person.calm(site, PHONE);
+  await person.open("challenge=fix-commit");
+  await press(person, "Partition", "tap");
+  const builder = await person.page.getByRole("group", { name: "Partition builder" }).boundingBox();
+  assert.ok(builder.y + builder.height <= (await person.button("Crash").boundingBox()).y);
+  await person.close();
+});
+
 test("a reload at any step keeps the attack and a half-typed rule", async () => {
   const person = await Person.calm(site);
   const { page } = person;

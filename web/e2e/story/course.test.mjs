@@ -96,6 +96,24 @@ sweep("the optional lessons lead to each other and back to the course, after eit
   }
 });
 
+test("a quiz's own button waits for an answer, and does not give it away", async () => {
+  const person = await Person.calm(host.site);
+  const answers = person.page.getByRole("group", { name: "Answers" });
+  await person.open("v=1&story=rolling-bug&at=9000");
+  await person.button("Go to the finale").waitFor();
+  for (let steps = 0; steps < 2; steps++) {
+    await person.steps.press("ArrowLeft");
+    await person.stands();
+  }
+  await answers.waitFor();
+  await person.button("Apply the fix").click({ force: true });
+  assert.equal(await answers.locator(".right").count(), 0);
+  await person.button("Repair from the first missing op").click();
+  await person.button("Apply the fix").click();
+  await person.page.getByRole("heading", { name: "R0 and R1 catch up" }).waitFor();
+  await person.close();
+});
+
 test("progress of the earlier course continues at the bare address, and is made persistent", async () => {
   const person = await Person.calm(host.site);
   const { page } = person;

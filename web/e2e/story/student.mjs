@@ -77,7 +77,7 @@ export class Student {
     while (Date.now() < deadline) {
       const { text, label, canRetry } = await card.evaluate((article) => ({
         text: article.querySelector("[aria-busy=false] .words:has(h2)")?.textContent,
-        label: article.querySelector(".row button")?.textContent,
+        label: article.querySelector(".row button:not([aria-disabled])")?.textContent,
         canRetry: article.querySelector(".row")?.textContent.includes("Try again"),
       }));
       // An outcome that does not wait for the reader plays on, or turns out to be the last.

@@ -3,12 +3,13 @@
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { BUGS } from "../../pure/bugs/ladder.js";
+import { drawRun, runHeight, STEPS_HEIGHT, tagRowsHeight } from "../../pure/bugs/strips.js";
 import { counted } from "../../pure/format.js";
 import { Planter } from "../../state/analysis/planter.js";
 import { branchOf, cardFuzz } from "../../state/store.js";
 import { shared } from "../panel.js";
 import { emptyField, seedField } from "./field.js";
-import "./selected-run.js";
+import { COLOURS } from "./selected-run.js";
 import { Task } from "./task.js";
 
 /** @import { Sweep } from "../../state/analysis/fuzzer.js" */
@@ -16,6 +17,7 @@ import { Task } from "./task.js";
 
 /** Every reader gets the same seeds, also after a reload. */
 const FIRST_SEED = 1;
+const LANE = 16;
 
 const styles = css`
   :host {
@@ -46,6 +48,9 @@ const styles = css`
   svg {
     width: 100%;
     height: 100%;
+  }
+  vsr-picture {
+    flex: none;
   }
   ol {
     display: grid;
@@ -107,6 +112,7 @@ export class CardFuzz extends Task {
     const failure = sweep && this.state.jobs.selected.bug;
     if (stage === "steps" && failure?.replay) {
       return html`<p role="status">Seed ${failure.number}, shrunk</p>
+        ${failure.shrunk ? numberedStrip(failure.shrunk, failure.replay.steps) : nothing}
         <ol>${failure.replay.steps.map(({ title, text }) => html`<li><b>${title}.</b> ${text}</li>`)}</ol>`;
     }
     if (failure && (stage === "shrink" || stage === "steps")) {
@@ -120,6 +126,15 @@ export class CardFuzz extends Task {
       </p>
       ${sweep ? seedField(sweep, undefined, undefined) : emptyField()}`;
   }
+}
+
+/** @param {import("../../pure/bugs/strips.js").Summary} run @param {{ tick: number }[]} steps */
+function numberedStrip(run, steps) {
+  const form = { lane: LANE, until: run.strip.now, hasKey: true, hasTagRows: true, colours: COLOURS };
+  const ticks = steps.map(({ tick }) => tick);
+  const draw = (/** @type {{ width: number }} */ { width }) => drawRun(run, { ...form, width }, null, ticks);
+  const height = STEPS_HEIGHT + runHeight(run.strip.replicas, LANE, true) + tagRowsHeight(run.strip);
+  return html`<vsr-picture .minHeight=${height} .draw=${draw}></vsr-picture>`;
 }
 
 /** @param {Sweep} sweep */

@@ -20,7 +20,7 @@ import { openRun } from "./task.js";
 /** @import { Selected } from "../../state/analysis/examiner.js" */
 /** @import { State } from "../panel.js" */
 
-const COLOURS = { ...PAGE_COLOURS, bad: "var(--bad)" };
+export const COLOURS = { ...PAGE_COLOURS, bad: "var(--bad)" };
 /** From this window height on, lanes are taller. An embed has less around its strips. */
 const ROOMY_HEIGHT = isEmbed ? 660 : 850;
 const CARD_ROOMY_HEIGHT = 720;

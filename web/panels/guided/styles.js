@@ -451,6 +451,13 @@ export const guidedStyles = css`
       width: 26cqw;
     }
   }
+  /* Without a status line, the prompt has too little room above the tools, so it grows upwards from them. */
+  .upright.attack > vsr-tool-prompt {
+    --prompt-inset: auto 6px 2px;
+    --prompt-height: 94px;
+    grid-area: next;
+    align-self: end;
+  }
   .upright .guided-goal {
     grid-area: auto;
   }

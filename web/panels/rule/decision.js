@@ -23,7 +23,7 @@ export function wrongDecision({ decision, harm_text: harm, steps }) {
     ${decision ? html`<p class="conclusion">${decision.conclusion}</p>` : nothing}
     ${decision && isRaftChoice(decision) ? html`<p>${RAFT_NOTE}</p>` : nothing}
     <details ?hidden=${steps.length === 0} open>
-      <summary>This run, in ${counted(steps.length, "step")}</summary>
+      <summary>This run, in ${counted(steps.length, "step")} (a tick is 10 ms)</summary>
       <ol>${steps.map((step) => html`<li>${step}</li>`)}</ol>
     </details>`;
 }

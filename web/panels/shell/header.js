@@ -2,6 +2,7 @@
 
 import { html, nothing } from "lit";
 import { PLACES, SCREENS } from "../../pure/routes.js";
+import { precedesInvariants } from "../../pure/story/course.js";
 import { placeOf } from "../../state/navigation/places.js";
 import { branchOf, cardFuzz } from "../../state/store.js";
 import { hasUsedEditor } from "../editor/authoring.js";
@@ -21,10 +22,14 @@ const THEMES = /** @type {const} */ ([
   ["dark", "Dark"],
 ]);
 
-/** Above a fix or a fuzzer's seeds, the run's verdict would be read as theirs. @param {Readonly<State>} state */
+/**
+ * Above a fix or a fuzzer's seeds, the run's verdict would be read as theirs. An early lesson names any harm itself.
+ * @param {Readonly<State>} state
+ */
 function hasVerdict(state) {
   const { screen } = state.route;
-  return screen === "guided" ? !state.story.isFixing && !cardFuzz(state) : SCREENS[screen].hasRun;
+  if (screen !== "guided") return SCREENS[screen].hasRun;
+  return !state.story.isFixing && !cardFuzz(state) && !precedesInvariants(branchOf(state)?.telling);
 }
 
 export class Header extends Panel {

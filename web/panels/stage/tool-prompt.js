@@ -33,7 +33,7 @@ export class ToolPrompt extends Panel {
       }
       .bar {
         position: absolute;
-        inset: 0 6px auto;
+        inset: var(--prompt-inset, 0 6px auto);
         min-height: 62px;
         display: flex;
         flex-wrap: wrap;
@@ -96,7 +96,7 @@ export class ToolPrompt extends Panel {
       }
       @container (max-width: 460px) {
         .bar {
-          min-height: 72px;
+          min-height: var(--prompt-height, 72px);
           font-size: 13px;
         }
         vsr-strip button {

@@ -28,8 +28,8 @@ export class AttackContent extends CardSource {
 
   /** @override */
   watched() {
-    const { phase, moves, hint, willSucceed } = this.#lesson;
-    return [phase, moves.length, hint, willSucceed];
+    const { phase, moves, hint, willSucceed, setback } = this.#lesson;
+    return [phase, moves.length, hint, willSucceed, setback];
   }
 
   /** A wide screen has room for the hint beside its button. */
@@ -55,10 +55,11 @@ export class AttackContent extends CardSource {
 
   /** @override @param {Telling} story @returns {CardContent} */
   content(story) {
-    const { phase, hint, hints } = this.#lesson;
+    const { phase, hint, hints, setback } = this.#lesson;
     const words = this.#words;
     const { title } = words[phase];
-    const text = phase === "attacking" && hint && this.#showsHints ? `Hint: ${hint}` : words[phase].text;
+    const showsHint = phase === "attacking" && hint && this.#showsHints;
+    const text = showsHint ? `Hint: ${hint}` : setback || words[phase].text;
     const hinted = this.#showsHints ? hints.map((each) => ({ ...words.attacking, text: `Hint: ${each}` })) : [];
     const reserved = phase === "fixing" ? [words.fixing] : [words.attacking, words.broken, words.done, ...hinted];
     const name = isLesson(story) ? kicker(story, { number: 1, prediction: "" }) : html`<span>${story.title}</span>`;

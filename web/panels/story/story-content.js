@@ -49,6 +49,7 @@ export class StoryContent extends CardSource {
     const seen = story.name === OPENING_ID ? null : new Set();
     const buttons = this.#buttons(step, told);
     const choices = buttons.filter(({ kind }) => kind === "choice");
+    const awaitsAnswer = choices.length > 0 || buttons[0]?.isGuarded;
     const moving = cardInMotion(caption, story);
     const { title, text } = moving ?? caption;
     // A decision has its answers in its own panel.
@@ -67,7 +68,7 @@ export class StoryContent extends CardSource {
         ${predictions(choices)} ${this.#offers(caption)} ${this.#sources(caption)}`,
       spacers: guard([story], () => spacers(story)),
       buttons: choices.length > 0 ? [] : buttons,
-      note: choices.length > 0 ? html`<span class="soft">Choose an answer above.</span>` : verdict,
+      note: awaitsAnswer ? html`<span class="soft">Choose an answer above.</span>` : verdict,
     };
   }
 
@@ -189,9 +190,13 @@ export class StoryContent extends CardSource {
       if (ahead === "nothing") return withMain([...retry, ...back]);
     }
     const forward = { label: isPlaying ? "Skip ahead" : "Next", work: goOn, isMain: !isPlaying };
+    const { button } = markedAt(story, number);
+    // A button such as “Apply the fix” acts on the answer, so it waits for one.
+    const isGuarded = isQuizOpen && Boolean(button);
+    const onCard = { label: button ?? (isQuizOpen ? "Show me" : "Next"), work: goOn, isMain: !isQuizOpen, isGuarded };
     /** @type {Record<CaptionStep, CardButton[]>} */
     const buttons = {
-      card: [{ label: isQuizOpen ? "Show me" : (markedAt(story, number).button ?? "Next"), work: goOn, isMain: !isQuizOpen }, ...back],
+      card: [onCard, ...back],
       way: [forward, ...back],
       challenge: [],
       end: story?.given || isLesson(story) ? [...next, ...back] : endButtons,

@@ -19,6 +19,8 @@ const MARGIN = 19;
 const MARK_OFFSET = 9;
 const NOTES_HEIGHT = 16;
 const NOTE_SIZE = 12.5;
+/** The row of step numbers above a strip. */
+export const STEPS_HEIGHT = 24;
 
 /** @param {number} replicas @param {number} lane @param {boolean} hasKey the last strip has the key, and a row for notes */
 export const runHeight = (replicas, lane, hasKey) => lanesHeight(1 + replicas, lane) + (hasKey ? KEY_HEIGHT + NOTES_HEIGHT : 0);
@@ -36,13 +38,30 @@ export function tagRowsHeight({ faults, replicas }, end = replicas) {
 /** @param {Strip} strip @returns {number} crashes, partitions and lost packets */
 export const faultCount = ({ faults, brief_faults: brief }) => faults.filter(({ by }) => by !== null).length + brief.reduce((sum, [, count]) => sum + count, 0);
 
+/** @param {number[]} xs of the steps, in order @param {number} width @param {Colours} colours */
+function stepNumbers(xs, width, { ink, on }) {
+  const radius = STEPS_HEIGHT / 2 - 3;
+  // Steps can be a tick apart, so the numbers spread out, and each points at its moment.
+  const centres = xs.map((x, index) => {
+    const pitch = 2 * radius + 2;
+    const limits = [...xs, width - radius + pitch].map((later, next) => later - (next - index) * pitch);
+    return Math.min(x, ...limits.slice(index));
+  });
+  const numbers = centres.map((x, index) => {
+    const disc = tag("circle", { r: radius, fill: ink }) + text(0, `${index + 1}`, NOTE_SIZE, on, BOLD);
+    return line(`M${x.toFixed(1)} -7L${xs[index].toFixed(1)} 2v8`, ink, 1.5) + at({ x, y: -radius - 5 }, disc);
+  });
+  return numbers.join("");
+}
+
 /**
  * @param {Summary} summary
  * @param {Form} form
  * @param {import("./story.js").Replay | null} [replay]
+ * @param {number[]} [steps] the ticks to number, in place of the replay's note
  * @returns {string} SVG markup
  */
-export function drawRun({ strip, violator }, { width, lane, until, hasKey, hasTagRows, colours }, replay) {
+export function drawRun({ strip, violator }, { width, lane, until, hasKey, hasTagRows, colours }, replay, steps) {
   // The violator's halt would look like one more injected crash, and it has the violation's mark.
   const faults = strip.faults.filter((fault) => {
     return fault.by !== null || fault.until !== null || !fault.replicas.includes(violator ?? -1);
@@ -60,6 +79,7 @@ export function drawRun({ strip, violator }, { width, lane, until, hasKey, hasTa
     const mark = tag("circle", { r: 8, fill: colours.bad, stroke: colours.sheet, "stroke-width": 1.5 }) + text(0, "!", 12, colours.on, BOLD);
     markup += at({ x: end, y: laneCentre(violator) }, mark);
   }
+  if (steps) return at({ x: 0, y: STEPS_HEIGHT }, markup + stepNumbers(steps.map(x), width, colours));
   if (replay && violator !== null) {
     const { op, acknowledged, executed } = replay.write;
     const isAcknowledged = acknowledged !== null && acknowledged <= strip.now;

@@ -69,7 +69,7 @@ class Annotations {
     if (!box) return;
     const [near, far] = /** @type {Direction[]} */ (peer !== null && peer > replica ? [1, -1] : [-1, 1]);
     const source = peer === null ? null : this.#boxOf(peer, reply);
-    const hasArrows = source !== null && this.#replies(repair, box, near);
+    const hasArrows = source !== null && this.#replies(repair, box, source, near);
     if (!hasArrows) this.#bracket(box, 1, ink);
     if (source && hasArrows) this.#frame(source);
     const missed = rest && this.#boxOf(replica, rest);
@@ -142,23 +142,30 @@ class Annotations {
   }
 
   /**
-   * Arrows into the requested tiles, dashed until a reply is sent.
+   * Arrows from the peer's tiles into the requested ones, dashed until a reply is sent.
    * @param {Repair} repair
    * @param {Box} box
+   * @param {Box} source
    * @param {Direction} side
    */
-  #replies(repair, box, side) {
+  #replies(repair, box, source, side) {
     const { gap, columns } = this.#layout;
     const isNeighbour = repair.peer === repair.replica + side;
     const length = isNeighbour ? gap - 7 : Math.max(16, gap / 2);
     const edge = edgeOf(box, side);
-    const xs = columns.map(({ left, right }) => (left + right) / 2).filter((x) => x > box.left && x < box.right);
+    const inside = columns.filter(({ left, right }) => left >= box.left && right <= box.right);
+    const centres = inside.map(({ left, right }) => (left + right) / 2);
+    // An arrow passes other rows between their tiles. One that stopped short would seem to come from the next row.
+    const gutters = inside.slice(1).map(({ left }, index) => (inside[index].right + left) / 2);
+    const passesRows = !isNeighbour && gutters.length > 0;
+    const xs = passesRows ? gutters : centres;
+    const reach = passesRows ? Math.abs(edgeOf(source, side === 1 ? -1 : 1) - edge) - 3 : length;
     const ends = [edge, edge + side * length];
     // Many arrows would leave no room for their label.
     const shown = xs.length > columns.length * 0.7 ? xs.slice(0, 1) : xs;
     const across = { left: shown[0] - 12, right: shown[shown.length - 1] + 12 };
     if (!this.#claim({ ...across, top: Math.min(...ends), bottom: Math.max(...ends) })) return false;
-    for (const x of shown) this.#arrow(x, edge, side, length, repair.served === 0);
+    for (const x of shown) this.#arrow(x, edge, side, reach, repair.served === 0);
     const beside = { ...box, left: across.left - 1, right: across.right };
     this.#label(replyLabels(repair), beside, side, this.#colours.ink, ["after", "before"], length / 2 + 3);
     return true;

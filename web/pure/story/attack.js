@@ -40,6 +40,19 @@ export function partsAt(labels, spans, ruling, tick, isReplay) {
   }));
 }
 
+/**
+ * @param {PartSpan[]} spans
+ * @param {Ruling} ruling
+ * @param {number} tick
+ * @returns {number | undefined} the first part that was ticked, and no longer is
+ */
+export function lapsedPart(spans, ruling, tick) {
+  const begun = steady(spans, ruling).filter(({ from }) => from <= tick);
+  const holding = begun.filter(({ to }) => tick <= to || to === ruling.tick).map(({ part }) => part);
+  const lapsed = begun.map(({ part }) => part).filter((part) => !holding.includes(part));
+  return lapsed.length > 0 ? Math.min(...lapsed) : undefined;
+}
+
 /** @param {PartSpan[]} spans @param {Ruling} ruling @returns {number} the last tick of an action or of progress */
 function lastChange(spans, ruling) {
   const firsts = steady(spans, ruling).map(({ from }) => from);

@@ -41,6 +41,9 @@ export const isInCourse = (story) => [...LESSONS, ...DEEPER].includes(story?.nam
 /** @param {{ name: string | null } | null | undefined} story @returns {number} from 1; 0 if it is not a lesson */
 export const lessonNumber = (story) => LESSONS.indexOf(story?.name ?? "") + 1;
 
+/** @param {{ name: string | null } | null | undefined} story @returns {boolean} whether a later lesson teaches them */
+export const precedesInvariants = (story) => LESSONS.slice(0, LESSONS.indexOf("your-seed")).includes(story?.name ?? "");
+
 /**
  * The first lesson's own title is the front page's headline.
  * @param {{ name: string | null, title: string }} story

@@ -4,7 +4,7 @@
  */
 
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
-import { partsAt, skipTarget } from "../../pure/story/attack.js";
+import { lapsedPart, partsAt, skipTarget } from "../../pure/story/attack.js";
 import { progressAt } from "../../pure/story/challenge.js";
 import { withSource } from "../../pure/story/url.js";
 import { branchOf } from "../store.js";
@@ -59,6 +59,17 @@ export class Lesson {
   get parts() {
     const { ruling, goalSpans } = this.#state.story;
     return partsAt(this.story.lesson.parts, goalSpans, ruling, this.#state.run.shown.tick, this.fix !== null);
+  }
+
+  /** @returns {string} why an attack that does not succeed has lost a check mark, or has a red mark; else empty */
+  get setback() {
+    const { ruling, goalSpans } = this.#state.story;
+    const { frame, shown } = this.#state.run;
+    if (this.phase !== "attacking" || !ruling || ruling.outcome === "solved") return "";
+    const part = lapsedPart(goalSpans, ruling, shown.tick);
+    const lapse = part === undefined ? "" : `“${this.story.lesson.parts[part]}” is no longer true. `;
+    const mark = frame?.violations.length ? "The timeline's red mark is a sign of the bug, but not your goal. " : "";
+    return lapse || mark ? `${lapse}${mark}Undo, or carry on.` : "";
   }
 
   /** The ticks of the moves so far. One press can be several actions. */

@@ -7,7 +7,7 @@ import { nextSlice } from "../../sim/replay.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInChallenges } from "../../tools/story-files.mjs";
 import "../sim/node-engine.mjs";
-import { sized, sweep } from "../soak.mjs";
+import { sized, sweep, test } from "../soak.mjs";
 
 // The bundler defines this for the page.
 const challenges = `data:application/json;base64,${await readFile(`${dist}challenges.json`, "base64")}`;
@@ -135,6 +135,29 @@ function movesOf({ lesson }) {
     actions: acts.filter((act) => tickOf(act) === tick).map((act) => act.replace(/^\d+\./, "")),
   }));
 }
+
+test("a lesson says why a part lost its check mark, and what the red mark is", async () => {
+  const visit = new Visit(1);
+  const { app, lesson } = visit;
+  await visit.after(app.audience.openChallenge("fix-fsync"));
+  for (const action of ["send.c0.pear", "crash.0", "crash.1"]) {
+    await visit.after(app.hand.act(action));
+    await visit.wait(50);
+    assert.equal(lesson.setback, "");
+  }
+  await visit.after(app.hand.act(...visit.state.run.frame.heal));
+  await visit.wait(100);
+  assert.match(lesson.setback, /^“Acknowledged, but on no disk” is no longer true\. .*red mark/);
+  await visit.after(lesson.undo());
+  assert.equal(lesson.setback, "");
+});
+
+test("a lesson's Partition tool puts the second client with the majority", async () => {
+  const visit = new Visit(1);
+  await visit.after(visit.app.audience.openChallenge("fix-read"));
+  visit.app.tools.arm("partition");
+  assert.deepEqual(visit.state.selection.tool.draft.sides, [[], ["0", "1", "2", "c1"]]);
+});
 
 for (const story of (await builtInChallenges(dist)).filter(({ lesson }) => lesson)) {
   sweep(`${story.name}: the attack works after any waits, and fails on the fix`, async () => {
