@@ -158,7 +158,7 @@ export function writeTasksPicture({ ticks, faults }, { now, colours, ...box }) {
     }
     parts.push(fault ? drawFault(fault, y) : label(GUTTER - 48, y, kind, SIZE, colours.soft));
     if (kind === "pump") parts.push(stateLine(GUTTER, right, y, false, colours));
-    const isLeftOut = kind === "pump" && pollsOn(polls, lane).length === 0;
+    const isLeftOut = kind === "pump" && pollsOn(polls, lane).length === 0 && past.length === polls.length;
     if (isLeftOut) parts.push(label(GUTTER, y - 8, `has not stored op ${op} yet`, SIZE, colours.soft));
     parts.push(...pollsOn(past, lane).map((poll) => drawPoll(poll, y)));
     top += height;

@@ -34,6 +34,7 @@ const HEADING_HEIGHT = 18;
 const END_MARGIN = 8;
 /** Keeps the first lane clear of a figure's Play button, if the lanes can spare the room. */
 const HEADROOM = 22;
+const ESSENTIAL_NOTE = "Only the messages that decided the outcome are drawn.";
 
 /** @param {string} node @param {Cluster} cluster */
 function hasMarks(node, { arrows = [], waits = [], decisions = [] }) {
@@ -223,5 +224,8 @@ export function messagesPicture(messages, form) {
   const runs = messages.runs.map((run) => within(run, range));
   const size = { width: width / zoom, height: height / zoom };
   const drawing = layOutMessages({ ...messages, runs, range }, { ...form, ...size })(now);
-  return at({ x: 0, y: top + Math.max(0, (height - drawing.height) / 2) }, drawing.markup, ` scale(${zoom})`);
+  const origin = { x: 0, y: top + Math.max(0, (height - drawing.height) / 2) };
+  const note = label(width - END_MARGIN, 8, ESSENTIAL_NOTE, 12, form.colours.soft, { "text-anchor": "end" });
+  const hasRoom = top >= 16 && textWidth(ESSENTIAL_NOTE, 12) < width - END_MARGIN;
+  return (runs[0].isEssential && hasRoom ? note : "") + at(origin, drawing.markup, ` scale(${zoom})`);
 }

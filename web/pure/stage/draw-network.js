@@ -256,7 +256,8 @@ function labelSpots(curve, { width, height }, reach) {
 /** @param {import("../share/still.js").StillLane} lane @param {number} names how many kinds of message to name */
 function laneText({ from, to, block, isClogged, waiting, ticksLeft, sign, kinds = [], delay }, names) {
   if (block) return names > 0 ? `${nodeLabel(from)} to ${nodeLabel(to)} blocked` : "blocked";
-  if (isClogged) return `${waiting ? `${waiting} queued` : "clogged"}${ticksLeft ? ` · ${(Math.ceil(ticksLeft / 10) / 10).toFixed(1)} s left` : ""}`;
+  const left = ticksLeft ? ` · ${(Math.ceil(ticksLeft / 10) / 10).toFixed(1)} s left` : "";
+  if (isClogged) return (waiting ? `${waiting} queued` : "clogged") + left;
   if (names > 0 && kinds.length > 0) return `${sign === "filter" ? "drops" : "holds"} ${kindsText(kinds, names)}`;
   return sign || (delay ? `+${delay * 10} ms` : "");
 }

@@ -1,5 +1,6 @@
 /** Overview under the run's totals, fitted to the box of a figure, a poster, an image or a clip. */
 
+import { SECOND_TICKS } from "../analysis/charts.js";
 import { at, textWidth } from "../draw/svg.js";
 import { drawOverview, overviewHeight } from "./draw.js";
 import { label } from "./marks.js";
@@ -39,7 +40,7 @@ function withPartialOutages(strip) {
 export function overviewPicture(overview, form, hidesSessions = false) {
   const { colours } = form;
   // The totals include the replies before the axis.
-  const since = overview.range.from > 1 ? "Since 0 s: " : "";
+  const since = overview.range.from >= SECOND_TICKS ? "Since 0 s: " : "";
   const lines = overview.runs.flatMap(({ strip: { headline }, name }) => {
     const writes = `${name ? `${name}: ` : since}${headline.acknowledged}, ${headline.lost}`;
     const others = otherRepliesText(hidesSessions ? { ...headline, registrations: "" } : headline);
