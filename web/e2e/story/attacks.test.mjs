@@ -95,8 +95,8 @@ test("a reload at any step keeps the attack and a half-typed rule", async () => 
   await page.locator("article[aria-busy=false]").waitFor({ state: "attached" });
   await person.button(SKIP).dblclick({ delay: 100 });
   await heading(person, "You broke it");
+  assert.equal(await page.locator("vsr-verdict").count(), 0, "invariants are not taught yet");
   await press(person, "Now fix it");
-  await page.locator("vsr-verdict").waitFor({ state: "detached" });
   await editor.field.fill("acks > repl");
   await reload();
   assert.equal(await editor.field.inputValue(), "acks > repl");

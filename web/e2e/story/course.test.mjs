@@ -99,10 +99,9 @@ sweep("the optional lessons lead to each other and back to the course, after eit
 test("a quiz's own button waits for an answer, and does not give it away", async () => {
   const person = await Person.calm(host.site);
   const answers = person.page.getByRole("group", { name: "Answers" });
-  await person.open("v=1&story=rolling-bug&at=9000");
-  await person.button("Go to the finale").waitFor();
-  for (let steps = 0; steps < 2; steps++) {
-    await person.steps.press("ArrowLeft");
+  await person.open("v=1&story=rolling-bug");
+  for (const key of ["End", "ArrowLeft", "ArrowLeft"]) {
+    await person.steps.press(key);
     await person.stands();
   }
   await answers.waitFor();
