@@ -140,7 +140,7 @@ for (const [name, expected] of Object.entries(KNOWLEDGE)) {
 
 sweep("the search that a wrong answer offers finds its bug within 100 seeds", async () => {
   const engine = await Engine.make();
-  for (const rule of sized(["M17"], QUICKLY_FOUND)) {
+  for (const rule of sized(["M14"], QUICKLY_FOUND)) {
     const seeds = { first: 1, last: 100, step: 1, ticks: TICKS, isAll: true, isSingle: true };
     const advance = engine.errand({ kind: "sweep", run: `v=1&mutations=${rule}`, ...seeds });
     const found = [];

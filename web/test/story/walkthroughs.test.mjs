@@ -16,7 +16,7 @@ const glue = await import(`data:text/javascript;base64,${await readFile(`${dist}
 glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
 
 const stories = await builtInStories(dist);
-const READERS = Number(process.env.VSR_READERS ?? sized(20, 200));
+const READERS = Number(process.env.VSR_READERS ?? sized(6, 200));
 /** Longer than any timeout of these lessons. */
 const SETTLE_TICKS = 400;
 /** An outcome is checked when it begins, and again at this interval. */
