@@ -179,7 +179,7 @@ export function drawKey(meanings, tiles, box, colours) {
   }
   const view = tiles.findLast(({ cell }) => cell?.view)?.cell?.view;
   if (view) entries.set(`v${shortViewText(view)}: written in view ${shortViewText(view)}`, () => "");
-  if (meanings.done && tiles.some(({ kind }) => kind === "none")) entries.set("not received", sample(GAP));
+  if (meanings.done && tiles.some(({ kind }) => kind === "none")) entries.set("no entry", sample(GAP));
   let [markup, used] = ["", 0];
   for (const [meaning, draw] of entries) {
     const mark = draw(used);

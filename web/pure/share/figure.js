@@ -87,7 +87,8 @@ export function figureOf(options) {
     draw(frame, packets, now, marks = null, cue = undefined) {
       const writes = frame.data.writes.flatMap(({ text }) => text ?? []);
       const emphasised = highlight.trim() ? mergeMarks(marksInText(highlight, writes), marks) : marks;
-      const still = isGuided ? focusedStill(frame, packets, now, { marks: emphasised, cue }) : stillOf(frame, packets, now);
+      const context = { marks: emphasised, cue, isFigure: true };
+      const still = isGuided ? focusedStill(frame, packets, now, context) : stillOf(frame, packets, now);
       const shown = { ...still, replicas: withLogEnds(still, frame), packets: still.packets.filter(shows) };
       return withDecision(frame, withoutLayers(shown, hidden), marks);
     },
@@ -113,7 +114,8 @@ export function sentencesOf(story) {
  */
 function withLogEnds({ replicas, subject, focus, ops }, frame) {
   if (focus || subject?.op !== 0) return replicas;
-  const oldest = ops.at(-TILES_SHOWN) ?? 0;
+  // The columns of a young log reach past its end.
+  const oldest = Math.min(ops.at(-1) ?? 0, Math.max(...frame.replicas.map(lastOp))) - TILES_SHOWN + 1;
   return replicas.map((replica, id) => {
     const last = lastOp(frame.replicas[id]);
     if (replica.standing !== undefined || last >= oldest) return replica;

@@ -39,6 +39,7 @@ import { hueIndex } from "./palette.js";
  * @property {number | null | undefined} [op] one that the reader chose to follow
  * @property {import("./forecast.js").Forecast | undefined} [forecast]
  * @property {boolean} [hidesAcks] leaves out quorums and replies, which would give a decision away
+ * @property {boolean} [isFigure] its steps compare commits, so an op without a word always has the same kind of band
  */
 
 /** @type {Record<Cell["state"], string>} */
@@ -89,7 +90,7 @@ export function guidedStill(frame, packets, now, context) {
   const text = write?.text ?? cells.find(({ request }) => request?.text)?.request?.text;
   const isContested = new Set(cells.flatMap(({ view }) => view ?? [])).size > 1;
   const name = text && (write || !isContested) ? `“${text}”` : `op ${op}`;
-  const quorums = frame.replica_count > 1 && !hidesAcks ? quorumsOf(frame, { op, write, cells }) : [];
+  const quorums = frame.replica_count > 1 && !hidesAcks ? quorumsOf(frame, { op, write, cells }, context) : [];
   const named = still.replicas.map((_, id) => mentions.nodes.includes(`${id}`));
   const shownResult = (/** @type {number} */ id) => (hidesAcks ? { note: "" } : resultOf(frame, id, write));
   const matters = (/** @type {number} */ id) => named[id] || isDownRole(still.replicas[id].role) || quorums.some(({ members }) => members.includes(id));
@@ -186,9 +187,10 @@ function resultOf({ data, clients }, client, followedWrite) {
  * The acks that the primary counted for the op, and the logs that it counted in a view change since.
  * @param {Frame} frame
  * @param {{ op: number, write: Write | undefined, cells: Cell[] }} followed cells: of that op, by replica
+ * @param {Context} context
  * @returns {Quorum[]}
  */
-function quorumsOf(frame, { op, write, cells }) {
+function quorumsOf(frame, { op, write, cells }, { isFigure }) {
   const { counted, replicas, diagnosis, effective_quorums: sizes } = frame;
   const commit = counted.commits.find((each) => each.op === op);
   const acks = commit?.from ?? replicas[diagnosis.primary].acks.find((each) => each.op === op)?.from ?? [];
@@ -203,7 +205,7 @@ function quorumsOf(frame, { op, write, cells }) {
   const isInherited = change?.is_started && commit && commit.tick > change.tick && entry?.view !== view;
   // A bug can commit without a quorum.
   const verb = isInherited || acks.length < sizes.replication ? "acked" : "quorum for";
-  const stored = `${hasSpread || !text ? verb : "stored"} ${text ? `“${text}”` : `op ${op}`}`;
+  const stored = `${hasSpread || (isFigure && !text) ? verb : "stored"} ${text ? `“${text}”` : `op ${op}`}`;
   const ackWords = commit ? { labels: [stored] } : incomplete("acks", acks.length);
   /** @type {Quorum[]} */
   const quorums = [{ members: acks, hue: entry?.hue ?? 0, ...ackWords }];

@@ -109,6 +109,8 @@ test("the totals count the marks on the axis, and a log that is far behind says 
   assert.equal(/<path d="([^"]*)"[^>]*class="replies"/.exec(svg)[1].split("M").length - 1, sum);
   const restart = toldIn(lag, "cluster").findIndex((sentence) => sentence.startsWith("R2 restarted"));
   assert.match(wordsOf(await lag.stepOf("cluster", "", restart + 1)), /log ends at op \d+/);
+  const young = await record("load=0", "20.crash.2", 100);
+  assert.doesNotMatch(wordsOf(await young.posterOf("cluster")), /log ends|empty log/);
 });
 
 test("without a fault, the range is that of the latest write, however long ago", async () => {
