@@ -12,6 +12,8 @@ pub(crate) struct Tally {
     pub(crate) failed: u32,
     /// Each is `NAME (REASON)`.
     pub(crate) skipped: Vec<String>,
+    /// The messages of failed tests, which the report repeats, because CI keeps only the end of the output.
+    pub(crate) messages: Vec<String>,
 }
 
 impl Tally {
@@ -23,6 +25,7 @@ impl Tally {
             passed,
             failed,
             skipped: Vec::new(),
+            messages: Vec::new(),
         }
     }
 
@@ -45,6 +48,7 @@ impl Tally {
             passed: count_before(&counts, "passed")?,
             failed: count_before(&counts, "failed")?,
             skipped,
+            messages: Vec::new(),
         })
     }
 
@@ -100,6 +104,7 @@ impl AddAssign for Tally {
         self.passed += other.passed;
         self.failed += other.failed;
         self.skipped.extend(other.skipped);
+        self.messages.extend(other.messages);
     }
 }
 

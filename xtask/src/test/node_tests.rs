@@ -147,12 +147,11 @@ fn run_files(project: &Project, tools: &ToolPaths, suites: &[Suite], is_soak: bo
     let mut total = Tally::default();
     let tallies = schedule::run(&files, workers, |_, _| false, run);
     for (file, tally) in files.iter().zip(tallies) {
-        // CI keeps only the end of the output.
         if tally.failed > 0 {
             let log = fs::read_to_string(project.scratch().join(file).with_extension("log"));
             let log = log.unwrap_or_default();
             let failures = log.split_once("failing tests:").map_or(&*log, |it| it.1);
-            println!("{} failed:{failures}", file.display());
+            (total.messages).push(format!("{} failed:{failures}", file.display()));
         }
         total += tally;
     }
