@@ -27,6 +27,7 @@ async function makeFaultsAndRewind(visitor) {
   await visitor.press("Partition", replica(0), replica(1), "Apply partition");
   await visitor.sees(replica(1, ".*no quorum"));
   await visitor.press("Clog", replica(2), replica(3));
+  await visitor.until(() => document.querySelector("vsr-app").link.includes(".clog."));
   const end = await visitor.restsAt(2001, 3000);
   assert.match(end.link, /crash\.0_\d+\.cut\.01-234_\d+\.clog\.2to3/);
   // A press on a mark would only open its card.
@@ -39,11 +40,13 @@ async function makeFaultsAndRewind(visitor) {
 
 async function findABug(visitor) {
   await visitor.open(`${site.url}?bug=early-reply&first=1`);
-  await visitor.sees(/^\d+ of [\d,]+ clusters? lost an acknowledged write/, HEADING);
+  await visitor.sees(/^\d+ of [\d ]+ clusters? lost an acknowledged write/, HEADING);
   await visitor.sees(/Shrunk: \d+ faults? (is|are) enough/, "p");
 }
 
 async function watchAFigure(visitor) {
+  // In a taller window the article's search loads too, which can starve this figure for minutes on two cores.
+  await visitor.resize(520);
   await visitor.open(`${site.url}simulation.html#await`);
   await visitor.sees(/^R0 crashes. Both its tasks are dropped/, `p, ${HEADING}`);
   await visitor.sees(/was awaiting fsync/, "text");

@@ -38,9 +38,13 @@ export class Visitor {
   }
 
   static async start(browser, t) {
-    const send = await browser.launch(t);
-    await send("resize", { width: 1280, height: 1000 });
-    return new Visitor(send);
+    const visitor = new Visitor(await browser.launch(t));
+    await visitor.resize(1000);
+    return visitor;
+  }
+
+  resize(height) {
+    return this.#send("resize", { width: 1280, height });
   }
 
   async open(url) {
@@ -66,7 +70,8 @@ export class Visitor {
       last = JSON.stringify(found);
     }
     await this.picture("never-seen");
-    throw new Error(`never seen: ${look.name || look} ${JSON.stringify(given)}; see web/e2e/pictures/never-seen.png`);
+    const url = await this.evaluate(() => location.href);
+    throw new Error(`never seen at ${url}: ${look.name || look} ${JSON.stringify(given)}; see web/e2e/pictures/never-seen.png`);
   }
 
   sees(name, selector = "button, [role=button]") {
