@@ -187,14 +187,7 @@ export class FigureMaker extends Panel {
     const request = this.#draft.edits.options.show === "experiment" && this.state.jobs.experimentState?.request;
     if (request) writeExperiment(request, "", query);
     if (this.#draft.edits.options.show === "logs") writeTable(this.state.selection.table, query);
-    if (this.#hide) query.set("hide", this.#hide);
     return Object.fromEntries(query);
-  }
-
-  /** The hidden layers. The steps proposed for Tasks follow one write. */
-  get #hide() {
-    const { edits, keptStory, hide } = this.#draft;
-    return edits.options.show === "executor" && !keptStory ? (edits.options.hide ?? "extras") : hide;
   }
 
   #showPreview() {
@@ -291,7 +284,7 @@ export class FigureMaker extends Panel {
   /** @param {string} title @param {string} key of a list among the options @param {[string, string][]} choices */
   #toggles(title, key, choices) {
     const { options } = this.#draft.edits;
-    const chosen = (key === "hide" ? this.#hide : options[key])?.split(" ").filter(Boolean) ?? [];
+    const chosen = (key === "hide" ? this.#draft.hide : options[key])?.split(" ").filter(Boolean) ?? [];
     const toggle = (/** @type {string} */ value) =>
       this.#set(key, (chosen.includes(value) ? chosen.filter((it) => it !== value) : [...chosen, value]).join(" "));
     return html`<div class="row" role="group" aria-label=${title}>

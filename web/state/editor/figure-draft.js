@@ -37,7 +37,7 @@ import { recordSamples } from "./record.js";
 /** How far the range can reach from the shown tick, and past the last action. */
 const REACH = { shown: 3000, action: 1100 };
 /** By view, the layers that a proposal hides. @type {Partial<Record<string, string>>} */
-const HIDDEN = { messages: "extras", logs: "extras", clients: "sessions", charts: "sessions" };
+const HIDDEN = { messages: "extras", logs: "extras", executor: "extras", clients: "sessions", charts: "sessions" };
 const STRIP_COLUMNS = 250;
 const CRASH_GRID_HEIGHT = 470;
 /** The usual height fits three replicas. With more, labels would cover arrows and each other. */
