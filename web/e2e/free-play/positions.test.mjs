@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after } from "node:test";
 import { freePlayLink } from "../../pure/new-run.js";
-import { soakTest, test } from "../../test/soak.mjs";
+import { isSoak, sweep, test } from "../../test/soak.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -50,30 +50,31 @@ async function hold({ page }, input, from, to) {
 
 for (const [input, options] of Object.entries(SCREENS)) {
   const press = (target) => (input === "touch" ? target.tap() : target.click());
-  const touchOrSoak = input === "touch" ? test : soakTest;
 
-  touchOrSoak(`by ${input}, cards, picks, crashes and writes move none of 3, 5 or 9 replicas`, async () => {
-    const person = await Person.calm(site, options);
-    let before;
-    for (const count of [3, 5, 9]) {
-      await person.visit(`${FREE}&replicas=${count}&at=200`);
-      await person.page.waitForFunction(() => document.fonts.size > 0);
-      await person.replica(count - 1).waitFor();
-      before = await centres(person);
-      const picks = [person.button("Partition"), person.replica(1), person.replica(2), person.button("Cancel")];
-      for (const target of [person.replica(1), person.button("Close the card"), ...picks]) {
-        await press(target);
-        await assertUnmoved(person, before, `${count} replicas, ${target}`);
+  if (isSoak || input === "touch") {
+    sweep(`by ${input}, cards, picks, crashes and writes move none of 3, 5 or 9 replicas`, async () => {
+      const person = await Person.calm(site, options);
+      let before;
+      for (const count of [3, 5, 9]) {
+        await person.visit(`${FREE}&replicas=${count}&at=200`);
+        await person.page.waitForFunction(() => document.fonts.size > 0);
+        await person.replica(count - 1).waitFor();
+        before = await centres(person);
+        const picks = [person.button("Partition"), person.replica(1), person.replica(2), person.button("Cancel")];
+        for (const target of [person.replica(1), person.button("Close the card"), ...picks]) {
+          await press(target);
+          await assertUnmoved(person, before, `${count} replicas, ${target}`);
+        }
       }
-    }
-    for (const target of [person.button("Crash"), person.replica(2), person.button("Send")]) {
-      await press(target);
-      await assertUnmoved(person, before, target);
-    }
-    await person.seconds(1);
-    await assertUnmoved(person, before, "the word's tiles");
-    await person.close();
-  });
+      for (const target of [person.button("Crash"), person.replica(2), person.button("Send")]) {
+        await press(target);
+        await assertUnmoved(person, before, target);
+      }
+      await person.seconds(1);
+      await assertUnmoved(person, before, "the word's tiles");
+      await person.close();
+    });
+  }
 
   test(`by ${input}, a drag isolates a replica or changes its side, and one Undo takes it back`, async () => {
     const person = await Person.calm(site, options);

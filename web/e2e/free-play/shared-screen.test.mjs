@@ -7,7 +7,7 @@ import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 import { RandomInput } from "../random-input.mjs";
 
-const [first, last] = process.argv[2]?.split("..").map(Number) ?? [1, sized(1, 12)];
+const [first, last] = process.argv[2]?.split("..").map(Number) ?? [1, sized(3, 12)];
 const STARTS = ["", "v=1&story=rescue&at=36", "v=1&faults=chaos&at=700", "v=1&story=a5&at=40"];
 const PANELS =
   "card span-card events cluster-card replica-card client-card link-card message-card faults settings runs verdict-card entry-card write-card logs send stage diagram charts poll-card guided free-play library find-bugs";

@@ -103,7 +103,7 @@ test("the fuzzer finds a rare bug, shrinks it and retests it, within its lesson"
   const fuzzer = person.page.getByRole("region", { name: "Fuzzer" });
   await person.open("v=1&story=fuzz-it&at=129");
   await person.button("Fuzz 1,000 seeds").click();
-  await fuzzer.getByText(/^\s*\d+ of [\d,]+ seeds failed/).waitFor(FUZZING);
+  await fuzzer.getByText(/^\s*\d+ of [\d\s]+ seeds failed/).waitFor(FUZZING);
   assert.equal(await person.button("Invariants hold").count(), 0);
   await person.button("Shrink a failure").click();
   await fuzzer.getByText(/Shrunk: \d faults are enough/).waitFor(FUZZING);

@@ -59,7 +59,7 @@ export class AttackContent extends CardSource {
     const words = this.#words;
     const { title } = words[phase];
     const showsHint = phase === "attacking" && hint && this.#showsHints;
-    const text = showsHint ? `Hint: ${hint}` : setback || words[phase].text;
+    const text = showsHint ? `${setback}\nHint: ${hint}`.trim() : setback || words[phase].text;
     const hinted = this.#showsHints ? hints.map((each) => ({ ...words.attacking, text: `Hint: ${each}` })) : [];
     const reserved = phase === "fixing" ? [words.fixing] : [words.attacking, words.broken, words.done, ...hinted];
     const name = isLesson(story) ? kicker(story, { number: 1, prediction: "" }) : html`<span>${story.title}</span>`;

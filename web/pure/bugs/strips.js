@@ -45,7 +45,7 @@ function stepNumbers(xs, width, { ink, on }) {
   const centres = xs.map((x, index) => {
     const pitch = 2 * radius + 2;
     const limits = [...xs, width - radius + pitch].map((later, next) => later - (next - index) * pitch);
-    return Math.min(x, ...limits.slice(index));
+    return Math.max(radius + index * pitch, Math.min(x, ...limits.slice(index)));
   });
   const numbers = centres.map((x, index) => {
     const disc = tag("circle", { r: radius, fill: ink }) + text(0, `${index + 1}`, NOTE_SIZE, on, BOLD);

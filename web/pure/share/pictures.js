@@ -114,7 +114,8 @@ export const PICTURES = {
     read(source, { frame, choice, focus }) {
       const data = readLogs(source, frame, choice ?? AUTOMATIC, focus);
       const { faults } = data ? source.strip(frame.tick, frame.tick, 1) : { faults: [] };
-      const lasting = faults.filter((it) => it.is_network || it.kind === "slow-disk" || it.kind === "hung-disk");
+      // A row has room for one fault, and a partition explains more than a slow disk.
+      const lasting = [...faults.filter((it) => it.is_network), ...faults.filter(({ kind }) => kind === "slow-disk" || kind === "hung-disk")];
       const cuts = lasting.filter((it) => !isSetup(it) && (it.until ?? Infinity) > frame.tick);
       return data && { ...data, cuts };
     },

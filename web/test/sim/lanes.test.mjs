@@ -12,7 +12,7 @@ import { Engine } from "../../sim/engine.js";
 import { inspect } from "../stage/covered.mjs";
 import { sized, sweep, test } from "../soak.mjs";
 
-const [FIRST, LAST] = process.argv[2]?.split("..").map(Number) ?? [1, sized(5, 100)];
+const [FIRST, LAST] = process.argv[2]?.split("..").map(Number) ?? [1, sized(7, 100)];
 const SIZES = [
   { width: 1380, height: 250 },
   { width: 700, height: 700 },

@@ -1,4 +1,4 @@
-/** What a guided frame is about, and that no size of screen drops any of it: in the opening, and at and between the cards of every story. */
+/** What a guided frame is about, and that no size of screen drops any of it: in the opening, and at and between the cards of stories. */
 
 import assert from "node:assert/strict";
 import { KINDS } from "../../pure/message-kinds.js";

@@ -33,13 +33,13 @@ fn the_backup_of_two_members_may_be_wiped_once_they_serve() {
 
 #[test]
 fn ci_a_fault_that_the_new_members_cannot_survive_is_allowed_until_it_is_fatal() {
+    assert_refused_once_fatal("3", "crash.3 wipe.3");
     assert_refused_once_fatal("123", "crash.3 wipe.3 crash.1 wipe.1");
 }
 
 #[test]
 #[ignore = "soak"]
 fn soak_a_fault_that_other_new_members_cannot_survive_is_allowed_until_it_is_fatal() {
-    assert_refused_once_fatal("3", "crash.3 wipe.3");
     assert_refused_once_fatal("234", "crash.3 wipe.3 crash.4 wipe.4");
 }
 
