@@ -86,8 +86,10 @@ function placePolls(polls) {
   const earliest = new Map();
   let [x, right] = [0, 0];
   for (const [index, poll] of polls.entries()) {
-    const isAfterWait = index > 0 && poll.tick > polls[index - 1].tick + SLOW_TICKS * 10;
-    x = Math.max(x + (isAfterWait ? 60 : 7), earliest.get(poll) ?? 0);
+    // The commit, and a poll after a long wait, need room for their own time.
+    const waitMax = index === polls.length - 1 ? 0 : SLOW_TICKS * 10;
+    const isTimed = index > 0 && poll.tick > polls[index - 1].tick + waitMax;
+    x = Math.max(x + (isTimed ? 60 : 7), earliest.get(poll) ?? 0);
     poll.x = x;
     const end = x + Math.max(textWidth(wordsOf(poll, polls), SIZE), textWidth(poll.item, SIZE)) + 3 * RADIUS;
     earliest.set(nextOf(poll, polls), end);

@@ -335,7 +335,8 @@ function incidentOf(recording, faults, shown) {
   const repaired = end && (all("repair", end, end + TICKS.catchUp).at(-1)?.tick ?? end);
   const timeout = inOrder([...leadUp("abdication"), ...leadUp("timeout")]).at(0);
   const votes = leadUp("view-change").findLast(isNewPrimary);
-  const tallied = votes?.view === entered?.view ? votes : leadUp("view-change").at(0);
+  // After a stall, the new primary's votes are not the ones that began the view change.
+  const tallied = votes && entered && votes.tick <= entered.tick + TICKS.after ? votes : leadUp("view-change").at(0);
   const commit = ofWrite("commit").at(0);
   const fsyncs = ofWrite("synced").filter(({ tick }) => tick <= (commit?.tick ?? Infinity));
   const backups = fsyncs.filter(({ replica }) => replica !== prepared?.replica);

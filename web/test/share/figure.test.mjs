@@ -6,6 +6,7 @@ import MarkdownIt from "markdown-it";
 import { axisOf, defaultSteps } from "../../pure/figure/ranges.js";
 import { figureCode } from "../../pure/figure/snippet.js";
 import { storyOfSteps } from "../../pure/figure/steps.js";
+import { secondsText } from "../../pure/format.js";
 import { figureOf, widened } from "../../pure/share/figure.js";
 import { sketchOf } from "../../pure/share/sketch.js";
 import { parse, record } from "./figures.mjs";
@@ -70,6 +71,13 @@ test("a proposal says why a view change stalled", async () => {
   for (const view of ["cluster", "logs", "clients", "messages"]) assert.ok(toldIn(stalled, view).includes(cause), view);
   assert.doesNotMatch(toldIn(failover, "cluster").join(), /stalled/);
   assert.match(toldIn(failover, "executor")[0], /^R0 was down\. The pump of the new primary, R1, added/);
+});
+
+test("Messages tells of a stall before the heal that ends it, and Tasks gives the commit its time", async () => {
+  const healed = await record("seed=72&clients=2&load=0.1&retry=50&ordered=yes&replicas=5", "200.cut.01-234_920.heal", 1200);
+  assert.match(toldIn(healed, "messages").join(), /voted.*stalled.*healed.*chose the log.*took over/);
+  const { focus, stepOf } = await record("seed=71&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes", "240.crash.0_950.restart.0", 1300);
+  assert.ok(wordsOf(await stepOf("executor", "extras")).includes(`|${secondsText(focus.incident.commit.tick)}|`));
 });
 
 test("a proposal introduces the author's word, and names the client that still waits", async () => {
