@@ -94,7 +94,10 @@ export function readCard({ story, card, isPast, subject: own }, marks, frame) {
   // The author cannot know which nodes and ops the reader's actions involve.
   const isOpenEnded = !subject || (!own && questionAt(story, card) !== undefined);
   const isShown = (/** @type {string} */ word) => isOpenEnded || writes.includes(word);
-  const ops = stated.ops.length > 0 ? stated.ops : opsOfWrites(frame, isShown);
+  // No caption describes a lesson's attack, but its first card says which ops and details matter.
+  const markedOps = (story.lesson && markedAt(story, 1).marks?.ops) ?? [];
+  const isRelevant = (/** @type {number} */ op) => markedOps.length === 0 || markedOps.includes(op);
+  const ops = stated.ops.length > 0 ? stated.ops : opsOfWrites(frame, isShown).filter(isRelevant);
   const namedWrites = frame.data.writes.filter(({ text }) => text && writes.includes(text));
   const writers = shows.includes("writers") ? namedWrites.map(({ client }) => `c${client}`) : [];
   const decision = marks ? decisionAt(story, card) : -1;
@@ -102,7 +105,6 @@ export function readCard({ story, card, isPast, subject: own }, marks, frame) {
   const named = [...shows, ...[...stated.kinds, ...terms].map((kind) => KINDS[kind])];
   const topics = /** @type {(keyof typeof TOPICS)[]} */ (Object.keys(TOPICS));
   const isNamed = (/** @type {keyof typeof TOPICS} */ topic) => TOPICS[topic].some((each) => named.includes(each));
-  // No caption describes a lesson's attack, but its first card says which details matter.
   const details = story.lesson ? marksAt(story, 1).shows : shows;
   return {
     shows,

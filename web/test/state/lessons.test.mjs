@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
+import { readCard } from "../../pure/focus/card.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
 import { nextSlice } from "../../sim/replay.js";
 import { dist } from "../../tools/server.mjs";
@@ -44,7 +45,7 @@ const EVIDENCE = {
   "Two replicas execute different writes as one op": ({ violations }) => violations.some(({ property }) => property === "I1"),
   "Acknowledged, but on no disk": (frame) => acked(frame).some((write) => running(frame).every((it) => !has(it, write) || it.writes_pending > 0)),
   "The cluster forgets it": isLost,
-  "R0 joins a view change": ({ replicas }) => replicas[0].view >= 2,
+  "R0 reaches view 2": ({ replicas }) => replicas[0].view >= 2,
   "The chosen log lacks “plum”": (frame) => words(frame).some(({ text, state }) => text === "plum" && state === "lost"),
 };
 
@@ -150,6 +151,17 @@ test("a lesson says why a part lost its check mark, and what the red mark is", a
   assert.match(lesson.setback, /^“Acknowledged, but on no disk” is no longer true\. .*red mark/);
   await visit.after(lesson.undo());
   assert.equal(lesson.setback, "");
+});
+
+test("the ops that a lesson marks keep their tiles after later writes", async () => {
+  const visit = new Visit(1);
+  await visit.after(visit.app.audience.openChallenge("fix-log"));
+  await visit.after(visit.lesson.showMe());
+  await visit.skipTo("broken");
+  await visit.checkFix();
+  const { frame } = visit.state.run;
+  assert.equal(frame.replicas[0].head, 9);
+  assert.deepEqual(readCard({ story: visit.lesson.story, card: 0 }, null, frame).ops, [8, 7]);
 });
 
 test("a lesson's Partition tool puts the second client with the majority", async () => {
