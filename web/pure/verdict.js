@@ -14,7 +14,7 @@ export const VERDICT_ICONS = {
   holds: "M2.5 8.5l3.6 3.8L13.5 4",
   suspended: "M2 8a6 6 0 1 0 12 0A6 6 0 1 0 2 8M5 8h6",
   lost: "M8 2l6.5 12h-13zM8 6.5v3.5M8 11v1.5",
-  violated: "M3 3l10 10M13 3L3 13",
+  violated: "M1 8a7 7 0 1 0 14 0A7 7 0 1 0 1 8M8 4v5M8 10.5v1.8",
 };
 
 const DURABILITY = "I4";

@@ -20,7 +20,7 @@ export const inputStyles = css`
     display: block;
     width: 100%;
     padding: 0 10px;
-    border: 2px solid var(--ink);
+    border: 2px solid var(--edge);
     border-radius: 9px;
     background: none;
   }

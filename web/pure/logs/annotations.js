@@ -156,7 +156,8 @@ class Annotations {
     const inside = columns.filter(({ left, right }) => left >= box.left && right <= box.right);
     const centres = inside.map(({ left, right }) => (left + right) / 2);
     // An arrow passes other rows between their tiles. One that stopped short would seem to come from the next row.
-    const gutters = inside.slice(1).map(({ left }, index) => (inside[index].right + left) / 2);
+    // There is only one, since an arrow in every gutter would be miscounted as the ops.
+    const gutters = inside.slice(1, 2).map(({ left }) => (inside[0].right + left) / 2);
     const passesRows = !isNeighbour && gutters.length > 0;
     const xs = passesRows ? gutters : centres;
     const reach = passesRows ? Math.abs(edgeOf(source, side === 1 ? -1 : 1) - edge) - 3 : length;
