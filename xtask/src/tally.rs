@@ -4,6 +4,7 @@ use std::fmt;
 use std::ops::AddAssign;
 
 const SKIPPED: &str = "skipped: ";
+const QUOTED: &str = "failure | ";
 
 /// How many tests or checks passed and failed, and which were skipped.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -12,7 +13,7 @@ pub(crate) struct Tally {
     pub(crate) failed: u32,
     /// Each is `NAME (REASON)`.
     pub(crate) skipped: Vec<String>,
-    /// The messages of failed tests, which the report repeats, because CI keeps only the end of the output.
+    /// The lines of failed tests, which the report repeats, because CI keeps only the end of the output.
     pub(crate) messages: Vec<String>,
 }
 
@@ -44,11 +45,14 @@ impl Tally {
             .map(|_| Some(lines.next()?.strip_prefix(SKIPPED)?.to_owned()))
             .collect::<Option<Vec<_>>>()?;
         skipped.reverse();
+        let quoted = lines.map_while(|line| line.strip_prefix(QUOTED));
+        let mut messages = Vec::from_iter(quoted.map(str::to_owned));
+        messages.reverse();
         Some(Self {
             passed: count_before(&counts, "passed")?,
             failed: count_before(&counts, "failed")?,
             skipped,
-            messages: Vec::new(),
+            messages,
         })
     }
 
@@ -110,6 +114,9 @@ impl AddAssign for Tally {
 
 impl fmt::Display for Tally {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for line in &self.messages {
+            writeln!(out, "{QUOTED}{line}")?;
+        }
         for skip in &self.skipped {
             writeln!(out, "{SKIPPED}{skip}")?;
         }
@@ -183,6 +190,7 @@ mod tests {
             let output = format!("skipped: other output\n{tally}");
             assert_eq!(Tally::parse_summary(&output).as_ref(), Some(&tally));
             tally += Tally::skip(name, "no browser");
+            tally.messages.push(format!("the {name} test failed"));
         }
         assert_eq!(Tally::parse_summary(&tally.to_string()), Some(tally));
         assert_eq!(Tally::parse_summary("Killed"), None);

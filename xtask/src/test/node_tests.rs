@@ -151,7 +151,8 @@ fn run_files(project: &Project, tools: &ToolPaths, suites: &[Suite], is_soak: bo
             let log = fs::read_to_string(project.scratch().join(file).with_extension("log"));
             let log = log.unwrap_or_default();
             let failures = log.split_once("failing tests:").map_or(&*log, |it| it.1);
-            (total.messages).push(format!("{} failed:{failures}", file.display()));
+            let message = format!("{} failed:{failures}", file.display());
+            total.messages.extend(message.lines().map(str::to_owned));
         }
         total += tally;
     }

@@ -53,9 +53,6 @@ pub(super) fn print(entries: &[Entry], elapsed: Duration, is_strict: bool) -> Re
     }
     println!("{:<27} {:>12}\n", "total", format_duration(elapsed));
     let total = total(entries, is_strict);
-    for message in &total.messages {
-        println!("{message}");
-    }
     println!("{total}");
     if total.failed == 0 {
         return Ok(());
