@@ -54,19 +54,22 @@ sweep("no label is covered or clipped at any card of a story", async (context) =
   assert.deepEqual(faults, []);
 });
 
+/** A clog says "clogged" until a packet waits in it. The count distinguishes it from a client's label, “hello” queued. */
+const CLOG = /(^|,)(clogged|\d+ queued)/;
 const LINK_FAULTS = {
-  "a clog": ["clog.0to1.0", /queued/],
-  "a timed clog of two links": ["clog.0to1.300_50.clog.2to0.300", /queued/],
-  "a clog of a client's link": ["clog.c0to0.0", /queued/],
+  "a clog": ["clog.0to1.0", CLOG],
+  "a timed clog of two links": ["clog.0to1.300_50.clog.2to0.300", CLOG],
+  "a clog of a client's link": ["clog.c0to0.0", CLOG],
   "held Prepares": ["hold.0to1.Prepare", /hold/],
   "a one-way link": ["mute.0-1", /R0 to R1 blocked/],
   "a one-way partition": ["mute.0-REST", /blocked/],
-  "a one-way partition with a clog": ["mute.0-REST_50.clog.1to2.0", /queued/],
+  "a one-way partition with a clog": ["mute.0-REST_50.clog.1to2.0", CLOG],
 };
 
 for (const replicas of [3, 5, 9]) {
   sweep(`no label is covered or clipped on the faulty links of ${replicas} replicas`, () => {
     const faults = [];
+    let queues = 0;
     for (const [name, [act, label]] of Object.entries(LINK_FAULTS)) {
       const rest = "12345678".slice(0, replicas - 1);
       const run = start(`v=1&replicas=${replicas}&clients=2&load=0.5&${QUICK}&act=50.${act.replace("REST", rest)}_52.send.c1.hello`);
@@ -75,10 +78,16 @@ for (const replicas of [3, 5, 9]) {
         run.advance_ticks(sized(13, 3));
         const scene = sceneOf(run, "R1 waits for “hello”.", (sample % 4) / 4);
         faults.push(...faultsIn(scene, `${name}, tick ${run.tick()}`));
-        assert.match(inspect(scene.draw(SIZES.desktop), SIZES.desktop).labels.join(), label, `${name} is labelled at tick ${run.tick()}`);
+        const labels = inspect(scene.draw(SIZES.desktop), SIZES.desktop).labels.join();
+        assert.match(labels, label, `${name} is labelled at tick ${run.tick()}`);
+        for (const { waiting } of scene.frame.links.filter((link) => link.clogged && link.waiting > 0)) {
+          assert.match(labels, new RegExp(`(^|,)${waiting} queued`), `${name} shows its queue at tick ${run.tick()}`);
+          queues += 1;
+        }
       }
       run.free();
     }
+    assert.ok(queues >= 12, `only ${queues} queues were drawn`);
     assert.deepEqual(faults, []);
   });
 }
