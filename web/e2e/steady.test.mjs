@@ -243,9 +243,15 @@ sweep("header and toolbar controls are whole and apart at every width", async ()
   await person.open("v=1&story=opening&at=24");
   await page.waitForFunction(() => document.fonts.size > 0);
   const controls = page.locator("vsr-header, .toolbar, vsr-transport .bar, vsr-playback, .guided-tools, .guided-steps, vsr-card .row").locator("button:visible, a:visible, input:visible, select:visible");
-  for (const [height, isFree] of [[390, false], [900, false], [390, true], [900, true]]) {
+  // With several clients and none of the visitor's own, the Send form is at its widest.
+  const clients = "v=1&clients=3&load=0.2&at=300";
+  for (const [height, isFree, link] of [[390, false], [900, false], [390, true], [900, true], [390, true, clients]]) {
+    if (link) {
+      await person.visit(link);
+      await page.getByLabel("Send from").waitFor();
+    }
     if (isFree) await person.freePlay();
-    for (const width of sized([320, 760, 1120], [320, 360, 390, 570, 600, 700, 760, 821, 900, 960, 1000, 1040, 1120, 1140, 1260, 1440])) {
+    for (const width of sized([320, 667, 760, 1120], [320, 360, 390, 570, 600, 667, 700, 760, 821, 900, 960, 1000, 1040, 1120, 1140, 1260, 1440])) {
       await page.setViewportSize({ width, height });
       await page.evaluate(() => new Promise(requestAnimationFrame));
       const boxes = await controls.evaluateAll((all) => all.map((each) => ({ ...each.getBoundingClientRect().toJSON(), name: each.textContent?.trim() })));

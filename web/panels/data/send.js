@@ -22,7 +22,7 @@ export class Send extends Panel {
       }
       input {
         flex: auto;
-        width: 130px;
+        width: var(--field-width, 130px);
         min-width: 0;
         user-select: text;
         -webkit-user-select: text;

@@ -364,6 +364,7 @@ export const freePlayStyles = css`
         "time time" auto / minmax(0, 1fr) var(--card-width);
     }
     .toolbar {
+      flex-wrap: wrap;
       gap: 6px;
       padding: 0 10px 4px;
       font-size: 14px;
@@ -376,9 +377,12 @@ export const freePlayStyles = css`
       min-width: 150px;
       container: undo / inline-size;
     }
+    /* With Read and a choice of clients, the form can need a row of its own. */
     .toolbar > .send {
-      flex: 0 1 27%;
-      min-width: 0;
+      --field-width: 56px;
+      flex: 1 1 0;
+      min-width: min-content;
+      max-width: max(27%, 320px);
     }
     .pictures {
       justify-self: end;
