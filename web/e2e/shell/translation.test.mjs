@@ -36,7 +36,8 @@ test("a translated lesson and free play say what the original says, also after S
   const places = [
     ["vsr-headline", `${FREE_PLAY}&at=100`],
     ["vsr-headline", `${FREE_PLAY}&act=200.crash.0&at=240`],
-    ["vsr-narration", `${FREE_PLAY}&act=200.crash.0&at=250`],
+    // The countdown comes from a prediction, which follows the rest of the line.
+    ["vsr-narration", `${FREE_PLAY}&act=200.crash.0&at=250`, /begins in 4\.6/i],
     ["vsr-narration", `${FREE_PLAY}&act=200.crash.0&at=1500`],
     ["vsr-card", "v=1&story=a5&at=100"],
     ["vsr-card", "v=1&story=two-logs&at=60"],
@@ -44,8 +45,9 @@ test("a translated lesson and free play say what the original says, also after S
   ];
   const read = async (before) => {
     const texts = [];
-    for (const [selector, link] of places) {
+    for (const [selector, link, late] of places) {
       await person.visit(link);
+      if (late) await page.locator(selector).filter({ hasText: late }).waitFor();
       await frames(page);
       await page.evaluate(before);
       texts.push(await page.locator(selector).evaluate(capitalsOf));
