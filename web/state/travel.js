@@ -48,6 +48,8 @@ export class Travel {
   #reached = 0;
   /** @type {Promise<void> | null} */
   #driving = null;
+  /** How many seeks have been made or reserved. */
+  #requests = 0;
 
   /**
    * @param {import("./store.js").Store} store
@@ -127,12 +129,22 @@ export class Travel {
   }
 
   /**
+   * For a seek whose target is not known yet, so that it does not undo a later one.
+   * @returns {() => boolean} whether no other seek has been made or reserved since
+   */
+  reserve() {
+    const request = ++this.#requests;
+    return () => request === this.#requests;
+  }
+
+  /**
    * @param {number} branch
    * @param {Position} at
    * @returns {Promise<boolean>} whether it got there, or was ended; not if it went elsewhere meanwhile
    */
   async go(branch, at) {
     const goal = { branch, at, since: performance.now(), isThere: false };
+    this.#requests += 1;
     this.#goal = goal;
     this.#isEnding = false;
     this.#driving ??= this.#drive().finally(() => {

@@ -119,8 +119,9 @@ export class StoryNavigation {
   /** @param {number} card its index; 0 is the cover */
   async showCard(card) {
     if (branchOf(this.#store.state)?.telling?.challenge) return;
+    const isLatest = this.#travel.reserve();
     await this.findCard(card);
-    await this.#goTo(card);
+    await this.#goTo(card, isLatest);
   }
 
   /** The lookahead may take longer than opening the run. @param {number} card @returns {Promise<number | null>} its tick; null if it was not reached in time */
@@ -349,19 +350,19 @@ export class StoryNavigation {
     if (telling) await this.open(telling);
   }
 
-  /** @param {number} card */
-  async #goTo(card) {
+  /** @param {number} card @param {() => boolean} isLatest whether no other seek has been asked for since this one */
+  async #goTo(card, isLatest = this.#travel.reserve()) {
     const tick = this.#playback.tickOf(card);
     const run = branchOf(this.#store.state)?.run;
     // The user may open another story during the awaits below.
     const hasLeftRun = () => this.#opener.isBusy || branchOf(this.#store.state)?.run !== run;
-    if (tick === null || hasLeftRun()) return;
+    if (tick === null || hasLeftRun() || !isLatest()) return;
     this.#store.playback.pause();
     await this.#travel.settled();
-    if (hasLeftRun()) return;
+    if (hasLeftRun() || !isLatest()) return;
     const { isBroken } = this.#playback;
-    await this.#travel.go(isBroken ? this.#store.state.run.branch : this.#branchWithoutActions(), { tick, step: 0 });
-    if (!isBroken && !hasLeftRun()) this.#playback.stand(card);
+    const isThere = await this.#travel.go(isBroken ? this.#store.state.run.branch : this.#branchWithoutActions(), { tick, step: 0 });
+    if (isThere && !isBroken && !hasLeftRun()) this.#playback.stand(card);
   }
 
   /** @returns {number} the id of a branch of this run with no actions but those of its answer, created if necessary */

@@ -72,6 +72,29 @@ test("a built-in story keeps its cards only for the values that it offers", () =
   assert.deepEqual([{ "heartbeat-wait": 300 }, { "heartbeat-wait": 900 }, { seed: 5 }].map(keeps), [true, false, false]);
 });
 
+test("a card that is still being looked for, or gone to, gives way to a later request", async () => {
+  const story = named("view-change-lesson");
+  const last = story.cards.length;
+  const seek = ({ time }) => time.seek({ tick: 1, step: 0 });
+  const endOf = async (...requests) => {
+    const { app } = makeParts();
+    await app.opener.open(story.link, { isCalm: true });
+    await Promise.all(requests.map((request) => request(app)));
+    return [app.store.state.run.shown.tick, app.store.state.story.caption.title];
+  };
+  const show = (card) => (app) => app.audience.showCard(card);
+  assert.deepEqual(await endOf(show(last), seek), await endOf(seek));
+  assert.deepEqual(await endOf(show(last), show(0)), await endOf(show(0)));
+  assert.deepEqual(await endOf(show(last - 1), show(last)), await endOf(show(last)));
+  const seekOnTheWay = async (app) => {
+    await app.audience.findCard(last);
+    const shown = app.audience.showCard(last);
+    while (!app.now.isBusy) await Promise.resolve();
+    await Promise.all([shown, seek(app)]);
+  };
+  assert.deepEqual(await endOf(seekOnTheWay), await endOf(seek));
+});
+
 for (const story of LESSON_IDS.map(named)) {
   const [input] = inputsOf(story);
 
