@@ -40,10 +40,7 @@ test("a failure of every strategy opens as a violated run, and Back returns to t
     .getByRole("button", { name: /^Open seed/ })
     .first()
     .click();
-  await person.page
-    .getByRole("button", { name: /violated/ })
-    .first()
-    .waitFor();
+  await person.button(/^\d+ invariants? violated$/).waitFor();
   await person.page.goBack();
   await panel.getByRole("heading", { name: /of 5 seeds failed/ }).waitFor();
   await panel.getByText("3 replicas, seed 5, M25 disabled").waitFor();
@@ -178,10 +175,7 @@ test("crash points find an ack before its fsync, a failure has its own estimate,
   await person.button("Failure probability").click();
   await person.button("Stop").click();
   await person.button(/^Open crash/).click();
-  await person
-    .button(/violated/)
-    .first()
-    .waitFor();
+  await person.button(/^\d+ invariants? violated$/).waitFor();
   await person.button("Close the estimate").click();
   await page.goBack();
   await page.getByLabel("To tick").fill("2000");

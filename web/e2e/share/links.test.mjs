@@ -206,9 +206,11 @@ test("a bad number in Settings is refused in words, and the run goes on as it wa
     await person.button("Discard changes").click();
     await alert(person).waitFor({ state: "detached" });
   }
-  assert.match((await person.place()).link, /seed=5&/);
+  const { link } = await person.place();
+  assert.match(link, /seed=5&/);
   await (await person.setting("Seed")).fill("18446744073709551615");
   await person.button("Start").click();
+  await person.elsewhere(link);
   await alert(person).waitFor({ state: "detached" });
   assert.match((await person.place()).link, /seed=18446744073709551615&/);
   await person.close();

@@ -39,15 +39,16 @@ test("a translated lesson and free play say what the original says, also after S
     // The countdown comes from a prediction, which follows the rest of the line.
     ["vsr-narration", `${FREE_PLAY}&act=200.crash.0&at=250`, /begins in 4\.6/i],
     ["vsr-narration", `${FREE_PLAY}&act=200.crash.0&at=1500`],
-    ["vsr-card", "v=1&story=a5&at=100"],
-    ["vsr-card", "v=1&story=two-logs&at=60"],
-    ["vsr-card", "v=1&story=late-prepare&at=60"],
+    // After tick 0, the card is known only once the story's lookahead has passed that tick.
+    ["vsr-card", "v=1&story=a5&at=100", /2 of 4/i],
+    ["vsr-card", "v=1&story=two-logs&at=0", /can keep only one/i],
+    ["vsr-card", "v=1&story=late-prepare&at=0", /that has since crashed/i],
   ];
   const read = async (before) => {
     const texts = [];
     for (const [selector, link, late] of places) {
       await person.visit(link);
-      if (late) await page.locator(selector).filter({ hasText: late }).waitFor();
+      if (late) await page.locator(selector).filter({ hasText: late }).waitFor({ state: "attached" });
       await frames(page);
       await page.evaluate(before);
       texts.push(await page.locator(selector).evaluate(capitalsOf));
