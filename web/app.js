@@ -50,8 +50,7 @@ class App extends HTMLElement {
     const pressNextIfAsked = async () => {
       if (!document.documentElement.hasAttribute("data-next")) return;
       document.documentElement.removeAttribute("data-next");
-      await app.audience.showCard(1);
-      if (!calm.matches) await app.audience.goOn();
+      if ((await app.audience.showCard(1)) && !calm.matches) await app.audience.goOn();
     };
     // embed.html loads the chunk that defines vsr-embed before it creates this element.
     const draw = () => {

@@ -67,6 +67,7 @@ export class Hand {
     if (this.awaitRun) await this.awaitRun();
     if (this.#opener.isBusy || acts.length === 0) return "";
     this.#store.run.set({ hasActed: true });
+    this.#travel.reserve();
     await this.#travel.settled();
     // A move during a lesson's setup would not count.
     const { run, story } = this.#store.state;

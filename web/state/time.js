@@ -56,6 +56,7 @@ export class Time {
   async stepEvent() {
     if (this.#opener.isBusy) return;
     this.#store.takeOver();
+    this.#travel.reserve();
     await this.#travel.settled();
     const before = this.#store.state.run.frame;
     guarded(this.#store, () => {

@@ -48,7 +48,7 @@ export class Travel {
   #reached = 0;
   /** @type {Promise<void> | null} */
   #driving = null;
-  /** How many seeks have been made or reserved. */
+  /** How many moves have been made or reserved. */
   #requests = 0;
 
   /**
@@ -129,8 +129,8 @@ export class Travel {
   }
 
   /**
-   * For a seek whose target is not known yet, so that it does not undo a later one.
-   * @returns {() => boolean} whether no other seek has been made or reserved since
+   * Call this before a move that has to wait, or that does not use `go`, so that the user's latest request wins.
+   * @returns {() => boolean} whether no other move has been made or reserved since
    */
   reserve() {
     const request = ++this.#requests;

@@ -69,8 +69,9 @@ export class FigurePlayer {
     const { shown } = store.state.run;
     const { caption } = store.state.story;
     if (figure?.hasSteps && caption) {
-      if (hasStoryEnded(caption)) await audience.showCard(1);
-      else if (!isPlaying && caption.step !== "outcome") return audience.goOn();
+      if (hasStoryEnded(caption)) {
+        if (!(await audience.showCard(1))) return;
+      } else if (!isPlaying && caption.step !== "outcome") return audience.goOn();
     } else if (figure && shown.tick >= figure.to) await this.#seek(this.#from);
     store.playback.play();
   }

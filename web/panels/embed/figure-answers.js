@@ -76,8 +76,7 @@ export class FigureAnswers extends Panel {
       const { decide } = await loadAnswers();
       // The last answer's run is discarded on purpose, so the reader gets no offer to return to it.
       app.store.run.setActed(false);
-      await decide(app, card, answer);
-      if (this.state.preferences.isCalm) await app.audience.showCard(card + 1);
+      if ((await decide(app, card, answer)) && this.state.preferences.isCalm) await app.audience.showCard(card + 1);
     };
     this.#deciding = this.#deciding.then(play).catch((error) => app.store.notices.notify(messageOf(error), "warn"));
   }

@@ -67,9 +67,8 @@ export class Preview {
     const level = isAboutExecutor(story) ? "executor" : "overview";
     if (level !== this.#level) store.route.setLevel(level);
     this.#level = level;
-    await audience.showCard(card);
     // This updates the address bar, so that a reload shows the same card.
-    store.takeOver();
+    if (await audience.showCard(card)) store.takeOver();
   }
 
   /**

@@ -61,23 +61,25 @@ export async function findAnswer(story, link) {
  * @param {Pick<App, "store" | "opener" | "audience" | "hand">} app
  * @param {number} card
  * @param {number | null} answer its index, to play on with it; null to ask again
+ * @returns {Promise<boolean>} whether it got there
  */
 export async function decide({ store, opener, audience, hand }, card, answer) {
   // The editor may be about to replace the run with its preview.
   await hand.awaitRun?.();
   const branch = branchOf(store.state);
   const ticks = await Promise.all(Array.from({ length: card + 1 }, (_, each) => audience.findCard(each)));
-  if (!branch?.telling || ticks.includes(null)) return;
+  if (!branch?.telling || ticks.includes(null)) return false;
   const { answered, alternatives, words } = branch.telling;
   const alternative = alternatives?.find((each) => each.card === card && each.answer === answer);
   if (alternative !== answered?.alternative) {
     const acts = alternative && withAnswer(branch.telling, alternative, ticks.map(Number)).given;
     const link = mergeLink(branch.cluster, { act: acts?.join("_") ?? null, at: ticks[card] });
     const how = { isCalm: true, isGiven: true, words: words || null, onShown: () => {} };
-    if (!(await opener.open(link, how))) return;
+    if (!(await opener.open(link, how))) return false;
   }
-  await audience.showCard(card);
+  const isShown = await audience.showCard(card);
   // From here on the address bar follows the run, so that a reload returns to the same card.
   store.run.setActed(true);
-  if (answer !== null) await audience.goOn();
+  if (isShown && answer !== null) await audience.goOn();
+  return isShown;
 }

@@ -102,13 +102,19 @@ export class StoryNavigation {
 
   /** @param {number} card the one that waited */
   async #leaveOutcome(card) {
-    // Playback must not pass an outcome while the search for them goes on.
-    this.#store.takeOver();
-    await this.#playback.outcomesFound;
+    if (!(await this.#waitForOutcomes())) return;
     const { shown } = this.#store.state.run;
     const tick = this.#playback.stepTicks.find((each) => each > shown.tick) ?? this.#playback.nextOutcomeTick;
-    if (tick === undefined) return this.#goTo(card + 1);
-    await this.#travel.go(this.#store.state.run.branch, { tick, step: 0 });
+    await (tick === undefined ? this.#goTo(card + 1) : this.#travel.go(this.#store.state.run.branch, { tick, step: 0 }));
+  }
+
+  /** @returns {Promise<boolean>} false if the user has moved meanwhile */
+  async #waitForOutcomes() {
+    // Playback must not pass an outcome while the search for them goes on.
+    this.#store.takeOver();
+    const isLatest = this.#travel.reserve();
+    await this.#playback.outcomesFound;
+    return isLatest();
   }
 
   /** Seeks to the next card. */
@@ -116,12 +122,12 @@ export class StoryNavigation {
     await this.#goTo(this.#playback.last + 1);
   }
 
-  /** @param {number} card its index; 0 is the cover */
+  /** @param {number} card its index; 0 is the cover @returns {Promise<boolean>} false if the user has moved meanwhile */
   async showCard(card) {
-    if (branchOf(this.#store.state)?.telling?.challenge) return;
+    if (branchOf(this.#store.state)?.telling?.challenge) return true;
     const isLatest = this.#travel.reserve();
     await this.findCard(card);
-    await this.#goTo(card, isLatest);
+    return isLatest() && this.#goTo(card);
   }
 
   /** The lookahead may take longer than opening the run. @param {number} card @returns {Promise<number | null>} its tick; null if it was not reached in time */
@@ -157,7 +163,10 @@ export class StoryNavigation {
 
   /** @param {Step} step */
   async showStep(step) {
-    if ("card" in step) return this.showCard(step.card);
+    if ("card" in step) {
+      await this.showCard(step.card);
+      return;
+    }
     this.#store.takeOver();
     await this.#travel.go(step.branch, { tick: step.tick, step: 0 });
   }
@@ -173,8 +182,7 @@ export class StoryNavigation {
 
   /** @param {number} card the one that waited */
   async #backFromOutcome(card) {
-    this.#store.takeOver();
-    await this.#playback.outcomesFound;
+    if (!(await this.#waitForOutcomes())) return;
     const tick = this.#playback.previousPauseTick;
     await (tick === undefined ? this.#goTo(card) : this.showStep({ branch: this.#store.state.run.branch, tick }));
   }
@@ -256,8 +264,7 @@ export class StoryNavigation {
   /** Replays the story from its cover. */
   async again() {
     this.#playback.setStepping(false);
-    await this.#goTo(0);
-    if (!this.#store.state.preferences.isCalm) this.#store.playback.play();
+    if ((await this.#goTo(0)) && !this.#store.state.preferences.isCalm) this.#store.playback.play();
   }
 
   /** Sends a write for the user, and resumes playback to show its progress. */
@@ -350,19 +357,23 @@ export class StoryNavigation {
     if (telling) await this.open(telling);
   }
 
-  /** @param {number} card @param {() => boolean} isLatest whether no other seek has been asked for since this one */
-  async #goTo(card, isLatest = this.#travel.reserve()) {
+  /** @param {number} card @returns {Promise<boolean>} false if the user has moved meanwhile */
+  async #goTo(card) {
     const tick = this.#playback.tickOf(card);
     const run = branchOf(this.#store.state)?.run;
     // The user may open another story during the awaits below.
     const hasLeftRun = () => this.#opener.isBusy || branchOf(this.#store.state)?.run !== run;
-    if (tick === null || hasLeftRun() || !isLatest()) return;
+    if (hasLeftRun()) return false;
+    if (tick === null) return true;
+    const isLatest = this.#travel.reserve();
     this.#store.playback.pause();
     await this.#travel.settled();
-    if (hasLeftRun() || !isLatest()) return;
+    if (hasLeftRun() || !isLatest()) return false;
     const { isBroken } = this.#playback;
     const isThere = await this.#travel.go(isBroken ? this.#store.state.run.branch : this.#branchWithoutActions(), { tick, step: 0 });
-    if (isThere && !isBroken && !hasLeftRun()) this.#playback.stand(card);
+    if (!isThere || hasLeftRun()) return false;
+    if (!isBroken) this.#playback.stand(card);
+    return true;
   }
 
   /** @returns {number} the id of a branch of this run with no actions but those of its answer, created if necessary */

@@ -86,6 +86,11 @@ test("a card that is still being looked for, or gone to, gives way to a later re
   assert.deepEqual(await endOf(show(last), seek), await endOf(seek));
   assert.deepEqual(await endOf(show(last), show(0)), await endOf(show(0)));
   assert.deepEqual(await endOf(show(last - 1), show(last)), await endOf(show(last)));
+  for (const request of [({ time }) => time.stepEvent(), ({ hand }) => hand.act("crash.1")]) {
+    assert.deepEqual(await endOf(show(last), request), await endOf(request));
+  }
+  const goNowhere = ({ audience }) => audience.back();
+  assert.deepEqual(await endOf(show(last), goNowhere), await endOf(show(last)));
   const seekOnTheWay = async (app) => {
     await app.audience.findCard(last);
     const shown = app.audience.showCard(last);
@@ -93,6 +98,15 @@ test("a card that is still being looked for, or gone to, gives way to a later re
     await Promise.all([shown, seek(app)]);
   };
   assert.deepEqual(await endOf(seekOnTheWay), await endOf(seek));
+});
+
+test("a seek during a replay from the cover leaves the story paused there", async () => {
+  const { app } = makeParts();
+  app.store.preferences.setCalm(false);
+  await app.opener.open(named("view-change-lesson").link, { isCalm: true });
+  await app.audience.showCard(2);
+  await Promise.all([app.audience.again(), app.time.seek({ tick: 1, step: 0 })]);
+  assert.deepEqual([app.store.state.run.shown.tick, app.store.state.playback.isPlaying], [1, false]);
 });
 
 for (const story of LESSON_IDS.map(named)) {
