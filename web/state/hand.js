@@ -69,6 +69,7 @@ export class Hand {
     this.#store.run.set({ hasActed: true });
     this.#travel.reserve();
     await this.#travel.settled();
+    if (this.#opener.isBusy) return "";
     // A move during a lesson's setup would not count.
     const { run, story } = this.#store.state;
     const start = lessonOf(this.#store.state) ? (story.ruling?.start ?? 0) : 0;

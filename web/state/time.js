@@ -58,6 +58,7 @@ export class Time {
     this.#store.takeOver();
     this.#travel.reserve();
     await this.#travel.settled();
+    if (this.#opener.isBusy) return;
     const before = this.#store.state.run.frame;
     guarded(this.#store, () => {
       this.#travel.sim?.advanceEvent();

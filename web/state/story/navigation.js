@@ -83,7 +83,7 @@ export class StoryNavigation {
     else if (action && !caption?.told.isReplay) await this.perform(action);
     else if (this.#playback.isHolding && !caption?.told.isFinished) this.#playback.goOn();
     else if (caption?.step === "outcome") await this.#leaveOutcome(caption.told.number);
-    else if (!this.#store.state.playback.isPlaying) this.#store.playback.play();
+    else if (!this.#store.state.playback.isPlaying) this.#playback.playOn();
     else await this.skip();
   }
 

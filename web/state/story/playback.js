@@ -299,6 +299,12 @@ export class StoryPlayback {
     return this.#story !== null && !isCalm && isAutoPace && isAlone && playsThrough(this.#story.telling, card);
   }
 
+  /** Plays on. At the start this leaves the cover, where the lookahead may otherwise still make playback pause. */
+  playOn() {
+    if (this.#store.state.run.shown.tick === 0 && this.#read === NOTHING_READ) this.#read = { card: 0, tick: 0 };
+    this.#store.playback.play();
+  }
+
   /** Advances to the next card of this tick, or resumes playback. An unanswered quiz reveals its answer first. */
   goOn() {
     if (this.#isAtOutcome) {

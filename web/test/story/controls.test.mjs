@@ -100,6 +100,25 @@ test("a card that is still being looked for, or gone to, gives way to a later re
   assert.deepEqual(await endOf(seekOnTheWay), await endOf(seek));
 });
 
+test("Next leaves the cover, even before the lookahead has found that the cover pauses", async () => {
+  const { app } = makeParts();
+  app.store.preferences.setCalm(true);
+  await app.opener.open(named("rolling-bug").link, { isCalm: true });
+  assert.equal(app.store.state.story.caption.step, "way");
+  await app.audience.goOn();
+  await app.audience.findCard(1);
+  assert.ok(app.store.state.playback.isPlaying);
+});
+
+test("a step or an action that waits for a seek is not applied to a run that opens meanwhile", async () => {
+  for (const request of [({ time }) => time.stepEvent(), ({ hand }) => hand.act("crash.1")]) {
+    const { app } = makeParts();
+    await app.opener.open("v=1&seed=1&at=1", { isCalm: true });
+    await Promise.all([app.time.seek({ tick: 1e6, step: 0 }), request(app), app.opener.open("v=1&seed=2&at=5", { isCalm: true })]);
+    assert.deepEqual([app.store.state.run.shown, branchOf(app.store.state).acts], [{ tick: 5, step: 0 }, []]);
+  }
+});
+
 test("a seek during a replay from the cover leaves the story paused there", async () => {
   const { app } = makeParts();
   app.store.preferences.setCalm(false);
