@@ -23,7 +23,8 @@ export async function textOfFile(file, store) {
   // Decoded as UTF-16, a truncated file would shrink below the limit.
   if (file.size > BYTES_MAX) return file.slice(0, BYTES_MAX + 1).text();
   const notice = `${file.name} is not UTF-8, so it was read as Windows-1252. If letters look wrong, save it as UTF-8.`;
-  return decodeText(new Uint8Array(await file.arrayBuffer()), () => store.notices.notify(notice, "warn"));
+  // A warning would be dismissed as soon as the file had opened.
+  return decodeText(new Uint8Array(await file.arrayBuffer()), () => store.notices.notify(notice));
 }
 
 /**

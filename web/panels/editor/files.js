@@ -15,7 +15,8 @@ import { DRAFT_LENGTH_MAX } from "../../state/editor/drafts.js";
 export async function openFiles(files, session, { store, opener }) {
   for (const file of files) {
     const text = await textOfFile(file, store).catch(() => null);
-    const refuse = (/** @type {string} */ reason) => store.notices.notify(`${file.name} was not opened: ${reason}.`, "warn");
+    // A warning would be dismissed as soon as another of the files had opened.
+    const refuse = (/** @type {string} */ reason) => store.notices.notify(`${file.name} was not opened: ${reason}.`, "bad");
     if (text === null) refuse("it could not be read");
     else if (text.trim() === "") refuse("it is empty");
     else if (!isTitled(text) && hasRun(text)) await opener.open(text, { isCalm: true, isGiven: true });
