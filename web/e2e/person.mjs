@@ -30,6 +30,7 @@ const idle = new WeakMap();
 /** One visit to the page, in a browser context of its own. */
 export class Person {
   #isShared = false;
+  #isCalm = false;
 
   /**
    * @param {import("./harness.mjs").WatchedPage} watched
@@ -50,7 +51,9 @@ export class Person {
    * @param {import("playwright-core").BrowserContextOptions} [options]
    */
   static async calm(site, options = {}) {
-    return new Person(await site.open({ reducedMotion: "reduce", ...options }), site.url);
+    const person = new Person(await site.open({ reducedMotion: "reduce", ...options }), site.url);
+    person.#isCalm = options.reducedMotion !== "no-preference";
+    return person;
   }
 
   /**
@@ -124,6 +127,8 @@ export class Person {
     }
     await this.page.goto(`${this.url}${query}${fragment === "" ? "" : `#${fragment}`}`);
     await this.stands();
+    // The fonts load after the first frame, and move the layout. A page that plays is not kept waiting for them.
+    if (this.#isCalm) await this.page.waitForFunction(() => document.fonts.size > 0);
   }
 
   /**

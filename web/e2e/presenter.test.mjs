@@ -56,6 +56,8 @@ for (const [story, viewport] of sized(STORIES.slice(1), STORIES)) {
       await page.waitForFunction(
         (presenter) => !(/** @type {any} */ (presenter).state.playback.isPlaying),
         await page.locator("vsr-presenter").elementHandle(),
+        // Playback slows down with the frame rate.
+        { timeout: 120_000 },
       );
       await person.stands();
       const { step, number } = await storyState(page);

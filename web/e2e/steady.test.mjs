@@ -67,7 +67,8 @@ test("a row that has room for all, once the page's type has come, points to no m
   /** @type {Promise<void>} */
   const isOpen = new Promise((resolve) => (letCome = resolve));
   await page.route("**/fonts/*", (route) => isOpen.then(() => route.continue()));
-  await person.open("v=1");
+  await page.goto(`${site.url}#v=1`);
+  await person.stands();
   await person.timelineMenu("Metadata group");
   await page.locator("vsr-groups vsr-strip").waitFor();
   letCome();

@@ -26,6 +26,8 @@ export async function replaceText(person, markdown) {
 /** Only for texts of about a screen: CodeMirror does not render the rest. */
 export async function shownText(person) {
   await text(person).waitFor();
+  // CodeMirror renders the first lines at once, and the rest after it has measured them in a frame.
+  await person.page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
   return (await text(person).locator(".cm-line").allTextContents()).join("\n");
 }
 
