@@ -77,13 +77,14 @@ export class StoryNavigation {
    */
   async goOn() {
     this.waitForReader();
+    this.#playback.leaveCover();
     const { caption } = this.#store.state.story;
     const action = askedAction(branchOf(this.#store.state)?.telling, caption?.told);
     if (caption?.told.isWaiting && caption.told.isReplay) await this.#watch();
     else if (action && !caption?.told.isReplay) await this.perform(action);
     else if (this.#playback.isHolding && !caption?.told.isFinished) this.#playback.goOn();
     else if (caption?.step === "outcome") await this.#leaveOutcome(caption.told.number);
-    else if (!this.#store.state.playback.isPlaying) this.#playback.playOn();
+    else if (!this.#store.state.playback.isPlaying) this.#store.playback.play();
     else await this.skip();
   }
 

@@ -50,6 +50,7 @@ export class StoryPlayback {
   #card = null;
   /** The card that the user last moved on from, and its tick. */
   #read = NOTHING_READ;
+  #isLeavingCover = false;
   /** The index of the chosen quiz answer; -1 if the user asked to see the right one. @type {number | null} */
   #chosen = null;
   /** Milliseconds until the card auto-advances; null if it waits for the user. @type {number | null} */
@@ -183,6 +184,7 @@ export class StoryPlayback {
     this.#isDismissed = !telling?.challenge && hasClosedStory(acts, telling?.given);
     this.#card = null;
     this.#read = NOTHING_READ;
+    this.#isLeavingCover = false;
     this.#seen = null;
     this.#visit = NO_VISIT;
     this.#outcomes = NO_OUTCOMES;
@@ -244,6 +246,10 @@ export class StoryPlayback {
     if (!this.#story || this.#isDismissed) return;
     const { isBroken, lookahead } = this.#story;
     const { tick, step } = frame;
+    if (this.#isLeavingCover && lookahead.known > 0) {
+      this.#isLeavingCover = false;
+      if (this.#store.state.playback.isPlaying) this.#read = { card: 0, tick: 0 };
+    }
     if (tick !== this.#read.tick) this.#read = NOTHING_READ;
     // A card stays visible while the user steps through the polls of its tick in the Tasks level.
     const showsCards = !isBroken && this.#acts.length === 0 && (step === 0 || (this.isHolding && this.#store.state.route.level === "executor"));
@@ -299,10 +305,9 @@ export class StoryPlayback {
     return this.#story !== null && !isCalm && isAutoPace && isAlone && playsThrough(this.#story.telling, card);
   }
 
-  /** Plays on. At the start this leaves the cover, where the lookahead may otherwise still make playback pause. */
-  playOn() {
-    if (this.#store.state.run.shown.tick === 0 && this.#read === NOTHING_READ) this.#read = { card: 0, tick: 0 };
-    this.#store.playback.play();
+  /** Remembers a press of Next that comes before the lookahead has found whether the cover pauses. */
+  leaveCover() {
+    this.#isLeavingCover = this.#story?.lookahead.known === 0;
   }
 
   /** Advances to the next card of this tick, or resumes playback. An unanswered quiz reveals its answer first. */

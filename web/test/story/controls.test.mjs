@@ -101,13 +101,18 @@ test("a card that is still being looked for, or gone to, gives way to a later re
 });
 
 test("Next leaves the cover, even before the lookahead has found that the cover pauses", async () => {
-  const { app } = makeParts();
-  app.store.preferences.setCalm(true);
-  await app.opener.open(named("rolling-bug").link, { isCalm: true });
-  assert.equal(app.store.state.story.caption.step, "way");
-  await app.audience.goOn();
-  await app.audience.findCard(1);
-  assert.ok(app.store.state.playback.isPlaying);
+  for (const isCalm of [true, false]) {
+    for (const pauses of [false, true]) {
+      const { store, opener, audience } = makeParts().app;
+      store.preferences.setCalm(isCalm);
+      await opener.open(named("rolling-bug").link, { isCalm });
+      assert.equal(store.state.story.caption.step, "way");
+      await audience.goOn();
+      if (pauses) store.takeOver();
+      await audience.findCard(1);
+      assert.deepEqual([store.state.playback.isPlaying, store.state.story.caption.step], [!pauses, pauses ? "card" : "way"]);
+    }
+  }
 });
 
 test("a step or an action that waits for a seek is not applied to a run that opens meanwhile", async () => {
