@@ -37,6 +37,7 @@ test("a rule is typed, corrected, checked, watched, shared and removed", async (
   await person.findBugs("Write a rule");
   await root.getByRole("tab", { name: "Log" }).click();
   await field.fill("(log.view, ");
+  await page.waitForURL(/rule=log/);
   await page.reload();
   assert.equal(await field.inputValue(), "(log.view, ");
 
