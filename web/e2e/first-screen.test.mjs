@@ -65,7 +65,8 @@ for (const [name, crashesFromMs] of [["crashes the primary", 15_000], ...sized([
     const primary = page.getByRole("button", { name: /^Replica \d, primary/ });
     let hasCrashed = false;
     const most = { controls: [], words: [] };
-    for (let ms = 0; ms < 30_000; ms += SAMPLE_MS) {
+    // The story starts once its lookahead has, which takes real time.
+    for (let ms = 0; ms < 30_000; ms += (await person.place()).tick > 0 ? SAMPLE_MS : 0) {
       await page.clock.runFor(SAMPLE_MS);
       if (!hasCrashed && ms >= crashesFromMs && (await primary.count()) > 0) {
         hasCrashed = true;
