@@ -68,7 +68,8 @@ export class Dialog extends Panel {
    * @param {unknown} content
    */
   frame(title, content) {
-    return html`<dialog aria-labelledby="title" @close=${this.close} @click=${this.#outside}>
+    // Escape cancels at once, and so frees the keyboard before the close event arrives.
+    return html`<dialog aria-labelledby="title" @cancel=${this.close} @close=${this.close} @click=${this.#outside}>
       <div class="top">
         <h2 id="title">${title}</h2>
         <button class="quiet" @click=${this.close}>Close</button>
