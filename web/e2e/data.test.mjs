@@ -93,3 +93,14 @@ test("on a phone, an old message stays in the logs, markup stays text, and long 
   await person.playUntil(read(person, `“old”, “${text}”`));
   await person.close();
 });
+
+test("a read says what it returned, and is red only if it lacks an acknowledged write", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&seed=3&act=200.read-back.c0&at=300");
+  await read(person, "no messages")
+    .filter({ hasNot: person.page.locator("strong") })
+    .waitFor();
+  await person.visit("v=1&load=0&act=50.send.c0.a_150.cut.2-01_160.send.c0.b_250.read-local.c0.to2&at=300");
+  await read(person, "“a”").locator("strong", { hasText: "acknowledged “b” is missing" }).waitFor();
+  await person.close();
+});

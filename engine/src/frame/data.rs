@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use crate::collections::sort_by_key;
 use crate::ids::{Checksum, ClientId, GroupId, Op, REPLICAS_MAX, ReplicaId, RequestNumber, Tick};
 use crate::machine::codec::{Answer, Command, PINNED_MAX, pinned_text};
 use crate::scenario::MESSAGE_BYTES_MAX;
@@ -133,15 +134,28 @@ pub(super) fn data_frame(simulator: &Simulator, group: GroupId) -> DataFrame {
 /// The ids of the `earlier` writes that a read lacks. A read returns only the latest messages, so if it is full, it
 /// owes a write only if that is lost, or if it returned an older one.
 fn missed_writes(earlier: &[&WriteFrame], texts: &[String]) -> Vec<u32> {
-    let is_read = |write: &WriteFrame| write.text.as_ref().is_some_and(|it| texts.contains(it));
-    let is_owed = |write: &WriteFrame| {
+    let mut messages = earlier.to_vec();
+    messages.retain(|it| it.text.is_some());
+    // Writes can have the same text. Each returned one stands for the newest of them that is not lost.
+    sort_by_key(&mut messages, |it| (it.state != RequestState::Lost, it.op));
+    let mut unmatched = Vec::from_iter(texts);
+    let (mut read, mut unread) = (Vec::new(), Vec::new());
+    for write in messages.into_iter().rev() {
+        let text = write.text.as_ref();
+        match unmatched.iter().position(|&it| Some(it) == text) {
+            Some(index) => {
+                unmatched.swap_remove(index);
+                read.push(write);
+            }
+            None => unread.push(write),
+        }
+    }
+    unread.retain(|write| {
         texts.len() < PINNED_MAX
             || write.state == RequestState::Lost
-            || earlier.iter().any(|it| it.op < write.op && is_read(it))
-    };
-    let messages = earlier.iter().filter(|it| it.text.is_some());
-    let missed = messages.filter(|it| !is_read(it) && is_owed(it));
-    missed.map(|it| it.id).collect()
+            || read.iter().any(|it| it.op < write.op)
+    });
+    unread.iter().rev().map(|it| it.id).collect()
 }
 
 /// By machine, the copies of an op of the selected group. Unstable.

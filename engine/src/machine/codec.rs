@@ -505,7 +505,7 @@ pub fn describe_answer(result: &[u8]) -> String {
         Ok(Answer::Stored) => "stored".to_owned(),
         Ok(Answer::Deleted) => "deleted".to_owned(),
         Ok(Answer::Messages { first, payloads }) if payloads.count == 0 => {
-            format!("nothing at offset {first} yet")
+            format!("read no messages from offset {first}")
         }
         Ok(Answer::Messages { first, payloads }) => {
             format!(

@@ -47,7 +47,7 @@ const styles = css`
   bdi {
     font-weight: 600;
   }
-  /* A read that finds nothing is the point of the run that shows it. */
+  /* A read that lacks a write is the point of the run that shows it. */
   strong {
     display: block;
     margin: 2px 0;
@@ -93,7 +93,7 @@ export class Requests extends Panel {
   render() {
     const { read, writes = [] } = this.state.run.frame?.data ?? {};
     const rows = writes.filter(({ client }) => client === this.client).map((write) => writeRow(this.app, write, false));
-    return html`${read?.client === this.client ? readLine(read) : nothing}
+    return html`${read?.client === this.client ? readLine(read, writes) : nothing}
       ${rows.length > 0 ? html`<ul aria-label="Writes">${rows.reverse()}</ul>` : nothing}`;
   }
 }
@@ -166,7 +166,7 @@ export class LatestRequests extends Panel {
     const isUnmoved = drawn?.stage === "sent" || [read, ...shown].some((request) => request?.state === "pending");
     const needsPlay = this.hasWrites && isUnmoved && !this.state.playback.isPlaying;
     const parts = [
-      read && readLine(read),
+      read && readLine(read, frame.data.writes),
       rows.length > 0 && html`<ul aria-label="Latest writes">${rows}</ul>`,
       needsPlay && html`<p class="soft">Paused: press Play.</p>`,
     ].filter(Boolean);
@@ -179,19 +179,29 @@ export class LatestRequests extends Panel {
   }
 }
 
-/** @param {Read} read */
-export function readLine(read) {
+/** @param {Read} read @param {Write[]} writes */
+export function readLine(read, writes) {
   const source = read.replica === null ? "" : ` from R${read.replica}`;
   const label = `Read${source} at ${secondsText(read.tick)}:`;
-  return html`<p data-testid="read-back"><span class="soft">${label}</span> ${readResult(read)}</p>`;
+  const missing = writes.filter(({ id }) => read.missed.includes(id));
+  // It comes first, since a long result may be cut off.
+  const warning = missing.length > 0 ? html`<strong>${missingText(missing)}</strong> ` : nothing;
+  return html`<p data-testid="read-back">${warning}<span class="soft">${label}</span> ${readResult(read)}</p>`;
 }
 
 /** @param {Read} read */
 function readResult({ state, texts, is_sent: isSent }) {
-  if (texts?.length === 0) return html`<strong>none of your messages found</strong>`;
+  if (texts?.length === 0) return "no messages";
   if (texts) return texts.map((text, index) => html`${index > 0 ? ", " : ""}“<bdi>${text}</bdi>”`);
-  if (state !== "pending") return "no reply, the session was lost";
+  if (state === "unknown") return "no reply, the session was lost";
+  if (state !== "pending") return "the read failed";
   return isSent ? "waiting for the reply" : "queued behind an earlier request";
+}
+
+/** @param {Write[]} missing at least one */
+function missingText(missing) {
+  if (missing.length > 1) return `${missing.length} acknowledged writes are missing`;
+  return html`acknowledged “<bdi>${missing[0].text}</bdi>” is missing`;
 }
 
 /** @param {App} app @param {Write} write @param {boolean} namesClient */

@@ -33,7 +33,7 @@ export class WriteCard extends SubjectCard {
     const follow = op && html`<p><button class="link" @click=${() => app.store.selection.followOp(op)}>Follow op ${op}</button></p>`;
     return this.card({
       ...details,
-      body: html`${isReadSince ? readLine(read) : nothing}${momentList(app, steps)}${follow}`,
+      body: html`${isReadSince ? readLine(read, writes) : nothing}${momentList(app, steps)}${follow}`,
       actions: write ? this.#actions(write, op, steps.at(-1)?.tick ?? write.tick) : [],
     });
   }
