@@ -1224,7 +1224,8 @@ export type LaneRole = "primary"
   | "view-change"
   | "recovering"
   | "spare"
-  | "down";
+  | "down"
+  | "abdicated";
 
 /** The part of the protocol that something belongs to. */
 export type LaneTopic = "view-change"

@@ -35,8 +35,9 @@ const WAITS = {
 };
 
 /** @param {Frame} frame */
-export function headlineOf({ diagnosis, violations, quorums, lost_ops: lost }) {
-  const { cause, phase, quorum, stale_primaries: stale, involved } = diagnosis;
+export function headlineOf({ diagnosis, replicas, violations, quorums, lost_ops: lost }) {
+  const { cause, phase, quorum, involved } = diagnosis;
+  const stale = diagnosis.stale_primaries.filter((id) => !replicas[id].abdicated);
   const primary = `R${diagnosis.primary}`;
   if (violations.length > 0) return "The cluster has broken an invariant.";
   const hasQuorum = quorum.length >= quorums.replication;

@@ -163,12 +163,13 @@ pub(crate) fn lanes(sim: &Simulation) -> String {
     text + &row("key", &key.join("  "))
 }
 
-const KEY: [(char, &str); 11] = [
+const KEY: [(char, &str); 12] = [
     ('.', "replies"),
     ('#', "outage"),
     ('+', "brief outages"),
     ('P', "primary"),
     ('p', "stale primary"),
+    ('a', "abdicated"),
     ('-', "backup"),
     ('v', "view change"),
     ('r', "recovering"),
@@ -190,6 +191,7 @@ fn replica_lane(sim: &Simulation, strip: &Strip, id: u8) -> Lane {
         *cell = match role.role {
             Role::Primary => 'P',
             Role::StalePrimary => 'p',
+            Role::Abdicated => 'a',
             Role::Backup => '-',
             Role::ViewChange => 'v',
             Role::Recovering => 'r',

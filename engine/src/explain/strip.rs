@@ -366,7 +366,7 @@ mod tests {
                     let state = sim.replica(it.replica);
                     let status = state.map(|state| (state.status, state.view, state.is_primary));
                     let is_true = match it.role {
-                        Role::Primary | Role::StalePrimary => {
+                        Role::Primary | Role::StalePrimary | Role::Abdicated => {
                             status == Some((Status::Normal, it.view, true))
                         }
                         Role::Backup => status == Some((Status::Normal, it.view, false)),

@@ -168,7 +168,8 @@ impl Attempt {
     }
 }
 
-/// The condition `two-primaries` of challenges: two running replicas are each primary of their own view.
+/// The condition `two-primaries` of challenges: two running replicas are each primary of their own view, and neither
+/// has abdicated.
 pub(crate) fn has_two_primaries(simulator: &Simulator, group: GroupId) -> bool {
     let ids = (0..simulator.current_settings().cluster.replicas).map(ReplicaId);
     let running = ids
@@ -176,7 +177,7 @@ pub(crate) fn has_two_primaries(simulator: &Simulator, group: GroupId) -> bool {
         .filter_map(|id| simulator.group(id, group));
     let primaries = running.filter(|state| {
         let replica = &state.borrow().replica;
-        replica.is_primary() && replica.status() == Status::Normal
+        replica.is_primary() && replica.status() == Status::Normal && !replica.has_abdicated()
     });
     primaries.count() >= 2
 }

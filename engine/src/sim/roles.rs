@@ -27,6 +27,8 @@ pub enum Role {
     Recovering,
     Spare,
     Down,
+    /// A primary that has stopped its heartbeats, because nothing commits.
+    Abdicated,
 }
 
 #[derive(Clone, Copy)]
@@ -49,9 +51,9 @@ impl RoleSpan {
 #[derive(Default)]
 pub(crate) struct RoleLog {
     lanes: VecMap<(GroupId, ReplicaId), Vec<RoleSpan>>,
-    /// At the last update: which nodes were up, and the status and view of each of the cluster's `members`.
+    /// At the last update: which nodes were up, and the state of each of the cluster's `members`.
     up: u32,
-    members: Vec<(bool, Status, View)>,
+    members: Vec<(bool, Status, View, bool)>,
 }
 
 impl RoleLog {
@@ -72,7 +74,10 @@ impl RoleLog {
             .nodes
             .iter()
             .fold(0, |bits, node| bits << 1 | u32::from(node.up));
-        let members = || cluster.members.iter().map(|it| (it.up, it.status, it.view));
+        let members = || {
+            let members = cluster.members.iter();
+            members.map(|it| (it.up, it.status, it.view, it.abdicated))
+        };
         let is_same = self.members.len() == cluster.members.len()
             && members()
                 .zip(&self.members)
@@ -121,6 +126,7 @@ fn role_of(replica: &Replica, started: Option<View>) -> (Role, View) {
     let role = match replica.status() {
         _ if replica.is_spare() => return (Role::Spare, View(0)),
         Status::Normal if !replica.is_primary() => Role::Backup,
+        Status::Normal if replica.has_abdicated() => Role::Abdicated,
         Status::Normal if started > Some(replica.view()) => Role::StalePrimary,
         Status::Normal => Role::Primary,
         Status::ViewChange => Role::ViewChange,

@@ -16,6 +16,7 @@ const ROLES = [
   ["primary", "primary"],
   ["backup", "backup"],
   ["stale-primary", "stale primary, unaware of the new one"],
+  ["abdicated", "abdicated primary"],
   ["recovering", "recovering"],
 ];
 

@@ -44,8 +44,8 @@ export function barOf(span, { x, from, until, live }, row) {
   return { left: x(Math.max(from, span.from)), right: x(Math.min(until, live, span.until ?? live)), ...row };
 }
 
-/** @param {Strip["roles"][number]} span */
-export const isPrimary = ({ role }) => role === "primary" || role === "stale-primary";
+/** Also true of a stale or abdicated primary. @param {Strip["roles"][number]} span */
+export const isPrimary = ({ role }) => role === "primary" || role === "stale-primary" || role === "abdicated";
 
 /**
  * @param {Pick<Strip, "roles" | "faults">} strip
@@ -67,6 +67,7 @@ export function drawLane(strip, id, axis, row, covers = []) {
   const { colours } = axis;
   const drawn = named.map((role, index) => {
     const above = stack.slice(index + 1);
+    if (role.span.role === "abdicated") return drawAbdicated(role, above, colours);
     if (isPrimary(role.span)) return drawPrimary(role, above, colours);
     const isAbandoned = changes[index + 1]?.span.from === role.span.until;
     return drawViewChange(role, isAbandoned, above, colours);
@@ -142,6 +143,17 @@ function drawPrimary({ span, bar }, covers, colours) {
   }
   const tight = fitLabel(bar, covers, [""], size, CROWN_WIDTH);
   return { markup: tight ? mark + crown((tight.left + tight.right) / 2, bar.y, ink) : mark, essential: bar };
+}
+
+/** @param {Lane["roles"][number]} role @param {Bar[]} covers @param {Colours} colours @returns {DrawnRole} */
+function drawAbdicated({ span, bar }, covers, colours) {
+  const size = Math.min(12.5, bar.height - 1);
+  const mark = roleMark(span.role, bar, colours.soft, colours);
+  const place = fitLabel(bar, covers, ["abdicated"], size, ICON_WIDTH);
+  if (!place) return { markup: mark, essential: bar };
+  const right = place.left + textWidth(place.text, size) + ICON_WIDTH;
+  const name = label((place.left + right) / 2, bar.y, place.text, size, colours.soft, CENTRED);
+  return { markup: mark + name, essential: { ...bar, left: place.left, right } };
 }
 
 /**

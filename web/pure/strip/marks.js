@@ -63,6 +63,8 @@ export function roleMark(role, bar, hue, colours) {
       return box(bar, { fill: hue });
     case "stale-primary":
       return box({ ...bar, height: bar.height - 1 }, { fill: colours.sheet, stroke: hue, "stroke-width": 1.5, "stroke-dasharray": "4 2" });
+    case "abdicated":
+      return box({ ...bar, height: bar.height - 1 }, { fill: colours.sheet, stroke: colours.soft });
     case "backup":
       return tag("g", { opacity: 0.6 }, stroke(hue, 3, false));
     case "view-change":

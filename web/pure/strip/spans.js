@@ -92,6 +92,7 @@ export function roleEntry(span, views, now) {
   const change = views.get(view) ?? span;
   const entry = { kind: role, ...subjectOf("view", view, change, now), span: viewChangeRange(change, now) };
   if (role === "view-change") return { ...entry, text: `View change to ${name}${lengthText(change)}` };
+  if (role === "abdicated") return { ...entry, from, text: `R${replica} abdicated in ${name}` };
   return { ...entry, from, text: `R${replica} ${role === "primary" ? "is" : "still acts as"} primary of ${name}` };
 }
 
@@ -100,7 +101,7 @@ export function listOf(strip) {
   const { outages, faults, roles, now } = strip;
   const views = viewsOf(strip);
   const changes = new Map(roles.filter(({ role }) => role === "view-change").map((span) => [span.view, span]));
-  const primaries = roles.filter(({ role }) => role.endsWith("primary"));
+  const primaries = roles.filter(({ role }) => role.endsWith("primary") || role === "abdicated");
   return [
     ...faults.map((fault) => faultEntry(fault, now)),
     ...outages.map((outage) => outageEntry(outage, now)),

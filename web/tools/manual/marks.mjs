@@ -113,6 +113,7 @@ const MARKS = {
   "lane-backup": lane("backup"),
   "lane-view-change": lane("view-change"),
   "lane-stale-primary": lane("stale-primary"),
+  "lane-abdicated": lane("abdicated"),
   "lane-down": fault("down"),
   "lane-fault": fault("partition"),
   nack: tile(GAP, "nack"),
