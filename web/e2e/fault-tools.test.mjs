@@ -193,3 +193,11 @@ test("after a failover the narration says how long requests waited", async () =>
   await person.page.getByText(/^R0 is down\. First commit in view 1: R1 committed op \d+; requests resumed after [4-7](\.\d+)?\ss\.$/).waitFor();
   await person.close();
 });
+
+test("Undo names a changed partition as such, and not by the links that it reconnects first", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&act=100.cut.0-12&at=200");
+  await person.button("Make one-way").click();
+  await person.button("Undo: change the partition").waitFor();
+  await person.close();
+});

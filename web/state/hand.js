@@ -46,9 +46,14 @@ export class Hand {
    * after them, and further actions join that tick.
    * @param {string[]} acts `crash.2`
    */
-  async act(...acts) {
+  act(...acts) {
+    return this.actNamed(undefined, acts);
+  }
+
+  /** Like `act`. @param {string | undefined} name for Undo and the branch @param {string[]} acts */
+  async actNamed(name, acts) {
     if (this.offerToStory?.(acts)) return;
-    const refusal = await this.#apply(acts, true);
+    const refusal = await this.#apply(acts, true, name);
     if (refusal) this.#store.notices.notify(refusal, "warn");
   }
 
@@ -173,7 +178,9 @@ export class Hand {
   /** What Undo would take back. */
   get undoable() {
     const branch = branchOf(this.#store.state);
-    return branch ? this.#history.toUndo(branch, this.#store.state.run.shown) : undefined;
+    const { sim } = this.#travel;
+    const describe = (/** @type {string} */ action) => (sim && !sim.isDead ? sim.describeAction(action) : action);
+    return branch ? this.#history.toUndo(branch, this.#store.state.run.shown, describe) : undefined;
   }
 
   /** What Redo would restore. */

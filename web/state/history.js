@@ -18,6 +18,8 @@ import { actsUpTo, tickOf } from "../pure/link.js";
 
 /** @typedef {{ words: string, branch: number, at: Position, result: string[] }} Undone where Undo was pressed, and the actions that it left */
 
+/** @typedef {(action: string) => string} Describe gives the engine's words for an action without its tick */
+
 /** A step applies to a branch that has exactly its result, so that switching branches never offers another branch's action. */
 export class History {
   /** @type {Step[]} */
@@ -31,11 +33,11 @@ export class History {
     this.#undone = [];
   }
 
-  /** @param {Branch} branch @param {Position} shown @returns {Step | undefined} */
-  toUndo(branch, shown) {
+  /** @param {Branch} branch @param {Position} shown @param {Describe} describe @returns {Step | undefined} */
+  toUndo(branch, shown, describe) {
     if (branch.acts.length === 0) return undefined;
     const result = branch.acts.join();
-    return this.#done.findLast((step) => step.result.join() === result) ?? lastOfUrl(branch, shown);
+    return this.#done.findLast((step) => step.result.join() === result) ?? lastOfUrl(branch, shown, describe);
   }
 
   /** @param {Branch} branch @returns {Undone | undefined} */
@@ -54,13 +56,19 @@ export class History {
   }
 }
 
-/** Actions that came in a URL, as after a reload, are undone a tick at a time. @param {Branch} branch @param {Position} shown @returns {Step | undefined} */
-function lastOfUrl({ id, acts }, shown) {
+/**
+ * Actions that came in a URL, as after a reload, are undone a tick at a time.
+ * @param {Branch} branch
+ * @param {Position} shown
+ * @param {Describe} describe
+ * @returns {Step | undefined}
+ */
+function lastOfUrl({ id, acts }, shown, describe) {
   const last = actsUpTo(acts, shown.tick).at(-1);
   if (last === undefined || tickOf(last) === 0) return undefined;
   const tick = tickOf(last);
   const { length } = acts.filter((act) => tickOf(act) === tick);
-  const what = length === 1 ? last.split(".")[1] : `${length} actions`;
+  const what = length === 1 ? describe(last.slice(last.indexOf(".") + 1)) : `${length} actions`;
   const words = `${what} at ${secondsText(tick)}`;
   return { words, from: id, at: { tick: tick - 1, step: 0 }, branch: id, result: acts };
 }

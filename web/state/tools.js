@@ -221,7 +221,9 @@ export class Tools {
     const { frame } = this.#store.state.run;
     if (!frame || !isValidSplit(split)) return;
     this.#order.prefer(split);
-    this.#finish(partitionActs(frame, split));
+    const acts = partitionActs(frame, split);
+    // Undo would otherwise be named after the first action, which only removes the old partition.
+    this.#finish(acts, acts[0].startsWith("join.") ? "change the partition" : undefined);
   }
 
   /** Isolates or moves a node that was dragged, as one undo step. @param {import("../pure/partition/drag.js").Drop} drop */
@@ -250,9 +252,9 @@ export class Tools {
     else this.#finish(acts.length > 0 ? acts : ["heal"]);
   }
 
-  /** @param {string[]} acts */
-  #finish(acts) {
+  /** @param {string[]} acts @param {string} [name] for Undo */
+  #finish(acts, name) {
     this.cancel();
-    void this.#hand.act(...acts);
+    void this.#hand.actNamed(name, acts);
   }
 }

@@ -129,7 +129,7 @@ test("Undo and Redo name one action each, by button and by key, in the shown run
   await person.visit("v=1&seed=5&at=50");
   assert.deepEqual([await person.button("Undo").isDisabled(), await person.button("Redo").count()], [true, 0]);
   await person.visit("v=1&act=100.crash.2_250.cut.0-1&at=300");
-  await person.button("Undo: cut at 2.50 s").click();
+  await person.button("Undo: partition R0 from R1 at 2.50 s").click();
   await person.at(249);
   assert.deepEqual((await person.place()).acts, ["100.crash.2"]);
   await person.close();

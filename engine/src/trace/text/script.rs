@@ -116,7 +116,7 @@ mod tests {
                 "block messages from R2 to R0 and R1 (one-way partition)",
             ),
             ("clog.0to2.200", "clog the link from R0 to R2 for 2 s"),
-            ("clog.0to2.1", "clog the link from R0 to R2 for 10 ms"),
+            ("clog.0to2.1", "unclog the link from R0 to R2"),
             (
                 "filter.0to1.Prepare-Commit",
                 "drop Prepare and Commit messages from R0 to R1",
@@ -155,7 +155,7 @@ mod tests {
                 "misdirect.1.op5.op6",
                 "misdirect R1's write of op 5 to the slot of op 6",
             ),
-            ("lie.1.off", "make R1's disk honour fsync again"),
+            ("lie.1.off", "restore fsync on R1's disk"),
             ("slow.1.20", "slow R1's disk by a factor of 20"),
             ("fail-sync.1", "fail R1's next fsync"),
             ("fail-read.1", "fail R1's next disk read"),
@@ -172,7 +172,7 @@ mod tests {
                 "set R1's clock to the correct time, gaining 20 ppm",
             ),
             ("skew.1.5.dm20", "set R1's clock 5 ms ahead, losing 20 ppm"),
-            ("skew.1.0", "set R1's clock to the correct time"),
+            ("skew.1.0", "reset R1's clock"),
         ] {
             assert_eq!(
                 describe_action(Action::from_text(text).unwrap()),

@@ -202,6 +202,7 @@ verbs! {
     [links, ticks] => Clog(links: Links = Links::parse(links)?, ticks: u32 = parse_ticks(ticks)?), ".{links}.{ticks}"
     => switch(ticks != 1, Clog), match ticks {
         0 => format!("clog the link from {} until healed", describe_links(links)),
+        1 => format!("unclog the link from {}", describe_links(links)),
         _ => format!("clog the link from {} for {}", describe_links(links), duration_text(ticks.into())),
     },
     tool(Link, "clog.#.200", "Clog", "Queues a link’s packets for a while");
@@ -209,7 +210,10 @@ verbs! {
     /// Adds the given time to the random latency of these links. 0 removes any delay.
     "delay" ["delay.0to2.30"] "links and ticks"
     [links, ticks] => Delay(links: Links = Links::parse(links)?, ticks: u32 = parse_ticks(ticks)?), ".{links}.{ticks}"
-    => switch(ticks > 0, Delay), format!("delay the link from {} by {}", describe_links(links), duration_text(ticks.into())),
+    => switch(ticks > 0, Delay), match ticks {
+        0 => format!("remove the delay from {}", describe_links(links)),
+        _ => format!("delay the link from {} by {}", describe_links(links), duration_text(ticks.into())),
+    },
     menu(Link, "delay.#.20", "Delay a link", "Adds 200 ms of latency");
 
     /// Gives these links a fixed latency.
@@ -328,7 +332,10 @@ verbs! {
     /// Sets whether a disk ignores fsync.
     "lie" ["lie.1", "lie.1.off"] "a replica, optionally followed by off"
     [at, off @ ..] if is_optional_off(off) => Lie(at: ReplicaId = parse_replica(at)?, on: bool = off.is_empty()), ".{at}{}", off_suffix(on)
-    => switch(on, IgnoredFsync), format!("make R{at}'s disk {}", if on { "ignore fsync" } else { "honour fsync again" }),
+    => switch(on, IgnoredFsync), match on {
+        true => format!("make R{at}'s disk ignore fsync"),
+        false => format!("restore fsync on R{at}'s disk"),
+    },
     menu(Disk, "lie.#", "Ignore fsync", "A crash then loses synced writes");
 
     /// Multiplies a disk's latency. A factor of 1 restores it. An fsync takes 5 ms on average, a write 3 ms and a read
@@ -367,7 +374,10 @@ verbs! {
     "skew" ["skew.1.m500", "skew.1.500.d20"]
     "a replica, an offset in milliseconds (prefix m if negative) and an optional drift in ppm"
     [at, skew @ ..] if !skew.is_empty() => Skew(at: ReplicaId = parse_replica(at)?, skew: Skew = Skew::parse(skew)?), ".{at}.{skew}"
-    => switch(skew != Skew::default(), ClockSkew), format!("set R{at}'s clock {}", describe_skew(skew)),
+    => switch(skew != Skew::default(), ClockSkew), match skew == Skew::default() {
+        true => format!("reset R{at}'s clock"),
+        false => format!("set R{at}'s clock {}", describe_skew(skew)),
+    },
     tool(Clock, "skew.#.5000", "Skew clock", "Sets it 5 s ahead, which does not affect timers");
 
     /// Queues a write behind a client's pending requests.
