@@ -143,7 +143,9 @@ export function activeFaults(frame, drawn) {
       const label = `${nodeLabel(links[0].from)}${links.length > 1 ? "–" : " → "}${nodeLabel(links[0].to)} cut`;
       return span.kind === "cut" ? { ...faultOf(span), label, undo: joinActs(links) } : { ...faultOf(span), label };
     });
-  const others = frame.active_faults.flatMap((span) => (wall.includes(span) ? rest(span) : [faultOf(span)]));
+  const all = frame.active_faults.flatMap((span) => (wall.includes(span) ? rest(span) : [faultOf(span)]));
+  // Two network partitions can share a link.
+  const others = [...groupBy(all, ({ label, undo }) => `${label} ${undo}`).values()].map(([first]) => first);
   if (!split) return others;
   const random = wall.find(({ kind }) => kind === "random-partition");
   if (random) return [{ ...faultOf(random), label: `Random partition ${splitText(split)}` }, ...others];

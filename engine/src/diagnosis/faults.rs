@@ -9,7 +9,7 @@ use crate::scenario::fault::Impact;
 use crate::scenario::{Links, Verb};
 use crate::sim::Simulator;
 pub use crate::sim::faults::spans::FaultKind;
-use crate::sim::faults::spans::{Fault, Span};
+use crate::sim::faults::spans::{Fault, Span, Target};
 use crate::trace::{Actor, group_label};
 use crate::vsr::kind::{KindSet, MessageKind};
 
@@ -49,6 +49,24 @@ pub(super) struct Extent {
     pub(super) is_two_way: bool,
 }
 
+impl Extent {
+    fn covers(self, (from, to): Target) -> bool {
+        let leads = |from, to| self.senders.contains(from) && self.receivers.contains(to);
+        leads(from, to) || self.is_two_way && leads(to, from)
+    }
+
+    /// Adds the reverse direction. The smaller side comes first, and so does a client.
+    fn both_ways(mut self) -> Self {
+        let are_clients = |side: ProcessSet| side.iter().all(|it| it.replica().is_none());
+        let is_smaller = self.receivers.len() < self.senders.len();
+        if are_clients(self.receivers) || is_smaller && !are_clients(self.senders) {
+            (self.senders, self.receivers) = (self.receivers, self.senders);
+        }
+        self.is_two_way = true;
+        self
+    }
+}
+
 /// The faults that are active now, oldest first.
 #[must_use]
 pub fn active_faults(simulator: &Simulator) -> Vec<FaultSpan> {
@@ -71,19 +89,55 @@ pub(crate) fn report(spans: &[Span], reported: &mut Vec<FaultSpan>) {
         if spans[..index].iter().any(|it| are_alike(it, first)) {
             continue;
         }
-        let mut extents = extents(spans, &|it| are_alike(it, first));
-        if first.fault.kind.is_frequent() {
-            extents.truncate(1);
-        }
+        let mut alike = spans.to_vec();
+        alike.retain(|it| are_alike(it, first));
+        let extents = match first.fault.kind {
+            kind if kind.is_frequent() => {
+                Vec::from_iter(extents(&alike, &|_| true).into_iter().take(1))
+            }
+            kind if kind.is_on_link() => link_extents(with_earlier_cuts(&alike, spans)),
+            _ => extents(&alike, &|_| true),
+        };
         for extent in extents {
-            let is_covered = |it: &&Span| {
-                are_alike(it, first)
-                    && extent.senders.contains(it.target.0)
-                    && extent.receivers.contains(it.target.1)
-            };
-            let incident = spans.iter().find(is_covered).and_then(|it| it.incident);
-            reported.push(fault_span(&Span { incident, ..*first }, extent));
+            if let Some(&Span { incident, .. }) = alike.iter().find(|it| extent.covers(it.target)) {
+                reported.push(fault_span(&Span { incident, ..*first }, extent));
+            }
         }
+    }
+}
+
+/// Adds the links of a network partition that were cut before it, and for as long, so that it is reported whole.
+fn with_earlier_cuts(alike: &[Span], all: &[Span]) -> Vec<Span> {
+    let mut spans = alike.to_vec();
+    for other in all {
+        let includes_it = |span: &Span| {
+            span.partition.is_some_and(|it| it.contains(other.target))
+                && (span.fault, span.until) == (other.fault, other.until)
+                && span.from >= other.from
+        };
+        if alike.iter().any(includes_it) && spans.iter().all(|it| it.target != other.target) {
+            spans.push(*other);
+        }
+    }
+    spans
+}
+
+/// Like [`extents`], but a link with the fault in both directions is never split between two one-way extents.
+fn link_extents(mut spans: Vec<Span>) -> Vec<Extent> {
+    let mut found = Vec::new();
+    loop {
+        let has_reverse = |span: &Span| {
+            let (from, to) = span.target;
+            spans.iter().any(|it| it.target == (to, from))
+        };
+        let two_way = extents(&spans, &has_reverse).into_iter().rev();
+        let Some(widest) = two_way.max_by_key(|it| it.senders.len() * it.receivers.len()) else {
+            found.extend(extents(&spans, &|_| true));
+            return found;
+        };
+        let widest = widest.both_ways();
+        spans.retain(|it| !widest.covers(it.target));
+        found.push(widest);
     }
 }
 
@@ -107,14 +161,7 @@ pub(super) fn extents(spans: &[Span], is_selected: &dyn Fn(&Span) -> bool) -> Ve
     let mut add = |senders, receivers| {
         let mut known = extents.iter_mut();
         match known.find(|it| (it.receivers, it.senders) == (senders, receivers)) {
-            Some(back) => {
-                back.is_two_way = true;
-                // The smaller side comes first, and so does a client.
-                let is_client = senders.iter().all(|it| matches!(it, Process::Client(_)));
-                if is_client || senders.len() < receivers.len() {
-                    (back.senders, back.receivers) = (senders, receivers);
-                }
-            }
+            Some(back) => *back = back.both_ways(),
             None => extents.push(Extent {
                 senders,
                 receivers,

@@ -90,7 +90,7 @@ impl Footprint {
 
     /// A fault of links belongs to the ends that have the most of them. A client's links count only if there are no others.
     fn of_links(incident: &Incident, kind: FaultKind, count: u8) -> Self {
-        let links = &incident.targets;
+        let links = incident.named_targets();
         let is_inner = |it: &(Process, Process)| it.0.replica().and(it.1.replica()).is_some();
         let has_inner = links.iter().any(is_inner);
         let mut peers = [ProcessSet::default(); PROCESSES_MAX as usize];
@@ -142,7 +142,7 @@ fn packet_of(verb: Verb) -> Option<PacketName> {
 /// The directed links of a fault, or the link of the packet that an action hit.
 pub(super) fn links_of(incident: &Incident) -> Vec<(Process, Process)> {
     if incident.fault.is_some_and(|it| it.kind.is_on_link()) {
-        return incident.targets.clone();
+        return incident.named_targets();
     }
     let packets = incident
         .origins
@@ -163,7 +163,7 @@ fn is_blocking(kind: FaultKind) -> bool {
 pub(super) fn label(incident: &Incident) -> String {
     match incident.origins.first() {
         Some(origin) if incident.fault.is_none() => action_summary(origin.action),
-        _ => label_of(&incident.spans()),
+        _ => label_of(&incident.spans_on(&incident.named_targets())),
     }
 }
 

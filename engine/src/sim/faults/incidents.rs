@@ -1,6 +1,6 @@
 //! Records each fault as a whole, with the actions that injected it, so that it can be drawn and left out of a replay.
 
-use super::spans::{Fault, Span, Target};
+use super::spans::{Fault, FaultKind, Partition, Span, Target};
 use crate::ids::Tick;
 use crate::scenario::{Action, Effect, Verb};
 use crate::sim::cluster::Cluster;
@@ -50,7 +50,25 @@ impl Incident {
         self.origins.first().map(|it| it.by)
     }
 
+    /// Its targets, and those of a network partition's links that were already cut.
+    pub(crate) fn named_targets(&self) -> Vec<Target> {
+        let is_cut = self.fault.is_some_and(|it| it.kind == FaultKind::Cut);
+        let cuts = self.origins.iter().filter(|_| is_cut);
+        let verbs = cuts.map(|it| it.action.verb);
+        let mut targets = self.targets.clone();
+        for link in verbs.filter_map(Partition::of).flat_map(Partition::links) {
+            if !targets.contains(&link) {
+                targets.push(link);
+            }
+        }
+        targets
+    }
+
     pub(crate) fn spans(&self) -> Vec<Span> {
+        self.spans_on(&self.targets)
+    }
+
+    pub(crate) fn spans_on(&self, targets: &[Target]) -> Vec<Span> {
         let span = |&target| {
             Some(Span {
                 fault: self.fault?,
@@ -59,9 +77,10 @@ impl Incident {
                 from: self.from,
                 until: self.until,
                 incident: Some(self.id),
+                partition: None,
             })
         };
-        self.targets.iter().filter_map(span).collect()
+        targets.iter().filter_map(span).collect()
     }
 
     /// Whether it lasted at any tick of this range.

@@ -4,9 +4,9 @@
 use super::incidents::{Incidents, Origin};
 use crate::deployment::Region;
 use crate::ids::{GroupId, Process, ReplicaId, Tick};
-use crate::scenario::Action;
 pub use crate::scenario::fault::FaultKind;
 use crate::scenario::fault::Impact;
+use crate::scenario::{Action, Links, Verb};
 use crate::sim::cluster::Cluster;
 use crate::sim::network::{NetworkFault, link_index};
 use crate::trace::Actor;
@@ -39,6 +39,34 @@ impl Fault {
 /// A directed link, or one replica twice.
 pub(crate) type Target = (Process, Process);
 
+/// A network partition as its action named it, including the links that were already cut.
+#[derive(Clone, Copy)]
+pub(crate) struct Partition {
+    sides: Links,
+    is_two_way: bool,
+}
+
+impl Partition {
+    pub(crate) fn of(verb: Verb) -> Option<Self> {
+        let (sides, is_two_way) = match verb {
+            Verb::Cut(sides) => (sides, true),
+            Verb::Mute(sides) => (sides, false),
+            _ => return None,
+        };
+        Some(Self { sides, is_two_way })
+    }
+
+    pub(crate) fn contains(self, (from, to): Target) -> bool {
+        let leads = |from, to| self.sides.from.contains(from) && self.sides.to.contains(to);
+        leads(from, to) || self.is_two_way && leads(to, from)
+    }
+
+    pub(crate) fn links(self) -> impl Iterator<Item = Target> {
+        let back = self.sides.iter().filter(move |_| self.is_two_way);
+        self.sides.iter().chain(back.map(|(from, to)| (to, from)))
+    }
+}
+
 /// One fault on one replica or directed link.
 #[derive(Clone, Copy)]
 pub(crate) struct Span {
@@ -49,6 +77,8 @@ pub(crate) struct Span {
     pub(crate) until: Option<Tick>,
     /// The id of its incident, while it is active.
     pub(crate) incident: Option<u32>,
+    /// The network partition that cut this link.
+    pub(crate) partition: Option<Partition>,
 }
 
 #[derive(Default)]
@@ -137,9 +167,11 @@ impl FaultLog {
             false
         });
         let begun = found.len();
+        let partition = origin.and_then(|it| Partition::of(it.action.verb));
         for (fault, target) in found {
             self.changed_at = now;
-            self.open.push(new_span(fault, target, by, now));
+            let span = new_span(fault, target, by, now);
+            self.open.push(Span { partition, ..span });
         }
         self.incidents.update(cluster, (&self.open, begun), origin);
         if self.ended.len() > 2 * ENDED_KEPT {
@@ -196,6 +228,7 @@ fn new_span(fault: Fault, target: Target, by: Option<Actor>, from: Tick) -> Span
         from,
         until: clog_end(fault),
         incident: None,
+        partition: None,
     }
 }
 
