@@ -74,3 +74,10 @@ test("stepping announces the events of the shown group only", async () => {
   for (const { text, groups } of said) assert.ok(groups.includes("g0"), text);
   await person.close();
 });
+
+test("a log of which a lesson draws no entry is not called empty", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&story=when-to-reply");
+  await person.logOf(0, "no entries shown").waitFor();
+  await person.close();
+});

@@ -151,7 +151,7 @@ export function logTargets(still, layout, lit) {
     const { x, y, width, height } = trayOf(layout, log, `${id}`, columns);
     const { tiles = [], struck = [] } = still.focus?.logs[id] ?? {};
     const entries = still.focus ? [...tiles, ...struck].map(describeTile) : columns.map(({ index, op }) => describeCell(op, cells[index]));
-    return svg`<rect class="log" role="img" aria-label="Log of R${id}: ${entries.join("; ") || "empty"}"
+    return svg`<rect class="log" role="img" aria-label="Log of R${id}: ${entries.join("; ") || "no entries shown"}"
         x=${round(x - width / 2)} y=${round(y - height / 2)} width=${width} height=${height}/>
       ${column ? svg`<rect class="lit" x=${round(x + column.x - column.width / 2 - 1)} y=${round(y - column.height / 2 - 1)} width=${column.width + 2} height=${column.height + 2} rx="4"/>` : nothing}`;
   });
