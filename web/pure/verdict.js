@@ -34,7 +34,7 @@ export function verdictOf(frame, violationAhead) {
   }
   if (kind === "engine-fault" || kind === "stuck") return { state: "violated", label: kind === "stuck" ? "Unexpected stall" : "Engine error", detail: "" };
   if (frame.lost_ops > 0) {
-    const detail = lossText(frame) + (isLossPermitted(frame) ? " No invariant is violated, because VSR cannot keep an op through these faults." : "");
+    const detail = lossText(frame) + (isLossPermitted(frame) ? " No invariant is violated." : "");
     return { state: "lost", label: "Data lost", detail };
   }
   if (kind === "excused") return { state: "suspended", label: "Expected stall", detail: "No invariant is violated, but the replicas cannot converge." };

@@ -94,13 +94,15 @@ impl SharedOutage {
     }
 
     /// Such as `no reply for 5.6 s` or `no reply to C1 in g1 for 2.0 s so far`. If some of its clients got replies for over
-    /// a fifth of that time, it is `waits of up to 5.6 s`.
+    /// a fifth of that time, or are served again while others wait, it is `waits of up to 5.6 s`.
     pub(super) fn title(&self, sim: &Simulation) -> String {
         let who = self.who(sim).map(|it| format!(" to {it}"));
         let (who, place) = (who.unwrap_or_default(), self.place(sim));
         let more = if self.is_over { "" } else { " so far" };
         let length = tenths(self.worst.ticks);
-        match 5 * (self.first_reply.0 - self.last_request.0) < 4 * self.worst.ticks {
+        let is_partly_over = !self.is_over && self.first_reply < self.until;
+        let shared_ticks = self.first_reply.0 - self.last_request.0;
+        match is_partly_over || 5 * shared_ticks < 4 * self.worst.ticks {
             true => format!("waits{place} of up to {length}{more}"),
             false => format!("no reply{who}{place} for {length}{more}"),
         }

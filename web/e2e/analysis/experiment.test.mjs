@@ -94,7 +94,7 @@ test("by touch: bad input keeps the run and the results, Stop keeps what was mea
   const { page } = person;
   await person.open("v=1&replicas=5&act=50.crash.4&at=60", "?vary=retry=1s,2s&seeds=2");
   await finished(page, 4);
-  await page.getByText("There is no failover time").waitFor();
+  await page.getByText("No failover was measured").waitFor();
   const { hash } = await person.place();
   for (const [vary, values, seeds, message] of [
     ["replicas", "3, 5", "2", /action 50.crash.4: names replica 4/],

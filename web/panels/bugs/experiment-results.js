@@ -191,7 +191,7 @@ export class Results extends Panel {
       ${answer ? html`<p class="answer">${answer}</p>` : nothing}
       <p class="soft small">${keepUnits(scenarioText(plan))}</p>
       ${done === 0 ? nothing : html`<div class="figures">${figures(state, this.state.jobs.forms.experiment?.distribution)}<div class="charts">${ready ? html`<p>${ready.reading}</p>` : nothing}${this.#distribution(state)}${phases(summaries)}</div></div>`}
-      ${done > 0 && !hasFailover(summaries) ? html`<p class="small">There is no failover time, because no fault made a client wait for a new primary.${isEmbed ? "" : " To measure it, crash the primary in free play and compare again."}</p>` : nothing}
+      ${done > 0 && !hasFailover(summaries) ? html`<p class="small">No failover was measured in these runs.</p>` : nothing}
       ${[...plan.notes, ...summaries.flatMap(notesOf)].map((note) => html`<p class="small">${note}</p>`)}
       <p class="soft small">
         ${done > 0 ? `An outage is a client's wait of more than ${thresholdText(summaries)} for a reply.` : nothing} Verdicts such as “usually lower” compare each

@@ -113,7 +113,7 @@ function earlyReply(course, violation) {
       return {
         tick,
         title: `Op ${same.op} is not acknowledged yet`,
-        text: `${holdersText(fixed, same, tick)} R${same.primary} waits for a majority, so it promises nothing.`,
+        text: `${holdersText(fixed, same, tick)} R${same.primary} has not replied.`,
       };
     },
   };
@@ -218,9 +218,8 @@ function staleEntry(course, { op, tick }) {
   const contrast = (fixed, same) => {
     const moment = fixed.moments("stored").find((each) => each.replica === id && each.checksum === same.checksum);
     const hadRival = fixed.writes.some((each) => each.op === same.op && each !== same && each.primary === id);
-    return moment && hadRival
-      ? { tick: moment.tick, title: `R${id} replaces its op ${same.op}`, text: `The checksums differed, so it fetched ${requestText(same)}.` }
-      : null;
+    const text = `It now stores ${requestText(same)} there.`;
+    return moment && hadRival ? { tick: moment.tick, title: `R${id} replaces its op ${same.op}`, text } : null;
   };
   return { write, outcome: "contradicted", steps, contrast };
 }

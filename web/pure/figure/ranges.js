@@ -275,10 +275,10 @@ async function findStall(openAt, { entered, takeover, spans }) {
   const isBetween = (/** @type {string[]} */ link) => link.includes(`${id}`) && link.includes(`${primary}`);
   const isCut = lasting.some(({ kind, links }) => kind === "cut" && primary !== id && links.some(isBetween));
   const isPaused = lasting.some(({ icon, replicas }) => icon === "pause" && replicas.includes(primary));
-  const state = (!frame.replicas[primary].up && "down") || (isPaused && "paused") || (isCut && "cut off");
+  const state = (!frame.replicas[primary].up && "down") || (isPaused && "paused") || (isCut && `cut off from R${id}`);
   if (!state) return undefined;
-  const cause = `R${primary}, the designated primary of view ${viewText(entered.view)}, was ${state}`;
-  return { tick, sentence: `The view change stalled, because ${cause}.` };
+  const view = viewText(entered.view);
+  return { tick, sentence: `View ${view} had not started. R${primary}, its designated primary, was ${state}.` };
 }
 
 /** @param {OpenAt} openAt @param {Focus["incident"]} incident @returns {Promise<Beat>} */

@@ -39,15 +39,10 @@ export function repairOf(fetch, replica) {
 
 /** @param {Repair[]} repairs @returns {string} */
 export function repairsText(repairs) {
-  const looping = repairs.filter(({ isLooping }) => isLooping);
   const requests = repairs.map(requestText).join(" ");
   const partial = repairs.find(({ reply, rest, limit }) => rest && reply.through - reply.from + 1 === limit);
-  if (!partial || (looping.length === 0 && repairs.length > EXPLAINED_MAX)) return requests;
-  const limit = `A reply holds ${counted(partial.limit, "op")}`;
-  if (looping.length === 0) return `${requests} ${limit}.`;
-  const subject = looping.length === 1 ? `R${looping[0].replica}` : "Each";
-  const cause = `${subject} asks from its first unexecuted op, and is not executing while it has a gap.`;
-  return `${requests} ${cause} ${limit}, and so ends before the gap.`;
+  const isExplained = repairs.length <= EXPLAINED_MAX || repairs.some(({ isLooping }) => isLooping);
+  return partial && isExplained ? `${requests} A reply holds ${counted(partial.limit, "op")}.` : requests;
 }
 
 /** @param {Repair} repair */

@@ -89,7 +89,7 @@ export function statusLine(frame, { forecast, milestone, caption, lastStep } = {
 }
 
 /** Explains commits by a minority, which look like a bug to someone who knows Raft. @param {Frame} frame */
-function minorityText({ diagnosis, quorums, membership }) {
+function minorityText({ diagnosis, effective_quorums: quorums, membership }) {
   if (!diagnosis.is_safe_minority) return "";
   const count = membership.members.length;
   return ` A commit needs only ${quorums.replication} of ${count}, because a view change needs ${quorums.view_change}: the two always overlap.`;

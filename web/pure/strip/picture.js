@@ -26,16 +26,6 @@ export function readOverview(sim, range, hasCharts) {
   return { runs: [{ strip, series: hasCharts ? sim.series() : undefined }], range };
 }
 
-/** "No reply" must not stand above the replies of clients that are served again. @param {Strip} strip */
-function withPartialOutages(strip) {
-  const outages = strip.outages.map((outage) => {
-    const hasReplies = strip.replies.some(([tick, latency]) => tick > outage.from && latency > strip.outage_ticks);
-    const isPartial = outage.until === null && outage.who === null && hasReplies;
-    return isPartial ? { ...outage, title: `longest wait so far: ${outage.length}` } : outage;
-  });
-  return { ...strip, outages };
-}
-
 /** @param {Overview} overview @param {Form} form @returns {string} SVG markup */
 export function overviewPicture(overview, form, hidesSessions = false) {
   const { colours } = form;
@@ -55,8 +45,7 @@ export function overviewPicture(overview, form, hidesSessions = false) {
     const size = Math.min(TOTALS.size, width / textWidth(text, 1));
     return label(0, (index + 0.5) * TOTALS.height, text, size, fill);
   });
-  const runs = overview.runs.map((run) => ({ ...run, strip: withPartialOutages(run.strip) }));
-  const drawing = drawOverview({ ...overview, runs }, { width: width - 1, height, colours });
+  const drawing = drawOverview(overview, { width: width - 1, height, colours });
   const content = totals.join("") + at({ x: 0, y: heading }, drawing.markup);
   return at({ x: 0, y: (scale * Math.max(0, height - drawing.height)) / 2 }, content, `scale(${scale.toFixed(3)})`);
 }

@@ -225,8 +225,7 @@ function waitText({ merge, primary, rows, have, need, progress }) {
   const down = missing.filter((id) => rows[id].standing === "down");
   const state = progress === "in-progress" ? (down.length === 1 ? "is" : "are") : down.length === 1 ? "was" : "were";
   const absent = names(missing) + (down.length > 0 ? ` (${names(down)} ${state} down)` : "");
-  if (rows[primary]?.standing === "down")
-    return `R${primary} is this view’s primary and is down, so the view change ${progress === "in-progress" ? "times" : "timed"} out.`;
+  if (rows[primary]?.standing === "down") return `R${primary}, this view’s primary, is down.`;
   const outcome = merge?.outcome;
   switch (outcome?.is) {
     case "awaiting-copy":

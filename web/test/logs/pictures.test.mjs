@@ -6,6 +6,7 @@ import { entryName } from "../../pure/data.js";
 import { opsIn } from "../../pure/logs/columns.js";
 import { drawLogs, logsPicture } from "../../pure/logs/picture.js";
 import { readLogs, sourceOf } from "../../pure/logs/read.js";
+import { repairsText } from "../../pure/logs/repair.js";
 import { mentionsOf } from "../../pure/stage/mentions.js";
 import { cardsOf, subjectAt } from "../../pure/story/playback.js";
 import { PALETTES } from "../../pure/stage/palette.js";
@@ -161,6 +162,8 @@ test("Logs explains a repair loop, and shows its gaps at every size", () => {
   for (const words of [/every repair request starts here/, /one reply holds 4 ops/, /sent \d times/, /never sent/, /\|0 executed/]) {
     assert.match(labels, words);
   }
+  const notes = repairsText(read(run, "logs").repairs);
+  assert.match(notes, /^R0 asked R\d for ops [\d–]+ \(\d times from op 1\)\. A reply holds 4 ops\.$/);
   run.advance_ticks(2792 - 854);
   for (const form of FORMS) {
     for (const mode of ["logs", "disk"]) {

@@ -65,17 +65,17 @@ test("a proposal names faults of one tick, a lost quorum, and a replica that cau
 
 const toldIn = ({ focus }, view) => defaultSteps(focus, view).map(({ proposed }) => proposed);
 
-test("a proposal says why a view change stalled", async () => {
+test("a proposal says that a view had not started, and where its primary was", async () => {
   const stalled = await record("load=0.1&replicas=5", "180.cut.01-234_950.heal", 1200);
-  const cause = "The view change stalled, because R1, the designated primary of view 1, was cut off.";
-  for (const view of ["cluster", "logs", "clients", "messages"]) assert.ok(toldIn(stalled, view).includes(cause), view);
-  assert.doesNotMatch(toldIn(failover, "cluster").join(), /stalled/);
+  const fact = /View 1 had not started\. R1, its designated primary, was cut off from R[234]\./;
+  for (const view of ["cluster", "logs", "clients", "messages"]) assert.match(toldIn(stalled, view).join(), fact, view);
+  assert.doesNotMatch(toldIn(failover, "cluster").join(), /had not started/);
   assert.match(toldIn(failover, "executor")[0], /^R0 was down\. The pump of the new primary, R1, added/);
 });
 
 test("Messages tells of a stall before the heal that ends it, and Tasks gives the commit its time", async () => {
   const healed = await record("seed=72&clients=2&load=0.1&retry=50&ordered=yes&replicas=5", "200.cut.01-234_920.heal", 1200);
-  assert.match(toldIn(healed, "messages").join(), /voted.*stalled.*healed.*chose the log.*took over/);
+  assert.match(toldIn(healed, "messages").join(), /voted.*had not started.*healed.*chose the log.*took over/);
   const { focus, stepOf } = await record("seed=71&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes", "240.crash.0_950.restart.0", 1300);
   assert.ok(wordsOf(await stepOf("executor", "extras")).includes(`|${secondsText(focus.incident.commit.tick)}|`));
 });
