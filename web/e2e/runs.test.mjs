@@ -89,7 +89,7 @@ test("the header names the random faults of the shown tick, and a profile contin
   await person.open("v=1&seed=7&cluster-crash=0.001&rot=0.1");
   await says("faults: custom");
   assert.match((await change(() => menu.selectOption("none"))).link, /^v=1&seed=7&at=0&/);
-  await says("no random faults");
+  await says("random faults off");
   const loss = await person.setting("Packet loss");
   await loss.fill("20");
   await loss.press("Enter");
@@ -202,6 +202,9 @@ test("a pasted command line opens verified, and Share gives one that reopens the
   const flags = "--seed 211 --ticks 4000 --plane metadata --faults none --journal-slots 80 --crash-prob 0.02 --restart-prob 0.08 --crash-primary";
   const { hash } = await change(() => openText(`workload-fuzz ${flags}`));
   await page.getByText("verified", { exact: true }).waitFor();
+  const banner = page.getByRole("alert").filter({ hasText: "This is not Apache Iggy’s run of seed 211" });
+  await banner.getByText("this page ran the command twice").waitFor();
+  await page.locator("option:checked", { hasText: "faults: stopped" }).waitFor({ state: "attached" });
   await page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
   await person.settingsTab("Changed");
   assert.equal(await page.getByRole("region", { name: "Changed settings" }).locator("#slots").inputValue(), "80");
@@ -219,4 +222,6 @@ test("a pasted command line opens verified, and Share gives one that reopens the
   assert.match(await page.getByRole("textbox", { name: "Command", exact: true }).inputValue(), /^vsr-node cluster --link 'v=1&seed=7\b.*'$/);
   await person.open("v=1&seed=8");
   assert.equal((await change(() => openText(command))).hash, hash);
+  await page.getByText("verified", { exact: true }).and(page.getByTitle("matches the URL")).waitFor();
+  await banner.waitFor({ state: "detached" });
 });

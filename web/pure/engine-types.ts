@@ -539,6 +539,8 @@ export type DiagnosedFrame = {
   outlooks: Array<Outlook>,
   /** The acknowledged ops that are lost without a violation. `totals` counts them only once a checker has accepted the loss. */
   lost_ops: number,
+  /** Whether random faults were on under earlier settings of this run. */
+  had_random_faults: boolean,
   /** The next view change is to a view above this. After a handover, no member may have entered the diagnosis's view yet. */
   entered_view: View,
   /** The view in which the newest configuration begins, without an election. Null until the members change. */
@@ -1912,6 +1914,10 @@ export type ParsedLink = {
   tick: number,
   step: number,
   hash: string | null,
+  /** False if `hash` was not in the text, but was computed by running its command. */
+  is_hash_given: boolean,
+  /** Whether the text is a command whose flags describe the run, as those of Apache Iggy's fuzzer do. */
+  is_from_flags: boolean,
   epoch: number,
   current_epoch: number,
   seed: string,
@@ -2715,6 +2721,8 @@ export type SettingEntry = {
   /** The meaning without its unit or keywords. */
   summary: string,
   is_probability: boolean,
+  /** Whether a value above zero causes random faults. */
+  is_fault_source: boolean,
   /** Whether it tunes the protocol, rather than faults or the workload. */
   is_protocol: boolean,
   /** The current value, as written in a share URL. */

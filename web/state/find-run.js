@@ -11,8 +11,9 @@ import { messageOf } from "./errors.js";
 /** @typedef {import("../sim/engine.js").Engine} Engine */
 /** @typedef {import("../pure/types.js").Telling} Telling */
 /**
- * @typedef {{ link: string, notes: string[], story: Telling | null, packed?: string | null }} Found
+ * @typedef {{ link: string, notes: string[], story: Telling | null, packed?: string | null } & Partial<Origin>} Found
  *   story: the one that came with the input; packed: the `text` key of a URL
+ * @typedef {{ isFromFlags: boolean, isHashComputed: boolean }} Origin the latter if a command was run to get the hash
  */
 
 const loadChallenges = () => onDemand("the challenge", () => import("./challenge/open.js"));
@@ -110,6 +111,9 @@ async function readMarkdown(engine, text) {
  */
 function readRun(engine, text) {
   const { rest, packed } = splitStory(text);
-  const { link, notes, passed_over: ignored } = engine.read(rest);
-  return { link, notes: ignored === null ? notes : [`${ignored} in the URL`, ...notes], story: null, packed };
+  const read = engine.read(rest);
+  const { link, notes, passed_over: ignored } = read;
+  const origin = { isFromFlags: read.is_from_flags, isHashComputed: !read.is_hash_given };
+  const allNotes = ignored === null ? notes : [`${ignored} in the URL`, ...notes];
+  return { link, notes: allNotes, story: null, packed, ...origin };
 }

@@ -5,6 +5,7 @@
 
 import { actsOf, comparePositions, mergeLink, parsePosition, valueIn } from "../pure/link.js";
 import { commandLink, newRunLink } from "../pure/new-run.js";
+import { proofText } from "../pure/proof.js";
 import { Engine, EngineTrap } from "../sim/engine.js";
 import { builtInStory, prefetchStory, StoryLoadError, storyIndex } from "../sim/stories.js";
 import { isAboutExecutor, isOfStory, isWithoutRules, narrationFor } from "../pure/story/playback.js";
@@ -71,7 +72,8 @@ export class Opener {
       if (!isLast()) return;
       try {
         if (this.#store.state.story.stories.length === 0) this.#store.story.setIndex(storyIndex());
-        const { link, notes, story, warning } = await findRun(engine, text, { isGiven, words, changes });
+        const found = await findRun(engine, text, { isGiven, words, changes });
+        const { link, notes, story, warning, isFromFlags, isHashComputed = false } = found;
         const builtIn = await builtInStory(valueIn(link, "story"));
         if (!isLast()) return;
         if (builtIn) this.#store.story.setIndex(storyIndex());
@@ -88,11 +90,13 @@ export class Opener {
         const name = nameOfOpened(sim, link, telling);
         // A story goes on by itself, once its first card was read.
         const isStill = isCalm && (telling === null || this.#store.state.preferences.isCalm);
-        await this.#begin(sim, link, { isCalm: isStill, name, isForeign: epoch !== null, telling, reusesBranch });
+        const how = { isCalm: isStill, name, isForeign: epoch !== null, telling, reusesBranch, isHashComputed };
+        await this.#begin(sim, link, how);
         if (!isLast()) return;
         if (onShown) onShown();
         else if (isGiven) this.#showGiven(screen, telling);
         this.#store.notices.set({ epoch, problems: words === null ? (telling?.problems.filter(({ warning }) => !warning) ?? []) : [] });
+        if (isFromFlags) this.#store.notices.set({ commandSeed: valueIn(run, "seed") });
         if (warning !== null) this.#store.notices.notify(warning, "warn");
         for (const note of notes) this.#store.notices.notify(`Note: ${note}.`);
       } catch (error) {
@@ -222,8 +226,8 @@ export class Opener {
   /**
    * @param {Sim} sim
    * @param {string} link
-   * @param {{ isCalm: boolean, name: string, isForeign?: boolean, reusesBranch?: boolean, telling?: Telling | null }} how isForeign: of another epoch,
-   *   whose hash is no proof
+   * @param {{ isCalm: boolean, name: string, isForeign?: boolean, reusesBranch?: boolean, telling?: Telling | null,
+   *   isHashComputed?: boolean }} how isForeign: of another epoch, whose hash is no proof
    */
   async #begin(sim, link, how) {
     this.#runs += 1;
@@ -240,21 +244,23 @@ export class Opener {
       if (!sim.isDead && !known) this.#store.run.set({ branches: this.#store.state.run.branches.filter(({ id }) => id !== root.id) });
       return;
     }
-    if (!how.isForeign) this.#prove(sim, link);
+    if (!how.isForeign) this.#prove(sim, link, how.isHashComputed);
     if (!how.isCalm && !at) this.#store.playback.play();
   }
 
   /**
    * @param {Sim} sim
    * @param {string} link
+   * @param {boolean} isHashComputed
    */
-  #prove(sim, link) {
+  #prove(sim, link, isHashComputed = false) {
     const at = valueIn(link, "at");
     const hash = valueIn(link, "hash");
     const place = parsePosition(at ?? "");
     if (at === null || place === null || hash === null || sim.isDead || comparePositions(place, sim.place()) !== 0) return;
-    const is = sim.hash() === hash ? "verified" : "differs";
-    this.#store.run.set({ proof: { is, at } });
-    this.#store.notices.say(is === "verified" ? `Verified: the hash at tick ${at} matches.` : `The hash at tick ${at} differs.`);
+    /** @type {import("../pure/proof.js").Proof} */
+    const proof = { is: sim.hash() === hash ? "verified" : "differs", at, isHashComputed };
+    this.#store.run.set({ proof });
+    this.#store.notices.say(proofText(proof));
   }
 }

@@ -102,6 +102,28 @@ test("a profile is named only while the run has its rates", () => {
   }
 });
 
+test("random faults that were on are said to have stopped, whichever setting or action turned them on", () => {
+  const rates = ["loss", "replay", "crash", "cluster-crash", "view-change-crash", "clog", "partition", "hold", "rot"];
+  const noSkew = "clock-offset-max=0&clock-drift-max=0";
+  for (const link of [
+    ...[...rates, "tear", "slow", "region-spike"].map((key) => `${key}=0.01&act=5.settle`),
+    ...rates.map((key) => `act=2.set.${key}.10000_5.set.${key}.0`),
+    ...["chaos", "light", "heavy", "swarm-4"].map((profile) => `faults=${profile}&${noSkew}&act=5.settle`),
+    ...["chaos", "heavy"].map((profile) => `act=2.profile.${profile}_5.profile.none`),
+    "do=2.set.loss.10000_a3.set.loss.0",
+  ]) {
+    const run = new Playground(`v=1&${link}`);
+    run.advance_ticks(3);
+    assert.notEqual(faultsText(run), "faults: stopped", link);
+    run.advance_ticks(7);
+    assert.equal(faultsText(run), "faults: stopped", link);
+  }
+  const healthy = new Playground("v=1&restart=0.1&act=2.crash.0_5.settle");
+  healthy.advance_ticks(10);
+  assert.equal(faultsText(healthy), null);
+  assert.equal(faultsText(new Playground("v=1&clock-offset-max=500")), "faults: custom", "before the skew is drawn");
+});
+
 test("switching to no random faults ends all of them, and keeps the visitor's cut and latency", () => {
   for (const link of ["faults=heavy", "faults=swarm-4&seed=4", "cluster-crash=0.02&cluster-restart=0.08"]) {
     const run = new Playground(`v=1&${link}&delay-mean=20&act=399.cut.0-1`);
@@ -109,7 +131,7 @@ test("switching to no random faults ends all of them, and keeps the visitor's cu
     run.act_now(profileActs(read(run), presetOf(run), "none").join("_"));
     run.advance_ticks(1000);
     const { faults, active_faults: active } = run.frame();
-    assert.deepEqual([faultsText(run), faults.delay_mean_ticks, active.map(({ kind }) => kind)], [null, 20, ["cut"]], link);
+    assert.deepEqual([faultsText(run), faults.delay_mean_ticks, active.map(({ kind }) => kind)], ["faults: stopped", 20, ["cut"]], link);
   }
 });
 

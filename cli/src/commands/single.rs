@@ -18,12 +18,20 @@ pub(crate) fn run(arguments: &SingleArgs) -> Result<u8, InputError> {
         out::note!("seed {}, derived from the clock", run.seed);
     }
     let summarize = arguments.summary || summary::is_wanted(arguments.json, arguments.verbose);
+    // Iggy's fuzzer has the same name and flags, so a copied command seems to replay its run.
+    let note = match arguments.seed.is_some() && run.story.name().is_none() {
+        true => format!(
+            "not Apache Iggy's run of seed {}: its random draws differ",
+            run.seed
+        ),
+        false => String::new(),
+    };
+    let note = summary::row("note", &note);
     if summarize {
         let defaults = arguments.shape.defaults(run.seed)?;
-        out::line(summary::header(&run, defaults, ticks));
+        out::line(summary::header(&run, defaults, ticks) + &note);
     } else if !arguments.json {
-        out::text(&report::header(&run, ticks));
-        out::text("\n");
+        out::line(report::header(&run, ticks) + &note);
     }
     let prove = arguments.prove.unwrap_or(if arguments.json {
         Prove::Quick

@@ -7,7 +7,7 @@ use engine::fuzz::FuzzOptions;
 use engine::ids::Tick;
 use engine::oracle::Violation;
 use engine::run::{MutationState, VerdictKind};
-use engine::scenario::{Action, Run, Setting, TimedAction, Verb, encode};
+use engine::scenario::{Action, Profile, Run, Setting, TimedAction, Verb, encode, fault_sources};
 use engine::vsr::login::LoginRefusal;
 use serde_json::{Map, Value, json};
 
@@ -24,7 +24,7 @@ pub(crate) fn header(run: &Run, ticks: u32) -> String {
         run.cluster.clients,
         run.cluster.partitions,
         run.epoch,
-        run.faults.profile.name(),
+        faults_text(run),
     );
     if let Some(name) = run.story.name() {
         text += &format!("story {name}\n");
@@ -48,6 +48,15 @@ pub(crate) fn header(run: &Run, ticks: u32) -> String {
         );
     }
     text + "\n"
+}
+
+/// The fault profile. `none` alone would deny the random faults that other settings cause.
+fn faults_text(run: &Run) -> String {
+    let mut names = vec![run.faults.profile.name()];
+    if run.faults.profile == Profile::None {
+        names.extend(fault_sources(run).map(Setting::name));
+    }
+    names.join(" + ")
 }
 
 /// Formats a run's result as the full text report.

@@ -238,7 +238,7 @@ pub(crate) fn replay(link: &str) -> String {
 /// Reports whether a replay reproduced the hash in its URL.
 pub(crate) fn hash_check(expected: u64, actual: u64) -> String {
     if expected == actual {
-        return row("hash", "verified");
+        return row("hash", "verified: this replay has the hash in the URL");
     }
     let (expected, actual) = (hex(expected), hex(actual));
     row(

@@ -69,6 +69,22 @@ fn ineffective_flags_are_accepted_with_a_warning() {
     }
 }
 
+#[test]
+fn the_documented_command_says_that_it_is_not_iggys_run_and_has_random_faults() {
+    let manual = include_str!("../../../docs/iggy.md");
+    let flags = report_value(manual, "workload-fuzz ");
+    let [full, summary] = ["", "--summary"].map(|it| stdout(&run_cli(&format!("{flags} {it}"))));
+    for text in [&full, &summary] {
+        let note = report_value(text, "note");
+        assert!(
+            note.starts_with("not Apache Iggy's run of seed 211"),
+            "{note}"
+        );
+    }
+    let header = report_value(&full, "seed");
+    assert!(header.ends_with("faults none + cluster-crash"), "{header}");
+}
+
 /// Also checks that the share link records the flags that affect the run.
 #[test]
 fn every_iggy_fuzzer_flag_is_accepted() {

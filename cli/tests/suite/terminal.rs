@@ -45,7 +45,7 @@ fn the_summary_shows_changed_settings_the_verdict_and_a_working_replay_command()
     assert_eq!(code, 0);
     // The axis, the clients, five replicas and the key.
     let strip = 8;
-    assert!(text.lines().count() <= 11 + strip, "{text}");
+    assert!(text.lines().count() <= 12 + strip, "{text}");
     assert_eq!(
         report_value(&text, "run"),
         "seed 211, 5 replicas, 1 client, 1000 ticks"
@@ -58,7 +58,10 @@ fn the_summary_shows_changed_settings_the_verdict_and_a_working_replay_command()
     let commits = report_value(&stdout(&run_cli(CLEAN)), "commits");
     assert!(report_value(&text, "workload").starts_with(&format!("{commits} ops committed")));
     let (replayed, _) = run_replay_command(&text);
-    assert_eq!(report_value(&replayed, "hash"), "verified");
+    assert_eq!(
+        report_value(&replayed, "hash"),
+        "verified: this replay has the hash in the URL"
+    );
     assert!(replayed.lines().count() <= 12 + strip, "{replayed}");
 }
 

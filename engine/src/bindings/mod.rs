@@ -205,6 +205,10 @@ pub struct ParsedLink {
     pub tick: u64,
     pub step: u32,
     pub hash: Option<String>,
+    /// False if `hash` was not in the text, but was computed by running its command.
+    pub is_hash_given: bool,
+    /// Whether the text is a command whose flags describe the run, as those of Apache Iggy's fuzzer do.
+    pub is_from_flags: bool,
     pub epoch: u32,
     pub current_epoch: u32,
     pub seed: String,

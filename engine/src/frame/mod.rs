@@ -163,6 +163,8 @@ pub struct DiagnosedFrame {
     outlooks: Vec<Outlook>,
     /// The acknowledged ops that are lost without a violation. `totals` counts them only once a checker has accepted the loss.
     lost_ops: u64,
+    /// Whether random faults were on under earlier settings of this run.
+    had_random_faults: bool,
     /// The next view change is to a view above this. After a handover, no member may have entered the diagnosis's view yet.
     entered_view: View,
     /// The view in which the newest configuration begins, without an election. Null until the members change.
@@ -298,6 +300,7 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
         entered_view: entered.min(diagnosis.view),
         diagnosis,
         lost_ops: simulator.losses().iter().map(|it| it.1.count).sum(),
+        had_random_faults: simulator.had_random_faults(),
         payloads: payloads::payloads(simulator, sim.selected_group()),
         truncated: tables::truncated_entries(sim),
         regions: settings::region_frames(sim.run()),

@@ -67,6 +67,8 @@ pub use script::{StoryAction, TimedAction, parse_acts, parse_story, write_acts, 
 #[doc(hidden)]
 pub use seeds::seeds_from_text;
 pub use setting::Setting;
+#[doc(hidden)]
+pub use setting::fault_sources;
 pub(crate) use setting::{Syntax, Topic};
 pub use stories::{BUILT_IN, BuiltIn};
 pub use story::{

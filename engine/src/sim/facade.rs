@@ -328,6 +328,10 @@ impl Simulator {
         &self.fault_log
     }
 
+    pub(crate) fn had_random_faults(&self) -> bool {
+        self.cluster.had_random_faults
+    }
+
     pub(crate) fn active_faults(&self) -> Vec<Span> {
         self.fault_log.active(&self.cluster)
     }

@@ -15,6 +15,7 @@ pub(super) fn set(cluster: &mut Cluster, clients: &mut ClientPool, setting: Sett
             cluster.record_mut().oracles.timeouts_changed(cluster.tick);
         }
     }
+    cluster.remember_random_faults();
     setting.write(value, &mut cluster.run);
     apply(cluster, clients);
 }

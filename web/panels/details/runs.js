@@ -5,6 +5,7 @@ import { textOfFile } from "../../browser/given.js";
 import { countText, secondsText } from "../../pure/format.js";
 import { groupText } from "../../pure/groups.js";
 import { actsUpTo, tickOf, valueIn } from "../../pure/link.js";
+import { proofText } from "../../pure/proof.js";
 import { withoutMembers } from "../../pure/views.js";
 import { branchOf } from "../../state/store.js";
 import { hasEndedStory, isStoryRunning } from "../../state/story/exit.js";
@@ -228,12 +229,6 @@ export class Runs extends Panel {
   #open(text) {
     void this.app.opener.open(text, { isCalm: true, isGiven: true });
   }
-}
-
-/** @param {NonNullable<State["run"]["proof"]>} proof */
-function proofText({ is, at }) {
-  if (is === "verified") return `Verified: the hash at tick ${at} matches the URL.`;
-  return `The hash at tick ${at} does not match the URL.`;
 }
 
 /** @param {string[]} acts the visitor's actions so far */

@@ -185,7 +185,7 @@ export class RunControls extends Panel {
     };
     return html`<select name="faults" aria-label="Random faults" @change=${choose}>
       ${this.#custom ? option("custom", this.#custom, "The rates are in Settings, under Changed") : nothing}
-      ${Object.entries(PROFILES).map(([name, text]) => option(name, name === "none" ? "no random faults" : `faults: ${name}`, text))}
+      ${Object.entries(PROFILES).map(([name, text]) => option(name, name === "none" ? "random faults off" : `faults: ${name}`, text))}
     </select>`;
   }
 

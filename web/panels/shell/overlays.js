@@ -6,6 +6,8 @@
 import { css, html, nothing } from "lit";
 import { reloadPage } from "../../browser/address.js";
 import { copyText } from "../../browser/clipboard.js";
+import { isEmbed } from "../../browser/host.js";
+import { proofText } from "../../pure/proof.js";
 import { isTitled } from "../../pure/story/playback.js";
 import { shared, Panel } from "../panel.js";
 
@@ -120,12 +122,13 @@ export class Banners extends Panel {
 
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    return [state.notices.broken, state.run.trap, state.notices.epoch, state.run.proof, state.notices.problems];
+    const { broken, epoch, problems, commandSeed } = state.notices;
+    return [broken, epoch, problems, commandSeed, state.run.trap, state.run.proof];
   }
 
   /** @override */
   render() {
-    const { broken, epoch, problems } = this.state.notices;
+    const { broken, epoch, problems, commandSeed } = this.state.notices;
     const { trap, proof } = this.state.run;
     const { store, opener } = this.app;
     return html`
@@ -151,6 +154,7 @@ export class Banners extends Panel {
           : nothing
       }
       ${epoch ? this.#epoch(epoch) : nothing}
+      ${commandSeed !== null && !isEmbed ? this.#command(commandSeed) : nothing}
       ${problems.length > 0 ? this.#problems(problems) : nothing}
       ${
         proof?.is === "differs"
@@ -160,6 +164,18 @@ export class Banners extends Panel {
           : nothing
       }
     `;
+  }
+
+  /** Iggy's fuzzer has the same name and flags, so a copied command seems to replay its run. @param {string} seed */
+  #command(seed) {
+    const { proof } = this.state.run;
+    return html`<div class="banner" role="alert">
+      <p>
+        <b>This is not Apache Iggy’s run of seed ${seed}.</b> Its fuzzer has the same flags, but other random draws.
+        ${proof?.is === "verified" ? proofText(proof) : nothing}
+      </p>
+      <button @click=${() => this.app.store.notices.dismissCommand()}>Close</button>
+    </div>`;
   }
 
   /** @param {import("../../pure/types.js").StoryProblem[]} problems */

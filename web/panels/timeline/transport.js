@@ -7,6 +7,7 @@ import { live } from "lit/directives/live.js";
 import { paceText, secondsText } from "../../pure/format.js";
 import { positionText } from "../../pure/link.js";
 import { AUTO } from "../../pure/speed.js";
+import { proofText } from "../../pure/proof.js";
 import { verdictOf } from "../../pure/verdict.js";
 import { isEmbed } from "../../browser/host.js";
 import { lazy } from "../lazy.js";
@@ -141,7 +142,7 @@ export class Transport extends Panel {
   proofTag() {
     const { seeking, proof, frame } = this.state.run;
     if (proof?.is !== "verified" || seeking) return nothing;
-    return html`<span class="tag proof" title="The replay matches the hash in the URL">${proofText(frame)}</span>`;
+    return html`<span class="tag proof" title=${proofText(proof)}>${proofLabel(frame)}</span>`;
   }
 
   stepButtons() {
@@ -236,7 +237,7 @@ function icon(name, drawing, work, kind = "", isOff = false) {
 }
 
 /** "Verified" would read as a verdict on a run that has gone wrong. @param {import("../../pure/types.js").Frame | null} frame */
-function proofText(frame) {
+function proofLabel(frame) {
   return frame && ["violated", "lost"].includes(verdictOf(frame).state) ? "exact replay" : "verified";
 }
 

@@ -9,24 +9,20 @@ import { profileKey } from "../new-run.js";
 const RECOVERY_RATES = ["restart", "cluster-restart", "unpartition"];
 const LATENCY = ["delay-mean", "delay-min"];
 
-/** @param {SettingEntry} setting @returns {boolean} whether a value above zero injects faults */
-function injectsFaults({ key, topic_id: topic, is_probability: isRate }) {
-  return topic === "clocks" || (isRate && topic !== "workload" && !RECOVERY_RATES.includes(key));
-}
-
 /** @param {SettingEntry} setting @returns {boolean} whether choosing a profile replaces it */
 export function belongsToProfile(setting) {
   const isRecovery = [...RECOVERY_RATES, "clog-mean"].includes(setting.key);
-  return injectsFaults(setting) || setting.topic_id === "partitions" || isRecovery;
+  return setting.is_fault_source || setting.topic_id === "partitions" || isRecovery;
 }
 
 /** @param {Frame} frame */
 const skewedReplicas = ({ replicas }) => replicas.filter(({ clock }) => clock.offset_micros !== 0 || clock.drift_ppm !== 0);
 
-/** Clock skew is drawn once, at the start, so it is over when the clocks are reset. @param {Run} run */
+/** Clock skew is drawn once, in tick 1, so it is over when the clocks are reset. @param {Run} run */
 function activeSources({ frame, settings }) {
-  const sources = settings.filter((setting) => injectsFaults(setting) && Number(setting.value) > 0);
-  return sources.filter(({ topic_id }) => topic_id !== "clocks" || skewedReplicas(frame).length > 0);
+  const sources = settings.filter((setting) => setting.is_fault_source && Number(setting.value) > 0);
+  const hasSkew = frame.tick === 0 || skewedReplicas(frame).length > 0;
+  return sources.filter(({ topic_id }) => topic_id !== "clocks" || hasSkew);
 }
 
 /** @param {Frame} frame @returns {string} a run with the same profile, unchanged. Only swarm depends on the cluster */
@@ -45,6 +41,7 @@ const changedFrom = ({ settings }, preset) => settings.filter(({ value }, index)
 export function customFaultsText(run, preset) {
   const profile = profileKey(run.frame.faults.profile);
   const sources = activeSources(run);
+  if (sources.length === 0 && profile !== "chaos" && run.frame.had_random_faults) return "faults: stopped";
   if (profile === "none") {
     if (sources.length === 0) return null;
     const isOnlyLoss = sources.length === 1 && sources[0].key === "loss";

@@ -16,7 +16,8 @@ import { previewRun } from "./preview.js";
 export function settingsVersion(state) {
   const { frame, branch, shown } = state.run;
   const applied = actsUpTo(branchOf(state)?.acts ?? [], shown.tick).length;
-  return [branch, applied, shown.step, frame?.story.done, frame?.workload.running, frame?.membership.members.length];
+  const position = [applied, shown.step, shown.tick === 0];
+  return [branch, ...position, frame?.story.done, frame?.workload.running, frame?.membership.members.length];
 }
 
 /** Continues the run with only this profile's random faults, as one undo step. @param {App} app @param {string} profile */

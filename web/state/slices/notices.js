@@ -19,10 +19,19 @@ const NOTICE_MS = 7000;
  * @property {{ message: string, refusal: import("../../pure/engine-types.js").SettingRefusal | null } | null} runError
  * @property {{ theirs: number, ours: number, text: string } | null} epoch of a run that is played here though another
  *   build made it; text: what the site says of that build
+ * @property {string | null} commandSeed the seed of a pasted command, which may be one for Apache Iggy's fuzzer
  */
 
 /** @returns {NoticesState} */
-const initial = () => ({ shown: [], said: "", broken: null, problems: [], runError: null, epoch: null });
+const initial = () => ({
+  shown: [],
+  said: "",
+  broken: null,
+  problems: [],
+  runError: null,
+  epoch: null,
+  commandSeed: null,
+});
 
 /** @extends {Slice<NoticesState>} */
 export class NoticesSlice extends Slice {
@@ -89,6 +98,10 @@ export class NoticesSlice extends Slice {
     this.set({ epoch: null });
   }
 
+  dismissCommand() {
+    this.set({ commandSeed: null });
+  }
+
   /**
    * Tells people who do not see the stage; the last of several that come at once is said.
    * @param {string} text
@@ -110,6 +123,6 @@ export class NoticesSlice extends Slice {
 
   /** Another run is shown, so the banners about the last one go. */
   reset() {
-    this.set({ broken: null, problems: [], runError: null, epoch: null });
+    this.set({ broken: null, problems: [], runError: null, epoch: null, commandSeed: null });
   }
 }

@@ -31,7 +31,7 @@ import { Slice } from "./slice.js";
  * @property {number} branch
  * @property {string | null} group the group that was chosen; the engine's own choice if none was
  * @property {import("../../pure/types.js").Story | null} script of the run, in words
- * @property {{ is: "verified" | "differs", at: string } | null} proof
+ * @property {import("../../pure/proof.js").Proof | null} proof
  * @property {{ link: string, tick: number, text: string } | null} trap
  * @property {Earlier | null} earlier a run that is shown by the build of its own epoch
  * @property {{ link: string } | null} given the run that was last opened by the visitor, which gets an entry in the browser history

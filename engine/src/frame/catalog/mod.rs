@@ -81,6 +81,8 @@ struct SettingEntry {
     /// The meaning without its unit or keywords.
     summary: &'static str,
     is_probability: bool,
+    /// Whether a value above zero causes random faults.
+    is_fault_source: bool,
     /// Whether it tunes the protocol, rather than faults or the workload.
     is_protocol: bool,
     /// The current value, as written in a share URL.
@@ -121,6 +123,7 @@ impl SettingEntry {
             options,
             summary: setting.summary(),
             is_probability: setting.is_probability(),
+            is_fault_source: setting.is_fault_source(),
             is_protocol: setting.topic() >= Topic::Deployment,
             value: setting.text_for_link(setting.read(values)),
             live: setting.changes_while_running(),

@@ -151,6 +151,15 @@ impl Setting {
         self.flags().contains(&Flag::InjectsFaults)
     }
 
+    /// Whether a value above zero causes random faults, including those that no action can express.
+    pub(crate) fn is_fault_source(self) -> bool {
+        match self {
+            Self::Loss | Self::Replay | Self::Tear | Self::RegionSpike => true,
+            Self::Restart | Self::ClusterRestart => false,
+            _ => self.injects_faults(),
+        }
+    }
+
     /// Writes the value. Enabling network partitions also picks a partition mode if there is none.
     pub fn write(self, value: u32, values: &mut Values) {
         self.put(value, values);
@@ -243,6 +252,12 @@ impl Setting {
             _ => self.text_for_link(value),
         }
     }
+}
+
+/// The settings that cause random faults in a run with these values. Unstable.
+pub fn fault_sources(values: &Values) -> impl Iterator<Item = Setting> {
+    let all = Setting::EVERY.iter().copied();
+    all.filter(|it| it.is_fault_source() && it.read(values) > 0)
 }
 
 fn parse_word(words: &[&'static str], text: &str) -> Result<u32, Problem> {

@@ -21,7 +21,7 @@ use crate::journal::Block;
 use crate::machine::Genesis;
 use crate::oracle::{Bounds, ClusterConfig, MemberView, Oracles};
 use crate::prng::Seeds;
-use crate::scenario::{Action, GroupName, Run, Verb};
+use crate::scenario::{Action, GroupName, Profile, Run, Verb, fault_sources};
 use crate::shard::Group;
 use crate::shard::secrets::SecretHasher;
 use crate::sim::disk::page_cache::Layer;
@@ -84,6 +84,8 @@ pub(crate) struct Cluster {
     pub(in crate::sim) genesis: Genesis,
     /// The tick at which a timeout setting last changed.
     pub(crate) timeouts_changed: Option<Tick>,
+    /// Whether random faults were on when a setting or the profile changed, or when quiesce began.
+    pub(crate) had_random_faults: bool,
     /// Each replica's state in each group after the last tick, ordered by group and then replica.
     pub(crate) members: Vec<MemberView>,
     /// The replicas that ran, or were affected by an action, in this tick.
@@ -99,6 +101,12 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
+    /// Call it before a change that can turn random faults off.
+    pub(crate) fn remember_random_faults(&mut self) {
+        let is_chaos = self.run.faults.profile == Profile::Chaos;
+        self.had_random_faults |= is_chaos || fault_sources(&self.run).next().is_some();
+    }
+
     /// Creates a cluster with empty disks and no running replicas.
     pub(crate) fn new(run: Run, mut recorder: Recorder) -> Self {
         recorder.set_deployment(run.deployment());
@@ -129,6 +137,7 @@ impl Cluster {
             groups: formatted_groups(run.cluster.partitions).collect(),
             groups_op: Op(0),
             timeouts_changed: None,
+            had_random_faults: false,
             members: Vec::new(),
             dirty: ReplicaSet::ALL,
             changed: Vec::new(),

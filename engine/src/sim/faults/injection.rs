@@ -217,6 +217,7 @@ impl FaultInjector {
 
     /// Sets the run's fault rates to zero. Temporary disk faults no longer end by themselves.
     pub(crate) fn stop(&mut self, cluster: &mut Cluster) {
+        cluster.remember_random_faults();
         self.disks.fill(TemporaryFaults::default());
         self.chaos = Chaos::default();
         if cluster.run.faults.profile == Profile::Chaos {

@@ -113,6 +113,7 @@ fn apply(cluster: &mut Cluster, clients: &mut ClientPool, verb: Verb, group: Gro
             settings::end_disabled_holds(cluster);
         }
         Verb::Profile(profile) => {
+            cluster.remember_random_faults();
             cluster.run.faults.profile = profile;
             let ordered = cluster.run.faults.network.ordered;
             cluster.run.faults.network = profile.network(cluster.run.seed);
