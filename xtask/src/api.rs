@@ -15,8 +15,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-const RELEASES: [&str; 7] = [
-    "74866c6", "990ed43c", "a8d6c22b", "1548e669", "98a744f2", "611d0f4d", "2c8519a3",
+const RELEASES: [&str; 8] = [
+    "74866c6", "990ed43c", "a8d6c22b", "1548e669", "98a744f2", "611d0f4d", "2c8519a3", "8be19705",
 ];
 const RUSTDOC_FILES: [&str; 2] = ["engine.json", "sim_wasm.json"];
 

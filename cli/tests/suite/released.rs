@@ -52,7 +52,7 @@ fn every_released_flag_still_exists() {
             assert!(offered.contains(flag), "{command} {flag}");
         }
     }
-    assert_eq!(commands, 64);
+    assert_eq!(commands, 69);
 }
 
 #[test]
@@ -70,5 +70,5 @@ fn every_json_key_of_a_release_is_still_printed() {
             assert!(printed.contains(key), "{command}: {key}");
         }
     }
-    assert_eq!(commands, 18);
+    assert_eq!(commands, 27);
 }

@@ -371,6 +371,31 @@ fn resume_files_from_earlier_epochs_stay_readable() {
     }
 }
 
+/// A release within the current epoch may have other checks, and then its file is only read.
+#[test]
+fn resume_files_from_earlier_releases_of_this_epoch_stay_readable() {
+    for (text, flags) in [
+        (
+            include_str!("museum/epoch-10-swarm.jsonl"),
+            "--ticks 1000 --faults swarm --clients 2",
+        ),
+        (
+            include_str!("museum/epoch-10-all.jsonl"),
+            "--ticks 600 --all",
+        ),
+    ] {
+        let file = TempFile::with_content("museum-10", text);
+        let name = file.path();
+        let output = run_cli(&format!(
+            "sweep --seeds 1..=3 {flags} --json --resume {name}"
+        ));
+        assert_eq!(output.status.code(), Some(0), "{}", stderr(&output));
+        let sum = totals(&output);
+        assert_eq!((&sum["seeds"], &sum["resumed"]), (&3.into(), &3.into()));
+        assert_eq!(file.text(), text);
+    }
+}
+
 #[test]
 fn timed_out_sweep_lists_unfinished_seeds() {
     let flags = "sweep --seeds 1..=4 --ticks 100000000 --seconds 1";

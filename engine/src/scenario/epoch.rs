@@ -4,7 +4,7 @@
 /// record it, so that a URL from another version can be distinguished from a corrupt one.
 pub const EPOCH: u32 = 10;
 
-/// One `EPOCH COMMIT` line per earlier released epoch. `cargo xtask dist` also reads this file.
+/// One `EPOCH COMMIT` line per earlier epoch, with its last release. `cargo xtask dist` also reads this file.
 const RELEASED: &str = include_str!("../../epochs.txt");
 
 /// Returns the Git commit that released an earlier epoch, or `None` if there is none.

@@ -14,6 +14,7 @@ mod program_at_1548e669;
 mod program_at_2c8519a3;
 mod program_at_611d0f4d;
 mod program_at_74866c6;
+mod program_at_8be19705;
 mod program_at_98a744f2;
 mod program_at_990ed43c;
 #[cfg(feature = "encoding")]

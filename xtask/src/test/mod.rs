@@ -45,7 +45,7 @@ Installs missing tools (as root, also browsers through apt), and runs the named 
   page            the other tests of the page, in Chromium
   other-browsers  a journey in Firefox, and one in WebKit
   newest-api      the public Rust API against the last release
-  newest-epoch    build the site of the last release
+  newest-epoch    build the site of the previous epoch
   package         release files, the npm package, and URLs of that epoch
 
 `cargo xtask soak --help` lists the third tier, and `all` runs all three.
