@@ -117,7 +117,8 @@ fn a_sweep_summary_gives_a_replay_command_for_each_kind_of_failure() {
 fn a_suspended_check_is_named_with_its_reason() {
     let run = "--seed 1 --ticks 500 --no-quiesce --regions 3 --region-latency 100 \
         --set view-change-wait=3";
-    let reason = "view-change-wait=3 is too short for a round trip of 2.1 seconds";
+    let reason =
+        "view-change-wait=3 is below the checks' minimum of 79 for a round trip of 2.1 seconds";
     assert!(!on_terminal(run).0.contains("suspended"));
     for text in [on_terminal(&format!("{run} -v")).0, stdout(&run_cli(run))] {
         let line = report_value(&text, "suspended");

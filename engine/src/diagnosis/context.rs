@@ -144,7 +144,7 @@ pub(super) fn short_timeout(timeout: &dyn Display, is_stalled: bool) -> String {
 }
 
 pub(super) fn examples() -> Vec<String> {
-    let timeout = "heartbeat=1 is too short for a round trip of 1 second";
+    let timeout = "heartbeat=1 is below the checks' minimum of 2 for a round trip of 1 second";
     let mut all = Vec::from([true, false].map(|it| short_timeout(&timeout, it)));
     let [one, two] = [1, 2].map(ReplicaSet::first);
     let of_process = states(|it| !it.is_on_disk() && !it.is_on_link());

@@ -98,7 +98,7 @@ impl Claims {
                 .saturating_sub(connectivity.frozen_since(now).max(*since).0);
             if waited
                 > connectivity
-                    .bound(member.view_change_wait, 0)
+                    .bound(connectivity.healthy, member.view_change_wait)
                     .max(GRACE_TICKS)
             {
                 *since = Tick(u64::MAX);

@@ -629,10 +629,11 @@ impl Group {
             );
             retired_machines::report_if_needed(self.pursued.take(), report);
             let news = || {
-                let is_waiting = self
+                let delay = self
                     .availability
-                    .has_connected_client(members, view.weather);
-                is_waiting.then(|| members.iter().map(|it| repair.news_for(it.replica)).sum())
+                    .nearest_connected_client(members, view.weather)?;
+                let news = members.iter().map(|it| repair.news_for(it.replica));
+                Some((news.sum(), delay))
             };
             let group = (members, &self.configurations, self.sizes);
             self.operator_requests

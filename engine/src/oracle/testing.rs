@@ -16,7 +16,7 @@ use crate::trace::{Event, EventKind, PacketOutcome};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Status, Superblock, Timer};
 use crate::vsr::message::{
-    DoViewChange, DvcEntry, Frame, Header, Message, Operation, Prepare, Reply, Vote,
+    DoViewChange, DvcEntry, Frame, Header, Message, Operation, Prepare, Reply, Request, Vote,
 };
 use crate::vsr::quorum::Quorums;
 use crate::vsr::{Replica, ReplicaConfig, ReplicaSet};
@@ -282,10 +282,36 @@ impl FakeCluster {
         age: u64,
         fate: PacketOutcome,
     ) {
+        let link = (ReplicaId(from).into(), ReplicaId(to).into());
+        self.end_packet_on(link, message, age, fate);
+    }
+
+    /// Delivers a client's first request, `age` ticks after it was sent.
+    pub(super) fn deliver_request(&mut self, client: u8, to: u8, age: u64) {
+        let request = Request {
+            client: ClientId(client),
+            session: Op(1),
+            request: RequestNumber(1),
+            operation: Operation::Machine,
+            body_checksum: Checksum(0),
+            body: Rc::from([]),
+        };
+        let link = (Process::Client(request.client), ReplicaId(to).into());
+        let message = Message::Request(Rc::new(request));
+        self.end_packet_on(link, message, age, PacketOutcome::Delivered);
+    }
+
+    fn end_packet_on(
+        &mut self,
+        (from, to): (Process, Process),
+        message: Message,
+        age: u64,
+        fate: PacketOutcome,
+    ) {
         let frame = Frame {
             group: GROUP,
-            from: Process::Replica(ReplicaId(from)),
-            to: Process::Replica(ReplicaId(to)),
+            from,
+            to,
             replica_count: self.config.replica_count,
             view: View(0),
             incarnation: Incarnation(1),

@@ -186,7 +186,9 @@ impl Simulator {
 
     /// The longest time without progress that the liveness checkers allow, before any backoff.
     pub(crate) fn liveness_bound(&self) -> u64 {
-        Deadlines::new(self.cluster.pace()).progress(self.cluster.run.cluster.replicas, 0)
+        let timing = self.cluster.pace();
+        let deadlines = Deadlines::new(timing).with_client(timing.delay_mean_ticks);
+        deadlines.progress(self.cluster.run.cluster.replicas, 0)
     }
 
     /// Whether a liveness deadline could expire in a group, if the faults stayed as they are.

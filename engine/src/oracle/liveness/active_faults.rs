@@ -82,6 +82,18 @@ pub trait ActiveFaults {
         self.is_free(from, to).then(|| self.pace().delay_mean_ticks)
     }
 
+    /// The mean of the random delay that every link has, whatever its regions and faults. Unstable.
+    #[doc(hidden)]
+    fn random_delay(&self) -> u32 {
+        self.pace().delay_mean_ticks
+    }
+
+    /// Whether a replica rejects a client's requests until the client has logged in there. Unstable.
+    #[doc(hidden)]
+    fn requires_login(&self) -> bool {
+        false
+    }
+
     /// Whether a link filters or holds messages by their type or group. Unstable.
     #[doc(hidden)]
     fn has_selective_links(&self) -> bool {
@@ -102,8 +114,9 @@ pub(in crate::oracle) struct Connectivity {
     pub(in crate::oracle) healthy: ReplicaSet,
     /// For each replica, those that it can exchange messages with in time, including itself.
     connected: [ReplicaSet; REPLICAS_MAX as usize],
-    /// The longest mean delay between two connected replicas.
-    pub(in crate::oracle) delay: u32,
+    /// The mean delay between each two connected replicas, and zero between others.
+    delays: [[u32; REPLICAS_MAX as usize]; REPLICAS_MAX as usize],
+    random_delay: u32,
     /// The timeout that keeps two healthy replicas from counting as connected, if there is one.
     pub(in crate::oracle) short_timeout: Option<ShortTimeout>,
 }
@@ -117,7 +130,8 @@ impl Connectivity {
             window,
             healthy: replicas.clone().filter(|&it| faults.is_hale(it)).collect(),
             connected: [ReplicaSet::NONE; REPLICAS_MAX as usize],
-            delay: 0,
+            delays: Default::default(),
+            random_delay: faults.random_delay(),
             short_timeout: None,
         };
         for one in replicas {
@@ -136,7 +150,8 @@ impl Connectivity {
                 }
                 this.connected[usize::from(one.0)].insert(other);
                 this.connected[usize::from(other.0)].insert(one);
-                this.delay = this.delay.max(delay);
+                this.delays[usize::from(one.0)][usize::from(other.0)] = delay;
+                this.delays[usize::from(other.0)][usize::from(one.0)] = delay;
             }
         }
         this
@@ -147,8 +162,52 @@ impl Connectivity {
         self.connected[usize::from(replica.0)]
     }
 
-    pub(in crate::oracle) fn deadlines(&self) -> Deadlines {
-        Deadlines::new(self.timing).with_delay(self.delay)
+    /// The longest mean delay between one of `replicas` and a connected one of `peers`.
+    fn delay_between(&self, replicas: ReplicaSet, peers: ReplicaSet) -> u32 {
+        let mut longest = 0;
+        for replica in replicas.iter() {
+            let delays = &self.delays[usize::from(replica.0)];
+            longest = peers
+                .iter()
+                .map(|it| delays[usize::from(it.0)])
+                .fold(longest, u32::max);
+        }
+        longest
+    }
+
+    /// The deadlines of `replicas`, if their progress depends on their links to `peers`. Their other links to replicas
+    /// count only by the packets that those have delivered.
+    pub(in crate::oracle) fn deadlines(
+        &self,
+        replicas: ReplicaSet,
+        peers: ReplicaSet,
+    ) -> Deadlines {
+        let flights = replicas
+            .iter()
+            .map(|it| self.window.peer_flights[usize::from(it.0)]);
+        Deadlines::new(self.timing)
+            .with_delay(self.delay_between(replicas, peers))
+            .with_flight(flights.max().unwrap_or(0))
+    }
+
+    /// Like [`Self::deadlines`], for a client that waits for them over links with this mean delay.
+    pub(in crate::oracle) fn client_deadlines(
+        &self,
+        (replicas, peers): (ReplicaSet, ReplicaSet),
+        client_delay: u32,
+    ) -> Deadlines {
+        // The replicas' delay allows for the long tail of the random one, but a single replica has no links.
+        let delay = self
+            .delay_between(replicas, peers)
+            .max(self.random_delay.min(client_delay));
+        self.deadlines(replicas, peers)
+            .with_delay(delay)
+            .with_client(client_delay)
+    }
+
+    /// The longest time that a client's delivered packet has spent in flight while the faults were frozen.
+    pub(in crate::oracle) fn client_flight(&self) -> u32 {
+        self.window.client_flight
     }
 
     /// Since when the faults have been frozen and no packet has been lost. Random loss leaves no such window.
@@ -175,11 +234,10 @@ impl Connectivity {
         self.timing.lossy.then_some(Reason::PacketLoss).or(recent)
     }
 
-    /// The longest time without progress. A packet on a slow link outside the healthy replicas, such as the
-    /// heartbeat of a primary that has abdicated, can put off the end of a wait for as long as it is in flight.
-    pub(in crate::oracle) fn bound(&self, backoff: u32, client_delay: u32) -> u64 {
-        let deadlines = self.deadlines().with_delay(self.delay.max(client_delay));
-        deadlines.progress(self.replica_count, backoff) + 2 * self.window.longest_flight
+    /// The longest time without progress for `replicas`, if it depends on their healthy peers and on no client.
+    pub(in crate::oracle) fn bound(&self, replicas: ReplicaSet, backoff: u32) -> u64 {
+        self.deadlines(replicas, self.healthy)
+            .progress(self.replica_count, backoff)
     }
 }
 

@@ -21,7 +21,7 @@
 //! - A core whose disks cannot decide on a log is expected to stall. I17's proof is tried before reporting.
 
 use super::active_faults::{ActiveFaults, CHECK_INTERVAL, Connectivity, two_way_delay};
-use super::deadlines::ShortTimeout;
+use super::deadlines::{Deadlines, ShortTimeout};
 use super::repair_progress::RepairProgress;
 use super::suspension::Reason;
 use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, REPLICAS_MAX, ReplicaId, Tick, View};
@@ -86,7 +86,9 @@ pub(in crate::oracle) struct Availability {
     pub(in crate::oracle) short_timeout: Option<ShortTimeout>,
     /// The healthy, mutually connected replicas, or none if they are too few for a quorum.
     core: ReplicaSet,
-    /// Since when that core has existed with the faults frozen, and without a proven stall.
+    /// The replicas that the core waits for: its own, and any healthy one while it needs a snapshot.
+    peers: ReplicaSet,
+    /// Since when the core has existed with the faults frozen, and without a proven stall.
     judged_since: Tick,
     progress: Progress,
 }
@@ -100,6 +102,7 @@ impl Availability {
             clients: [None; _],
             short_timeout: None,
             core: ReplicaSet::NONE,
+            peers: ReplicaSet::NONE,
             judged_since: Tick(0),
             progress: Progress::default(),
         }
@@ -149,23 +152,22 @@ impl Availability {
         !self.core.is_empty()
     }
 
-    /// Whether a waiting client reaches every running replica, with no delay added.
-    pub(in crate::oracle) fn has_connected_client(
+    /// The least mean delay among the waiting clients that reach every running replica, with no delay added.
+    pub(in crate::oracle) fn nearest_connected_client(
         &self,
         members: &[MemberView],
         faults: &dyn ActiveFaults,
-    ) -> bool {
+    ) -> Option<u32> {
         let usual = faults.pace().delay_mean_ticks;
-        let mut clients = (0..).map(ClientId).zip(&self.clients);
-        clients.any(|(id, wait)| {
-            wait.is_some() && {
-                let (reached, delay) = reach_of(id, members, faults);
-                delay <= usual
-                    && members
-                        .iter()
-                        .all(|it| !it.up || reached.contains(it.replica))
-            }
-        })
+        let clients = (0..).map(ClientId).zip(&self.clients);
+        let delays = clients.filter(|it| it.1.is_some()).filter_map(|(id, _)| {
+            let (reached, delay) = reach_of(id, members, faults);
+            let reaches_all = members
+                .iter()
+                .all(|it| !it.up || reached.contains(it.replica));
+            (reaches_all && delay <= usual).then_some(delay)
+        });
+        delays.min()
     }
 
     /// Updates the healthy quorum and its progress, and judges each waiting client.
@@ -182,6 +184,14 @@ impl Availability {
         }
         let core = self.find_healthy_quorum(members, current, connectivity);
         let before = std::mem::replace(&mut self.core, core);
+        let needs_snapshot = members.iter().any(|it| {
+            core.contains(it.replica) && (it.needs_state || it.view.base() != current.view)
+        });
+        self.peers = if needs_snapshot {
+            connectivity.healthy
+        } else {
+            core
+        };
         self.short_timeout = connectivity.short_timeout.filter(|_| core.is_empty());
         // A part of the previous quorum has been healthy for just as long.
         if !core.without(before).is_empty() || connectivity.frozen_since(now) > self.judged_since {
@@ -294,7 +304,7 @@ impl Availability {
         if self.progress.failed_views == 0 || self.is_waiting() || !in_core().all(is_done) {
             return;
         }
-        let slack = u64::from(connectivity.deadlines().silence());
+        let slack = u64::from(Deadlines::new(connectivity.timing).silence());
         let delays = std::mem::take(&mut self.progress.heartbeat_delays);
         let timed_out = std::mem::take(&mut self.progress.timed_out).iter();
         // Without a late heartbeat, the primary caused the silence.
@@ -313,15 +323,19 @@ impl Availability {
     ) {
         let (core, views) = (self.core, self.progress.failed_views);
         let ticks = view.tick.0 - self.progress.logs_moved.max(self.judged_since).0;
-        // A distant client retries until its first reply arrives.
+        if views == 0 {
+            return;
+        }
+        let size = self.sizes.members(self.configuration).len();
+        if views <= connectivity.deadlines(core, self.peers).views_max(size) {
+            return;
+        }
+        // A slow client's retries depose primaries until its first reply arrives, and while they are in flight.
         let delays = self.clients.iter().flatten().map(|wait| wait.reach.1);
-        if views == 0
-            || views
-                <= connectivity
-                    .deadlines()
-                    .views_max(self.sizes.members(self.configuration).len())
-            || ticks <= connectivity.bound(backoff_of(core, members), delays.max().unwrap_or(0))
-        {
+        let deadlines = connectivity
+            .client_deadlines((core, self.peers), delays.max().unwrap_or(0))
+            .with_flight(connectivity.client_flight());
+        if ticks <= deadlines.progress(self.sizes.machines, backoff_of(core, members)) {
             return;
         }
         let is_stalled = is_expected_stall(core, view, report);
@@ -347,7 +361,7 @@ impl Availability {
         let Some(wait) = &mut self.clients[usize::from(client.0)] else {
             return;
         };
-        let (Some(owed_since), (reached, delay)) = (wait.owed_since, wait.reach) else {
+        let (Some(owed_since), (reached, _)) = (wait.owed_since, wait.reach) else {
             return;
         };
         let primary = &members[usize::from(progress.newest.primary(self.sizes.machines).0)];
@@ -359,9 +373,16 @@ impl Availability {
         }
         let began = owed_since.max(self.judged_since);
         let in_view = began.max(progress.views_moved).max(wait.needs_votes.1);
-        let deadlines = connectivity
-            .deadlines()
-            .with_delay(connectivity.delay.max(delay));
+        let delay = if needs_votes {
+            retry_delay(client, reached.intersection(core), view.weather)
+        } else {
+            // Until the next view, it waits for this primary or for no link at all.
+            let link = (Process::Client(client), Process::Replica(primary.replica));
+            two_way_delay(view.weather, link)
+                .filter(|_| !is_cut_off)
+                .unwrap_or(0)
+        };
+        let deadlines = connectivity.client_deadlines((core, self.peers), delay);
         if is_cut_off || now.0 <= in_view.0 + deadlines.client_round(self.sizes.machines) {
             wait.executed = executed;
         }
@@ -375,10 +396,10 @@ impl Availability {
         let bound = if needs_votes {
             let changing = members.iter().filter(|it| it.status != Status::Normal);
             let changing = core.intersection(changing.map(|it| it.replica).collect());
-            connectivity.bound(backoff_of(changing, members), delay)
+            deadlines.progress(self.sizes.machines, backoff_of(changing, members))
                 + deadlines.unserved(self.sizes.machines)
         } else {
-            connectivity.bound(backoff_of(core, members), delay)
+            deadlines.progress(self.sizes.machines, backoff_of(core, members))
         };
         if now.0 - owed_since.0 > bound {
             wait.unjudged = (needs_votes && progress.logs_moved == now)
@@ -515,6 +536,19 @@ fn reach_of(
         }
     }
     (reached, longest)
+}
+
+/// The longest mean delay with which a client's retries reach `backups`. They need no response, except to a login.
+fn retry_delay(client: ClientId, backups: ReplicaSet, faults: &dyn ActiveFaults) -> u32 {
+    let delays = backups.iter().filter_map(|backup| {
+        let (from, to) = (Process::Client(client), Process::Replica(backup));
+        if faults.requires_login() {
+            two_way_delay(faults, (from, to))
+        } else {
+            faults.link_delay(from, to)
+        }
+    });
+    delays.max().unwrap_or(0)
 }
 
 /// Whether a replica can vote in a view change, now or after its recovery probes time out.

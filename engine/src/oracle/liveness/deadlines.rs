@@ -18,14 +18,20 @@ const VIEW_CHANGE_ROUND_TRIPS: u64 = 6;
 /// The timeouts of a run, and the latency of the links that a checker relies on.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Deadlines {
+    /// Its delay is that between replicas.
     timing: Timing,
+    /// The mean one-way delay of the client that waits, if one does.
+    client_delay: Option<u32>,
+    /// The longest time that a packet on those links has spent in flight.
+    longest_flight: u32,
 }
 
-/// A timeout that expires before the messages that it waits for can arrive.
+/// A timeout below the least that the liveness checkers accept at some latency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct ShortTimeout {
     setting: Setting,
     ticks: u32,
+    minimum: u64,
     round_trip: u64,
 }
 
@@ -34,8 +40,8 @@ impl std::fmt::Display for ShortTimeout {
         let (name, round_trip) = (self.setting.name(), format_seconds(self.round_trip));
         write!(
             f,
-            "{name}={} is too short for a round trip of {round_trip}",
-            self.ticks
+            "{name}={} is below the checks' minimum of {} for a round trip of {round_trip}",
+            self.ticks, self.minimum
         )
     }
 }
@@ -43,10 +49,27 @@ impl std::fmt::Display for ShortTimeout {
 impl Deadlines {
     /// For the slowest link of the network, not counting delays that actions added.
     pub(crate) fn new(timing: Timing) -> Self {
-        Self { timing }
+        Self {
+            timing,
+            client_delay: None,
+            longest_flight: 0,
+        }
     }
 
-    /// For links with this mean one-way delay.
+    /// For a wait that also depends on a client's retries, over links with this mean one-way delay.
+    pub(crate) fn with_client(mut self, delay: u32) -> Self {
+        self.client_delay = Some(delay);
+        self
+    }
+
+    /// A late packet, such as the heartbeat of a primary that has abdicated, can put off the end of a wait for as long
+    /// as it is in flight.
+    pub(super) fn with_flight(mut self, ticks: u32) -> Self {
+        self.longest_flight = self.longest_flight.max(ticks);
+        self
+    }
+
+    /// For links between replicas with this mean one-way delay.
     pub(crate) fn with_delay(mut self, ticks: u32) -> Self {
         self.timing.delay_mean_ticks = ticks;
         self
@@ -64,7 +87,7 @@ impl Deadlines {
             .saturating_sub(timing.heartbeat_ticks)
     }
 
-    /// Returns a timeout that rules out progress at this latency, because it cannot tell a healthy
+    /// Returns a timeout with which progress is not demanded at this latency, because it may not tell a healthy
     /// peer from a dead one: a view change never fits in the longest backoff, a new primary's first
     /// heartbeat or commit comes too late, or a vote expires before the next can arrive.
     pub(crate) fn short_timeout(&self) -> Option<ShortTimeout> {
@@ -85,10 +108,11 @@ impl Deadlines {
             (Setting::Abdicate, timing.abdicate_ticks, 2 * round_trip),
             (Setting::VoteExpiry, timing.vote_expiry_ticks, round_trip),
         ];
-        let (setting, ticks, _) = needs.into_iter().find(|it| u64::from(it.1) < it.2)?;
+        let (setting, ticks, minimum) = needs.into_iter().find(|it| u64::from(it.1) < it.2)?;
         Some(ShortTimeout {
             setting,
             ticks,
+            minimum,
             round_trip,
         })
     }
@@ -101,9 +125,11 @@ impl Deadlines {
         u64::from(replicas) * attempt
     }
 
-    /// The time in which a client tries every replica, and one round trip.
+    /// The time in which the waiting client tries every replica, and one round trip.
     pub(in crate::oracle) fn client_round(&self, replicas: u8) -> u64 {
-        u64::from(replicas) * u64::from(self.timing.client_retry_ticks) + self.round_trip()
+        let retries = u64::from(replicas) * u64::from(self.timing.client_retry_ticks);
+        self.client_delay
+            .map_or(0, |delay| retries + self.with_delay(delay).round_trip())
     }
 
     /// I13, I14 and I16: the longest time without visible progress while the faults are frozen. Each of the protocol's
@@ -124,7 +150,8 @@ impl Deadlines {
             2 * self.repair_round(replicas),
             2 * self.client_round(replicas),
         ];
-        2 * (waits.into_iter().fold(0, u64::max) + VIEW_CHANGE_ROUND_TRIPS * self.round_trip())
+        let messages = VIEW_CHANGE_ROUND_TRIPS * self.round_trip() + u64::from(self.longest_flight);
+        2 * (waits.into_iter().fold(0, u64::max) + messages)
     }
 
     /// I16 and I19: retries that are closer than this count as one against a primary.

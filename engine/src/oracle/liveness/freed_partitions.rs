@@ -74,7 +74,8 @@ impl FreedPartitions {
         let Some(disks) = logs.synced_disks() else {
             return;
         };
-        let (now, bound) = (report.tick, connectivity.bound(0, 0));
+        // Freeing blocks takes no messages.
+        let (now, bound) = (report.tick, connectivity.bound(ReplicaSet::NONE, 0));
         for member in metadata {
             let replica = member.replica;
             let is_healthy = member.up && connectivity.healthy.contains(replica);

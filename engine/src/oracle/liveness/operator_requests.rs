@@ -39,12 +39,13 @@ impl OperatorRequests {
         self.request.is_some()
     }
 
-    /// `progress` changes whenever a replica is sent new data, and is `None` unless a client that reaches the replicas waits.
+    /// `progress` is `None` unless a client that reaches the replicas waits. It gives a sum that changes whenever a
+    /// replica is sent new data, and that client's mean delay.
     pub(in crate::oracle) fn check_periodically(
         &mut self,
         (members, known, sizes): (&[MemberView], &Configurations, Sizes),
         (view, connectivity): (&ClusterView, &Connectivity),
-        progress: impl FnOnce() -> Option<u64>,
+        progress: impl FnOnce() -> Option<(u64, u32)>,
         report: &mut Report,
     ) {
         let (now, timing) = (view.tick, connectivity.timing);
@@ -66,15 +67,20 @@ impl OperatorRequests {
             return;
         };
         let logs: u64 = members.iter().map(|it| it.held.0 + it.commit_min.0).sum();
-        let sum = progress().map(|it| it + logs);
-        if sum != Some(self.progress.0) {
-            self.progress = (sum.unwrap_or(0), now);
+        let Some((news, client_delay)) = progress() else {
+            self.progress = (0, now);
+            return;
+        };
+        if news + logs != self.progress.0 {
+            self.progress = (news + logs, now);
         }
         let backoff = members
             .iter()
             .fold(0, |most, it| it.view_change_wait.max(most));
         let ticks = now.0 - self.progress.1.0;
-        if ticks <= connectivity.bound(backoff, 0) {
+        let links = (connectivity.healthy, connectivity.healthy);
+        let deadlines = connectivity.client_deadlines(links, client_delay);
+        if ticks <= deadlines.progress(sizes.machines, backoff) {
             return;
         }
         self.request = None;

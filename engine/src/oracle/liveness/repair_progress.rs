@@ -266,7 +266,14 @@ impl RepairState {
         }
         report.count_check(Invariant::RepairProgress);
         let waited = now.0 - wait.since.0.max(connectivity.frozen_since(now)).0;
-        if waited <= connectivity.bound(0, 0) || std::mem::replace(&mut wait.is_reported, true) {
+        // Before it answers a wiped replica, a primary may have to wait for its backups.
+        let waiting = match member.status {
+            Status::Rebuilding => connectivity.healthy,
+            _ => ReplicaSet::one(member.replica),
+        };
+        if waited <= connectivity.bound(waiting, 0)
+            || std::mem::replace(&mut wait.is_reported, true)
+        {
             return;
         }
         let replica = member.replica;

@@ -86,8 +86,8 @@ pub(in crate::oracle) struct StablePrimary {
     last_commit: Tick,
     /// Whether it has since abdicated, after the whole timeout that was then set.
     has_timed_out: bool,
-    /// When a client's packet was last late, or did not get to or from the primary.
-    client_link_failed: Tick,
+    /// By client, when its packet was last late, or did not get to or from the primary.
+    client_link_failed: [Tick; CLIENTS_MAX as usize],
     /// Whether a replica voted in this tick, so that its reason must be looked for now.
     has_new_vote: bool,
     /// A view change to check at the end of the tick.
@@ -113,7 +113,7 @@ impl StablePrimary {
             active: Some((first, first.primary(sizes.machines))),
             last_commit: Tick(0),
             has_timed_out: false,
-            client_link_failed: Tick(0),
+            client_link_failed: [Tick(0); _],
             has_new_vote: false,
             pending_exit: None,
         }
@@ -214,10 +214,12 @@ impl StablePrimary {
         } = self.voters[usize::from(replica.0)];
         let is_overdue = |tick: Tick| now.0 >= tick.0 + u64::from(timeout);
         let retrying = || self.retries[usize::from(replica.0)].retrying(now);
-        let could_serve = self.settled.contains(replica)
-            && retrying().all(|it| heard.contains(Process::Client(it)))
-            && is_overdue(heard_at)
-            && Some(self.client_link_failed) < asked;
+        let is_connected = |client: ClientId| {
+            heard.contains(Process::Client(client))
+                && Some(self.client_link_failed[usize::from(client.0)]) < asked
+        };
+        let could_serve =
+            self.settled.contains(replica) && retrying().all(is_connected) && is_overdue(heard_at);
         asked.is_some_and(is_overdue) && retrying().next().is_some() && !could_serve
     }
 
@@ -255,14 +257,16 @@ impl StablePrimary {
         executed: Op,
         now: Tick,
     ) {
-        let is_of_client =
-            matches!(packet.from, Process::Client(_)) || matches!(packet.to, Process::Client(_));
         let is_primary = |it| matches!(it, Process::Replica(id) if self.is_primary(id));
         let matters = packet.fate == PacketOutcome::Delivered
             || is_primary(packet.from)
             || is_primary(packet.to);
-        if is_of_client && matters && packet.failed(self.harmless_delay) {
-            self.client_link_failed = now;
+        if let (Process::Client(client), _) | (_, Process::Client(client)) =
+            (packet.from, packet.to)
+            && matters
+            && packet.failed(self.harmless_delay)
+        {
+            self.client_link_failed[usize::from(client.0)] = now;
         }
         if let (Message::Request(request), Process::Replica(to), PacketOutcome::Delivered) =
             (&frame.message, packet.to, packet.fate)
@@ -469,13 +473,15 @@ impl StablePrimary {
         let able = connectivity.healthy.intersection(self.members);
         let is_able = |it: &MemberView| can_participate(it) && able.contains(it.replica);
         let is_primary_able = is_able(&members[usize::from(primary.0)]);
-        let settling = connectivity.deadlines().settling(self.replica_count);
-        let is_cut_off = |client| {
+        let deadlines_with = |backups| connectivity.deadlines(ReplicaSet::one(primary), backups);
+        let is_cut_off = |&client: &u8| {
             let (one, other) = (Process::Client(ClientId(client)), Process::Replica(primary));
             !view.weather.is_free(one, other) || !view.weather.is_free(other, one)
         };
-        if self.voters.iter().any(|it| it.asked.is_some()) && (0..CLIENTS_MAX).any(is_cut_off) {
-            self.client_link_failed = view.tick;
+        if self.voters.iter().any(|it| it.asked.is_some()) {
+            for client in (0..CLIENTS_MAX).filter(is_cut_off) {
+                self.client_link_failed[usize::from(client)] = view.tick;
+            }
         }
         let mut settled = ReplicaSet::NONE;
         for (member, voter) in members.iter().zip(&mut self.voters) {
@@ -485,6 +491,8 @@ impl StablePrimary {
                 && view.weather.is_free(one, other)
                 && view.weather.is_free(other, one);
             voter.clean_since = is_clean.then(|| voter.clean_since.unwrap_or(view.tick));
+            let settling =
+                deadlines_with(ReplicaSet::one(member.replica)).settling(self.replica_count);
             if voter
                 .clean_since
                 .is_some_and(|it| it.0 + settling <= view.tick.0)
@@ -494,7 +502,7 @@ impl StablePrimary {
         }
         // A primary that is its own quorum sends no packet that could be late, but it still waits for its disk.
         let has_time =
-            u64::from(connectivity.timing.abdicate_ticks) > connectivity.deadlines().round_trip();
+            u64::from(connectivity.timing.abdicate_ticks) > deadlines_with(settled).round_trip();
         let can_commit = has_time && settled.contains(primary) && settled.len() >= self.replication;
         self.settled = if can_commit {
             settled

@@ -4,7 +4,7 @@
 
 use super::deadlines::Transit;
 use super::suspension::Reason;
-use crate::ids::Tick;
+use crate::ids::{Process, REPLICAS_MAX, Tick};
 use crate::scenario::{Effect, Verb};
 use crate::trace::PacketOutcome;
 
@@ -15,14 +15,20 @@ pub(in crate::oracle) struct Window {
     pub(in crate::oracle) faults_changed: Tick,
     /// What ended the previous window.
     pub(in crate::oracle) cause: Option<Reason>,
-    /// The longest time that a delivered packet has spent in flight within this window.
-    pub(in crate::oracle) longest_flight: u64,
+    /// By replica, the longest time that a packet delivered between it and a peer has spent in flight in this window.
+    pub(in crate::oracle) peer_flights: [u32; REPLICAS_MAX as usize],
+    /// Likewise, for the packets of all clients.
+    pub(in crate::oracle) client_flight: u32,
 }
 
 impl Window {
     pub(in crate::oracle) fn restart(&mut self, now: Tick, cause: Reason) {
-        (self.began, self.cause, self.longest_flight) = (now, Some(cause), 0);
-        self.faults_changed = now;
+        *self = Self {
+            began: now,
+            faults_changed: now,
+            cause: Some(cause),
+            ..Self::default()
+        };
     }
 
     pub(in crate::oracle) fn on_action(&mut self, verb: Verb, now: Tick) {
@@ -38,7 +44,15 @@ impl Window {
         match packet.fate {
             P::Delivered => {
                 let flight = packet.ticks.min(now.0.saturating_sub(self.began.0));
-                self.longest_flight = self.longest_flight.max(flight);
+                let flight = u32::try_from(flight).unwrap_or(u32::MAX);
+                if let (Process::Replica(from), Process::Replica(to)) = (packet.from, packet.to) {
+                    for end in [from, to] {
+                        let longest = &mut self.peer_flights[usize::from(end.0)];
+                        *longest = flight.max(*longest);
+                    }
+                } else {
+                    self.client_flight = self.client_flight.max(flight);
+                }
             }
             P::Lost | P::Evicted | P::Dropped | P::InboxFull => {
                 self.restart(now, Reason::PacketLoss)

@@ -22,7 +22,7 @@ impl ActiveFaults for Cluster {
             probe_attempts_max: knobs.probe_attempts_max,
             repair_retry_ticks: knobs.repair_retry_ticks,
             client_retry_ticks: self.run.workload.retry_ticks,
-            delay_mean_ticks: network.delay_mean_ticks.max(network.delay_min_ticks)
+            delay_mean_ticks: self.random_delay()
                 + self.network.region_latency_max()
                 + self.network.region_delays().ticks_max(),
             lossy: network.loss_per_million > 0 || network.link_capacity < LOSSLESS_CAPACITY_MIN,
@@ -41,6 +41,15 @@ impl ActiveFaults for Cluster {
 
     fn link_delay(&self, from: Process, to: Process) -> Option<u32> {
         self.network.mean_delay(self.tick.0, from, to)
+    }
+
+    fn random_delay(&self) -> u32 {
+        let network = &self.run.faults.network;
+        network.delay_mean_ticks.max(network.delay_min_ticks)
+    }
+
+    fn requires_login(&self) -> bool {
+        self.run.workload.shell
     }
 
     fn has_selective_links(&self) -> bool {

@@ -112,7 +112,8 @@ fn delayed_heartbeats_of_a_crashed_primary_extend_the_reply_deadline() {
 #[test]
 fn a_livelock_from_a_short_timeout_is_an_expected_stall_that_names_it() {
     let url = "v=1&regions=3&region-latency=100&view-change-wait=3&act=500.crash.0_600.restart.0";
-    let reason = "view-change-wait=3 is too short for a round trip of 2.1 seconds";
+    let reason =
+        "view-change-wait=3 is below the checks' minimum of 79 for a round trip of 2.1 seconds";
     let sim = simulate(url, 3_000);
     let diagnosis = diagnose(sim.simulator(), GROUP_PARTITION_0);
     assert!(diagnosis.context.contains(reason), "{diagnosis:?}");
@@ -132,7 +133,7 @@ fn timeouts_are_not_blamed_for_a_distant_client_or_one_slow_link() {
         let url = format!("v=1&heartbeat-wait=100&{settings}1000.crash.0");
         let sim = simulate(&url, 1_050);
         let diagnosis = diagnose(sim.simulator(), GROUP_PARTITION_0);
-        assert!(!diagnosis.context.contains("too short"), "{diagnosis:?}");
+        assert!(!diagnosis.context.contains("minimum"), "{diagnosis:?}");
         let sim = simulate_to_convergence(&url, 1_050);
         assert_eq!(
             sim.simulator()

@@ -4,8 +4,11 @@ use crate::ids::{GROUP_PARTITION_0, ReplicaId};
 use crate::oracle::Invariant;
 use crate::run::Simulation;
 use crate::testing::{
-    PlantedBug, act_and_run, assert_converges, inspect_replica, simulate, simulate_with_bug,
+    PlantedBug, act_and_run, assert_converges, filter_map_events, inspect_replica,
+    recorded_protocol_events, simulate, simulate_with_bug,
 };
+use crate::trace::EventKind;
+use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
 
 fn runs(settings: &str, ticks: u32) -> impl Iterator<Item = Simulation> {
     (1..=10).map(move |seed| simulate(&format!("v=1&seed={seed}&{settings}"), ticks))
@@ -323,5 +326,109 @@ fn earlier_failovers_do_not_extend_the_bound() {
     let settings = format!("{FREE_PLAY}&act={SECOND_FAILOVER}_5500.mutate.M37");
     for sim in runs(&settings, 5_500 + 5_500) {
         assert_eq!(violated(&sim), [Invariant::Availability], "{}", sim.link());
+    }
+}
+
+/// The tick of the first violation, if it is one of I16 within 20,000 ticks.
+fn unavailable_at(settings: &str) -> Option<u64> {
+    let mut sim = simulate(&format!("v=1&mutations=M37&{settings}"), 0);
+    let _ = sim.run_until(20_000, |sim| !sim.violations().is_empty());
+    let first = sim.violations().into_iter().next()?;
+    (first.property == Invariant::Availability).then_some(first.tick.0)
+}
+
+#[test]
+fn latency_that_a_failover_does_not_depend_on_does_not_extend_the_bound() {
+    let mut late = Vec::new();
+    for (outage, latency) in [
+        ("act=200.cut.c0-0", "_200.delay.2toc0.500"),
+        ("replicas=5&act=200.cut.c0-0", "_200.delay.1234toc0.3000"),
+        ("clients=2&act=200.cut.c0c1-0", "_200.delay.c1to12.900"),
+        ("act=200.mute.12-0", "_200.delay.c0to12.500"),
+        ("clients=2&act=200.cut.c0c1-0", "_200.clog.c1to12.1500"),
+        (
+            "clients=2&act=200.cut.c0c1-0",
+            "&client-regions=ab&region-latency=100",
+        ),
+        (
+            "replicas=5&act=200.crash.4_200.cut.c0-0",
+            "_200.delay.0to4.200",
+        ),
+    ] {
+        let usual = unavailable_at(&format!("load=0.5&{outage}"));
+        let delayed = unavailable_at(&format!("load=0.5&{outage}{latency}"));
+        if delayed.is_none_or(|it| it > usual.unwrap() + 64) {
+            late.push((outage, latency, usual, delayed));
+        }
+    }
+    assert_eq!(late, []);
+}
+
+#[test]
+fn a_failover_may_wait_for_the_slow_links_that_it_depends_on() {
+    assert!(unavailable_at("act=200.cut.c0-0_200.delay.c0to2.500").is_some());
+    for settings in [
+        "retry=400&act=200.cut.c0-0_200.delay.c0to12.9000",
+        "retry=400&act=200.cut.c0-0_200.delay.12toc0.9000",
+        // The backups see no retry before the client has logged in there.
+        "retry=400&shell=1&act=200.cut.c0-0_200.delay.12toc0.9000",
+        "replicas=1&delay-mean=400&ordered=yes&retry=50&capacity=1024",
+    ] {
+        for sim in runs(settings, 25_000).take(3) {
+            assert_eq!(violated(&sim), [], "{}", sim.link());
+        }
+    }
+}
+
+fn voters_for_an_unserved_client(sim: &Simulation) -> Vec<u8> {
+    let events = recorded_protocol_events(sim).into_iter();
+    let mut voters = Vec::from_iter(events.filter_map(|it| match it.note {
+        ProtocolEvent::LeaveVoted {
+            cause: LeaveCause::ClientUnserved { .. },
+            ..
+        } => Some(it.replica.0),
+        _ => None,
+    }));
+    voters.sort_unstable();
+    voters
+}
+
+/// A documented limit. At both backups, the Prepare of C1's registration arrives before that of "c".
+#[test]
+fn a_primary_that_serves_is_deposed_if_a_registration_overtakes_the_write() {
+    let url = "v=1&seed=21&clients=2&own-client=yes&retry=50&retry-to=all\
+        &act=1.mute.012-c1_100.send.c0.a_1100.send.c0.b_2100.send.c0.c";
+    for (ordered, voters, final_view) in [("no", &[1, 2][..], 1), ("yes", &[], 0)] {
+        let sim = simulate(&format!("{url}&ordered={ordered}"), 3_000);
+        let replies = filter_map_events(&sim, |event| match &event.kind {
+            EventKind::Replied { reply, view, .. } if reply.request.0 > 0 => Some(view.0),
+            _ => None,
+        });
+        assert_eq!(replies, [0, 0, 0], "R0 acknowledged each write");
+        assert_eq!(voters_for_an_unserved_client(&sim), voters);
+        assert_eq!((view(&sim), violated(&sim)), (final_view, vec![]));
+    }
+}
+
+/// A documented limit. The healthy half is a replication quorum, but no view-change quorum.
+#[test]
+fn backups_with_hung_disks_vote_for_a_view_that_cannot_start() {
+    for (replicas, half) in [(4, 2), (6, 3)] {
+        let script = |fault: &str| {
+            let faults = (half..replicas).map(|replica| format!("200.{fault}.{replica}_"));
+            let faults = String::from_iter(faults);
+            format!("replicas={replicas}&load=0.2&act={faults}300.cut.c0-0_6000.heal")
+        };
+        for mut sim in runs(&script("hang"), 6_000).take(3) {
+            assert!(voters_for_an_unserved_client(&sim).contains(&half));
+            assert!(!is_served_within(&mut sim, 8_000), "{}", sim.link());
+            act_and_run(&mut sim, &format!("hang.{half}.off"), 1);
+            assert!(is_served_within(&mut sim, 30_000), "{}", sim.link());
+            assert_eq!(violated(&sim), [], "{}", sim.link());
+        }
+        for mut sim in runs(&script("crash"), 6_000).take(3) {
+            assert!(is_served_within(&mut sim, 2_000), "{}", sim.link());
+            assert_eq!(view(&sim), 0, "crashed replicas do not vote");
+        }
     }
 }

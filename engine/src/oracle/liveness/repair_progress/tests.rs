@@ -145,6 +145,43 @@ fn stalled_repair_is_reported_once() {
 }
 
 #[test]
+fn the_bound_counts_only_the_links_of_the_lagging_replica() {
+    type Change = fn(&mut FakeCluster);
+    let is_reported = |change: Change| {
+        let mut world = cluster_with_lagging_replica();
+        wait(&mut world, 2_000);
+        change(&mut world);
+        wait(&mut world, 1_300);
+        world.violation_count(Invariant::RepairProgress) > 0
+    };
+    fn deliver_late(world: &mut FakeCluster, link: (u8, u8)) {
+        let fate = crate::trace::PacketOutcome::Delivered;
+        world.end_packet(link, Message::Commit { commit_max: Op(0) }, 1_000, fate);
+    }
+    fn slow_down(world: &mut FakeCluster, replica: u8) {
+        world.active_faults.delayed = vec![(ReplicaId(replica).into(), 200)];
+    }
+    let cases: [(&str, bool, Change); 7] = [
+        ("no change", true, |_| {}),
+        ("a slow client", true, |it| it.deliver_request(0, 1, 1_000)),
+        ("a patient client", true, |it| {
+            it.active_faults.timing.client_retry_ticks = 9_000;
+        }),
+        ("a late packet of others", true, |it| {
+            deliver_late(it, (0, 2))
+        }),
+        ("a slow link to an unhealthy replica", true, |it| {
+            it.active_faults.unhealthy = vec![ReplicaId(2)];
+            slow_down(it, 2);
+        }),
+        ("a late packet to it", false, |it| deliver_late(it, (0, 1))),
+        ("a slow link to its source", false, |it| slow_down(it, 0)),
+    ];
+    let wrong = cases.iter().filter(|it| is_reported(it.2) != it.1);
+    assert_eq!(Vec::from_iter(wrong.map(|it| it.0)), [""; 0]);
+}
+
+#[test]
 fn any_repaired_entry_restarts_the_deadline() {
     let mut world = cluster_with_lagging_replica();
     for op in 5..=9 {

@@ -223,6 +223,45 @@ fn past_fault_justifies_a_view_change_only_within_the_grace_period() {
 }
 
 #[test]
+fn a_slow_link_does_not_extend_the_grace_period_of_other_backups() {
+    let mut world = FakeCluster::new(3);
+    let grace = Deadlines::new(world.active_faults.timing).settling(3);
+    world.active_faults.delayed = vec![(ReplicaId(2).into(), 200)];
+    wait(&mut world, grace + 2 * CHECK_INTERVAL);
+    vote_and_leave_view(&mut world, 1, 0);
+    assert_eq!(world.violation_count(Invariant::StablePrimary), 1);
+}
+
+#[test]
+fn only_the_links_of_the_retrying_client_justify_a_vote() {
+    for (client, violations) in [(0, 0), (1, 1)] {
+        for is_cut_off in [true, false] {
+            let mut world = FakeCluster::new(3);
+            if is_cut_off {
+                let link = (ReplicaId(0).into(), Process::Client(ClientId(client)));
+                world.active_faults.blocked.push(link);
+            }
+            wait(&mut world, LONG);
+            for round in 0..10 {
+                wait(&mut world, 200);
+                for to in 0..3 {
+                    world.deliver_request(0, to, 1);
+                }
+                if round == 1 && !is_cut_off {
+                    world.deliver_request(client, 0, 1_000);
+                }
+            }
+            vote_and_leave_view(&mut world, 1, 0);
+            assert_eq!(
+                world.violation_count(Invariant::StablePrimary),
+                violations,
+                "C{client}, cut off: {is_cut_off}"
+            );
+        }
+    }
+}
+
+#[test]
 fn disruption_between_periodic_checks_justifies_a_view_change() {
     type Change = fn(&mut FakeCluster);
     let changes: [(&str, Change); 2] = [
