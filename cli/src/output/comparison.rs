@@ -81,7 +81,7 @@ fn main_figures(summaries: &[VariantSummary], results: &Results) -> String {
 
 fn failover(summaries: &[VariantSummary], results: &Results) -> String {
     if summaries.iter().all(|it| it.failover_ticks.is_none()) {
-        return "\nFailover: none, because no fault made a client wait for a new primary\n".into();
+        return "\nFailover: none was measured in these runs\n".into();
     }
     let points = results.points(Metric::Failover);
     let slowest = points.iter().flatten().filter_map(|it| it.value).max();

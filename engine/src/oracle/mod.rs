@@ -714,12 +714,11 @@ impl Oracles {
         let no_owners = RequestOwners::default();
         let index = self.find_group(violation.group);
         let owners = index.map_or(&no_owners, |index| &self.owners[index]);
-        let (invariant, latest) = (violation.property, self.audited_event.as_ref());
+        let latest = self.audited_event.as_ref();
         let summary = explain::audit_findings::summarize(&violation, latest, executed, owners);
         violation.text = self.causes.with_assumptions(violation.text);
-        self.violation_log.report(violation, || {
-            self.causes.format_summary(invariant, &summary)
-        });
+        self.violation_log
+            .report(violation, || self.causes.format_summary(&summary));
     }
 
     /// Adds to an invariant's check count for an external checker, such as the reply auditor.
@@ -824,8 +823,8 @@ impl Oracles {
         let (evictions, client) = self.violation_log.eviction_livelock?;
         let sessions = self.config.bounds.sessions;
         Some(format!(
-            "eviction livelock: sessions={sessions} is too few, so the clients kept evicting each other. C{client} lost \
-             {evictions} sessions in a row without a reply to a request"
+            "eviction livelock: with sessions={sessions}, C{client} lost {evictions} sessions in a row to evictions, \
+             without a reply to a request"
         ))
     }
 

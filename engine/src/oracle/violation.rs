@@ -170,9 +170,8 @@ impl Report<'_> {
             replicas,
             text: causes.with_assumptions(text),
         };
-        self.violation_log.report(violation, || {
-            causes.format_summary(invariant, &summary(owners))
-        });
+        self.violation_log
+            .report(violation, || causes.format_summary(&summary(owners)));
     }
 }
 

@@ -57,7 +57,7 @@ impl Simulator {
             (_, true, _) if was_corrupt && in_wal => "has repaired its corrupt copy.",
             (_, true, true) => "has it in memory and on disk.",
             (_, true, false) if is_corrupt && trusts_disk => {
-                "has not noticed the damage, since it serves from memory."
+                "has not noticed the damage, and serves it from memory."
             }
             (_, true, false) => "has it in memory only.",
             (_, false, true) => "has it on disk only.",

@@ -8,7 +8,7 @@ use super::resume_file::Row;
 use crate::output::summary::counted;
 
 /// Stands in for the reason that an older resume file lacks.
-const UNKNOWN_REASON: &str = "faults made it unavoidable";
+const UNKNOWN_REASON: &str = "durability (I4) permits it";
 
 struct Loss {
     seeds: u64,

@@ -3,7 +3,6 @@
 use super::assumptions::BrokenAssumptions;
 use crate::collections::sort_by_key;
 use crate::oracle::configurations::Sizes;
-use crate::oracle::invariant::Invariant;
 use crate::trace::rule_summary;
 use crate::vsr::mutation::{Mutation, Mutations};
 
@@ -59,7 +58,7 @@ impl Causes {
     }
 
     /// Turns a clause about a violation into a sentence, followed by the disabled rules.
-    pub(in crate::oracle) fn format_summary(&self, invariant: Invariant, clause: &str) -> String {
+    pub(in crate::oracle) fn format_summary(&self, clause: &str) -> String {
         // The first letter is always ASCII, which keeps the large Unicode case tables out.
         let mut capitalized = clause.to_owned();
         if let Some(first) = capitalized.get_mut(..1) {
@@ -71,7 +70,7 @@ impl Causes {
         format!(
             "{}.{}{}",
             self.with_assumptions(capitalized),
-            self.describe_disabled_rules(invariant),
+            self.describe_disabled_rules(),
             self.written
         )
     }
@@ -84,13 +83,10 @@ impl Causes {
         }
     }
 
-    /// Lists every disabled rule, the likely causes first.
-    fn describe_disabled_rules(&self, invariant: Invariant) -> String {
+    /// Lists every disabled rule, beginning with those that have had a hit.
+    fn describe_disabled_rules(&self) -> String {
         let mut rules: Vec<Mutation> = self.disabled.iter().collect();
-        sort_by_key(&mut rules, |&rule| {
-            let protects = rule.invariants_at_risk().contains(&invariant.id());
-            (!self.triggered.contains(rule), !protects)
-        });
+        sort_by_key(&mut rules, |&rule| !self.triggered.contains(rule));
         let names = rules.iter().enumerate().map(|(index, &rule)| {
             if index < SPELLED_OUT_MAX {
                 format!("“{}”", rule_summary(rule))
@@ -111,16 +107,25 @@ mod tests {
     use super::*;
 
     #[test]
+    fn rules_without_a_hit_keep_their_order() {
+        let mut causes = Causes::default();
+        for code in ["M01", "M23", "M37", "M38"] {
+            causes.set_disabled(Mutation::from_name(code).unwrap(), true);
+        }
+        assert!(causes.format_summary("x").ends_with(", M38."));
+    }
+
+    #[test]
     fn names_every_disabled_rule_with_triggered_ones_first() {
         let mut causes = Causes::default();
-        assert_eq!(causes.format_summary(Invariant::I4, "lost"), "Lost.");
+        assert_eq!(causes.format_summary("lost"), "Lost.");
         for code in ["M01", "M03", "M17", "M25", "M26"] {
             causes.set_disabled(Mutation::from_name(code).unwrap(), true);
         }
         causes.set_disabled(Mutation::TruncateOnOneNack, false);
         causes.record_triggered(Mutation::AckBeforeSync);
         assert_eq!(
-            causes.format_summary(Invariant::I4, "lost"),
+            causes.format_summary("lost"),
             "Lost. Disabled rules: “fsync before ack”, “commit only with a quorum”, \
              “reply only after commit”, M26."
         );

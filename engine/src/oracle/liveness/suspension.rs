@@ -68,9 +68,7 @@ impl Reason {
             Self::ValidVotes => "a quorum may have had a reason to vote for a view change",
             Self::FaultsChanging => "the faults were changing",
             Self::PacketLoss => "packets were being lost",
-            Self::Evictions => {
-                "the session table was too small, so clients kept evicting each other"
-            }
+            Self::Evictions => "clients kept evicting each other",
         };
         text.into()
     }

@@ -1,5 +1,8 @@
 //! Proves that a stalled core could not have converged, because the data that it needs is lost or
 //! unreachable. A stall caused by the protocol must never get a proof.
+//!
+//! A proof holds only for a core that has stopped making progress. Before that, messages in flight may still complete a
+//! view change, and a `replicated` group may still drop an op that has no copy.
 
 use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, View};
 use crate::oracle::{
@@ -80,7 +83,7 @@ pub(super) fn prove_group(
         let Some(stall) = proof else {
             return Err(reason);
         };
-        let proof = format!("{reason}, because {}", stall.proof);
+        let proof = format!("{reason}; {}", stall.proof);
         return Ok(ExpectedStall { proof, ..stall });
     }
     let can_rebuild =

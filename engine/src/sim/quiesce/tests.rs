@@ -273,7 +273,9 @@ fn a_link_that_heartbeats_fill_is_an_expected_stall() {
         panic!("{outcome:?}");
     };
     assert!(
-        proof.contains("heartbeat=7 is too short for capacity=2"),
+        proof.contains(
+            "with heartbeat=7, the heartbeats of all groups can fill a link of capacity=2"
+        ),
         "{proof}"
     );
 }

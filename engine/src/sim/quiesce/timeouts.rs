@@ -99,7 +99,7 @@ pub(super) fn unusable_timeouts(cluster: &Cluster) -> Option<String> {
     }
     let bound = convergence_bound(cluster, 0);
     (bound > BOUND_TICKS_MAX)
-        .then(|| format!("with these timeouts, recovery may take {bound} ticks"))
+        .then(|| format!("with these timeouts, the deadline would be {bound} ticks away"))
 }
 
 /// Explains why timers fire too often for the network, if they do.
@@ -120,7 +120,7 @@ fn saturated_link(cluster: &Cluster) -> Option<String> {
     let latency = 1 + u64::from(cluster.network.region_latency_max());
     let is_saturated = groups * latency >= u64::from(capacity) * u64::from(interval);
     (is_saturated && cluster.nodes.len() > 1).then(|| {
-        format!("heartbeat={interval} is too short for capacity={capacity}: heartbeats alone fill a link")
+        format!("with heartbeat={interval}, the heartbeats of all groups can fill a link of capacity={capacity}")
     })
 }
 

@@ -71,7 +71,7 @@ fn clients_that_keep_evicting_each_other_are_an_expected_stall() {
     assert!(
         sim.verdict()
             .text
-            .starts_with("eviction livelock: sessions=1")
+            .starts_with("eviction livelock: with sessions=1, C")
     );
     assert!(sim.suspensions().iter().any(|it| it.reason == "evictions"));
 }
