@@ -1,4 +1,4 @@
-//! A replica whose peers' WAL wraps during each of its state transfers does not catch up, and every report says so.
+//! Every report counts the state transfers of a replica that does not catch up, and gives no reason for them.
 
 use super::account::account;
 use super::strip::strip;
@@ -9,20 +9,33 @@ use crate::testing::{act_and_run, assert_converges, simulate};
 
 const RUN: &str = "load=1&clients=8&ordered=yes&regions=aab&act=200.crash.2_300.restart.2";
 
-/// Whether R2's lane, its card and the account report a loop that lasts, and name the setting.
-fn reports(sim: &Simulation) -> [bool; 3] {
+/// What a replica's lane, its card and the account say now.
+fn texts(sim: &Simulation, replica: u8) -> [String; 3] {
     let overview = serde_json::to_value(strip(sim, Tick(0)..sim.now(), 600)).unwrap();
     let mut waits = overview["timeouts"].as_array().unwrap().iter();
+    let id = replica.to_string();
     let lane =
-        waits.find(|it| it["lane"] == "2" && it["topic"] == "repair" && it["until"].is_null());
-    let card = Waiting::of(sim.simulator(), GROUP_PARTITION_0, ReplicaId(2)).text;
+        waits.find(|it| it["lane"] == id && it["topic"] == "repair" && it["until"].is_null());
+    let card = Waiting::of(sim.simulator(), GROUP_PARTITION_0, ReplicaId(replica)).text;
     let account = String::from_iter(account(sim).into_iter().map(|it| it.text));
     [
-        lane.map(|it| it["text"].to_string()).unwrap_or_default(),
+        lane.map(|it| it.to_string()).unwrap_or_default(),
         card,
         account,
     ]
-    .map(|text| text.contains("state transfers without catching up") && text.contains("(slots)"))
+}
+
+fn reports(sim: &Simulation) -> [bool; 3] {
+    texts(sim, 2).map(|text| text.contains("state transfers without catching up"))
+}
+
+#[test]
+fn a_loop_behind_one_cut_link_is_not_blamed_on_the_wal() {
+    let url = "v=1&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes&act=200.cut.0-1";
+    for text in texts(&simulate(url, 6_000), 1) {
+        assert!(text.contains("R1 has made 4 state transfers"), "{text}");
+        assert!(!text.contains("WAL") && !text.contains("slots"), "{text}");
+    }
 }
 
 #[test]

@@ -7,7 +7,6 @@ use crate::ids::{Op, Process, Tick, View};
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
 use crate::shard::observed::DiskWork;
-use crate::sim::record::transfers::TransferSeries;
 use crate::sim::record::waits::{WaitSpan, Waited};
 use crate::trace::labels::{self, ops, process};
 use crate::trace::{Event, EventKind};
@@ -34,7 +33,7 @@ pub(crate) struct LaneWait {
     pub(super) text: String,
     /// How long it waited for what.
     headline: String,
-    /// Why it must.
+    /// Why it must, or empty.
     reason: String,
     /// The vote, retry or reply that ended it.
     pub(super) event: Option<u64>,
@@ -139,7 +138,7 @@ pub(crate) fn transfer_loops(sim: &Simulation, ticks: &Ticks) -> Vec<LaneWait> {
             topic: Topic::Repair,
             object: "a state transfer that lets it catch up".into(),
             brief: "transfer loop".into(),
-            reason: TransferSeries::REASON,
+            reason: "",
         };
         let mut wait = LaneWait::new(
             sim,
@@ -147,12 +146,9 @@ pub(crate) fn transfer_loops(sim: &Simulation, ticks: &Ticks) -> Vec<LaneWait> {
             (series.from, until),
             wording,
         );
-        wait.labels[0] = format!(
-            "{} state transfers in a loop: too few WAL slots",
-            series.finished
-        );
+        wait.labels[0] = format!("{} state transfers without catching up", series.finished);
         wait.headline = series.describe();
-        wait.text = format!("{} {}", wait.headline, wait.reason);
+        wait.text = series.describe();
         waits.push(wait);
     }
     waits

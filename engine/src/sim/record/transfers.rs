@@ -1,4 +1,4 @@
-//! Finds the replicas that make one state transfer after another, because their peers' WAL wraps during each.
+//! Finds the replicas that make one state transfer after another, without catching up.
 
 use super::Record;
 use crate::ids::{GroupId, Op, ReplicaId, Tick};
@@ -26,10 +26,6 @@ pub(crate) struct TransferSeries {
 }
 
 impl TransferSeries {
-    /// Why a loop goes on, and what ends it.
-    pub(crate) const REASON: &'static str = "Its peers’ WAL wraps during each transfer, so the ops after the snapshot \
-        are gone when it asks for them. A larger WAL (slots) or less load ends the loop.";
-
     pub(crate) fn describe(&self) -> String {
         let verb = if self.is_over { "made" } else { "has made" };
         format!(
@@ -70,7 +66,7 @@ impl Record {
         all.filter(move |it| it.group == group && it.finished >= LOOP_TRANSFERS_MIN)
     }
 
-    /// Describes the loop that a replica is in, and its reason.
+    /// Describes the loop that a replica is in.
     pub(crate) fn describe_transfer_loop(
         &self,
         group: GroupId,
@@ -79,7 +75,7 @@ impl Record {
         let series = self
             .transfer_loops(group)
             .find(|it| it.replica == replica && !it.is_over)?;
-        Some(format!("{} {}", series.describe(), TransferSeries::REASON))
+        Some(series.describe())
     }
 
     #[inline]
