@@ -485,12 +485,14 @@ export type DecisionKind = "truncation"
   | "refusal"
   | "acks";
 
-/** Why a step is to blame for a violation. */
+/** How a step departs from the protocol or its fault model. */
 export type Departure = {
   /** The disabled rule, or none for a fault outside the fault model. */
   rule: MutationId | null,
   /** What the rule demands, or what the fault was. */
   text: string,
+  /** For a disabled rule, what replays showed of this step, or that there were none. */
+  evidence: string | null,
 };
 
 /** What a card says about one thing. Unstable. */
@@ -501,7 +503,7 @@ export type Details = {
   /** Sentences that support the headline. May be empty. */
   text: string,
   timer: Countdown | null,
-  /** The faults that are in the way. */
+  /** The active faults on what it is waiting for. They need not be the cause. */
   faults: Array<FaultSpan>,
   fields: Fields,
   all_fields: Fields,
@@ -738,9 +740,9 @@ export type EventClass = "packet"
   | "violation"
   | "timer";
 
-/** Why an event happened, and where to read more about it. */
+/** What an event followed, and where to read more about it. */
 export type EventDetail = {
-  /** The event that led to this one. Several if the replica got them in the same tick. */
+  /** The input that this event followed, which need not be its cause. Several if the replica got them in the same tick. */
   causes: Array<Row>,
   /** The rule or invariant that applies, in one sentence. */
   rule: string | null,
@@ -1055,7 +1057,7 @@ export type GroupPhase = "recovery"
 export type History = {
   /** Absent if the invariant was not violated. */
   group: GroupId | null,
-  /** Absent if the violation is not about one op. For a stall, the op that is stuck. */
+  /** Absent if the violation is not about one op. For a stall, the lowest op that a running replica lacks or has not executed. */
   op: Op | null,
   /** The violation, expected stall or permitted loss that the history explains, in plain language. */
   violation: string | null,
@@ -1067,7 +1069,7 @@ export type History = {
   messages: Array<number>,
 };
 
-/** One step of a history. If several replicas took the step, its position is that of the first. */
+/** One step of a history. If several replicas took the step within a moment, its position is that of the first. */
 export type HistoryLine = {
   tick: Tick,
   /** The step within the tick, or zero for the end of the tick. */
@@ -1255,7 +1257,7 @@ export type LaneWait = {
   text: string,
   /** How long it waited for what. */
   headline: string,
-  /** Why it must. */
+  /** Why it must, or empty. */
   reason: string,
   /** The vote, retry or reply that ended it. */
   event: number | null,

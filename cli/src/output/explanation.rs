@@ -51,6 +51,9 @@ pub(crate) fn text(history: Option<&History>, width: usize) -> String {
                 None => "Outside the fault model",
             };
             text += &format!("{:width$}{label}: {}\n", "", departure.text);
+            if let Some(evidence) = &departure.evidence {
+                text += &format!("{:width$}{evidence}\n", "");
+            }
         }
     }
     text

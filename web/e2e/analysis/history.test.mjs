@@ -80,7 +80,7 @@ test("an event expands in place and opens its op's history, which Messages highl
   await person.close();
 });
 
-test("on a phone, a failure that was fuzzed and shrunk is one press from its first wrong step", async () => {
+test("on a phone, a failure that was fuzzed and shrunk is one press from the skipped rule", async () => {
   const person = await Person.calm(site, phone);
   const { page } = person;
   await person.open("v=1&seed=5&mutations=M25&at=10", "?view=fuzz");
@@ -91,7 +91,7 @@ test("on a phone, a failure that was fuzzed and shrunk is one press from its fir
   await fuzz.getByRole("button", { name: "Shrink" }).first().tap({ timeout: 120_000 });
   await page.getByRole("region", { name: "Shrink" }).getByRole("button", { name: "Open" }).tap({ timeout: 120_000 });
   await page.getByRole("button", { name: /^Violated at / }).tap();
-  const step = page.getByRole("region", { name: /^History of op \d+/ }).getByRole("button", { name: /First wrong step: R\d skipped rule M25/ });
+  const step = page.getByRole("region", { name: /^History of op \d+/ }).getByRole("button", { name: /R\d skipped rule M25/ });
   await step.waitFor();
   const [marked, panel] = [await step.boundingBox(), await person.card.boundingBox()];
   assert.ok(marked.y + marked.height <= panel.y + panel.height + 1, "the marked step is in view");
@@ -149,7 +149,7 @@ test("the code of a step loads on demand, also after a failed download and for a
   });
   await person.open("v=1&story=a3&mutations=M08&at=10", "?follow=I4");
   const { hash } = await person.place();
-  const step = person.card.getByRole("listitem").filter({ hasText: "First wrong step" });
+  const step = person.card.getByRole("listitem").filter({ hasText: "Replayed with every rule enabled" });
   await person.button(/^\d+ earlier steps$/).click();
   await person.card.getByText("C0 sent its request #2").waitFor();
   assert.deepEqual(requests, []);
@@ -182,7 +182,7 @@ test("an embed follows what its attribute or its story's card names, and its pos
   await c.getByRole("img", { name: "logs" }).getByText("fsynced").first().waitFor();
 
   await pressPlay(a);
-  const step = a.getByRole("button", { name: /First wrong step: R1 skipped rule M08/ });
+  const step = a.getByRole("button", { name: /R1 skipped rule M08/ });
   await step.waitFor();
   await a.getByRole("button", { name: "Close the card" }).click();
   await a.getByRole("button", { name: /^Violated at / }).click();

@@ -31,7 +31,7 @@ const CASES = [
   ["table=logs&ops=2-3&follow=3", RUN, ["vsr-logs", "C0 #2"], ["vsr-entry-card", "R0 prepared"]],
   ["table=view-change", RUN, ["vsr-logs", /new log/i]],
   ["table=disk", RUN, ["vsr-logs", "fsynced"], tab("Disks")],
-  ["follow=I4", "v=1&story=a3&mutations=M08&at=700", ["vsr-verdict-card", "First wrong step"]],
+  ["follow=I4", "v=1&story=a3&mutations=M08&at=700", ["vsr-verdict-card", "R1 skipped rule M08"]],
   ["present=1", STORY, ["vsr-presenter", "Exit"], CARD],
   [`compare=${btoa("v=1&seed=4&load=0.1")}&name=Crash&name=Calm`, RUN, ["vsr-pair", /Crash.*Calm/s]],
   ["card=off", STORY, tab("Overview")],

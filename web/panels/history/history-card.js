@@ -16,7 +16,7 @@ import { manualLink } from "./rule.js";
 
 /** @type {HistoryLine["kind"][]} */
 const FAULT_KINDS = ["fault", "crash", "kill"];
-/** Steps before the first wrong one. Earlier ones are folded, so that it fits under the explanation. */
+/** Steps before the first marked one. Earlier ones are folded, so that it fits under the explanation. */
 const CONTEXT_STEPS = 2;
 
 const styles = css`
@@ -87,7 +87,7 @@ export class HistoryCard extends DetailsCard {
     return [...super.watched(state), state.selection.history];
   }
 
-  /** Shows the first wrong step, or the latest steps for a story. `scrollIntoView` would scroll an embed's host. @override */
+  /** Shows the first marked step, or the latest steps for a story. `scrollIntoView` would scroll an embed's host. @override */
   updated() {
     const { follow, history } = this.state.selection;
     const content = this.renderRoot.querySelector(".content");
@@ -127,18 +127,16 @@ export class HistoryCard extends DetailsCard {
     if (lines.length === 0) {
       return html`<p>${follow.startsWith("I") ? `${follow} is not violated in this run.` : `No primary has prepared op ${follow} yet.`}</p>`;
     }
-    const firstWrong = lines.find(({ departure }) => departure !== null);
-    const earlier = firstWrong && violation !== null ? lines.indexOf(firstWrong) - CONTEXT_STEPS : 0;
+    const marked = lines.findIndex(({ departure }) => departure !== null);
+    const earlier = violation === null ? 0 : marked - CONTEXT_STEPS;
     const canFold = earlier > 1;
     const shown = canFold && this.#unfolded !== follow ? lines.slice(earlier) : lines;
-    const steps = shown.map((line) => this.#step(line, line === firstWrong));
-    const isUnexplained = violation !== null && !firstWrong;
-    const written = writtenLabel(this.state.run.frame);
-    const suspect = written || "No disabled rule or fault outside the model explains this violation.";
+    const steps = shown.map((line) => this.#step(line));
+    const written = violation !== null && marked < 0 ? writtenLabel(this.state.run.frame) : "";
     return html`${canFold ? this.#fold(earlier, follow) : nothing}
       ${momentList(this.app, steps, () => this.#showGroup(group))}
       ${omitted > 0 ? html`<p class="soft small">${omitted} more ${omitted === 1 ? "step is" : "steps are"} in Events.</p>` : nothing}
-      ${isUnexplained ? html`<p class="soft small">${suspect}</p>` : nothing}`;
+      ${written ? html`<p class="soft small">${written}</p>` : nothing}`;
   }
 
   /** @param {number} count @param {string} follow */
@@ -160,13 +158,13 @@ export class HistoryCard extends DetailsCard {
     if (group && group.name !== frame?.group) this.app.now.showGroup(group.name);
   }
 
-  /** @param {HistoryLine} line @param {boolean} isFirstWrong @returns {Line} */
-  #step(line, isFirstWrong) {
+  /** @param {HistoryLine} line @returns {Line} */
+  #step(line) {
     const { tick, step, text, departure, kind } = line;
     return {
       tick,
       step,
-      text: isFirstWrong ? html`<b>First wrong step:</b> ${text}` : text,
+      text,
       tone: line.is_violation ? "bad" : toneOf(kind),
       note: html`${departure ? departureNote(departure) : nothing}${this.#code(line)}`,
     };
@@ -203,7 +201,8 @@ export class HistoryCard extends DetailsCard {
 export const toneOf = (kind) => (FAULT_KINDS.includes(kind) ? "fault" : null);
 
 /** @param {Departure} departure */
-function departureNote({ rule, text }) {
-  const blame = rule ? manualLink(ruleUrl(rule), "Disabled rule") : "Outside the fault model";
-  return html`<p class="departure">${blame}: ${text}</p>`;
+function departureNote({ rule, text, evidence }) {
+  const label = rule ? manualLink(ruleUrl(rule), "Disabled rule") : "Outside the fault model";
+  return html`<p class="departure">${label}: ${text}</p>
+    ${evidence ? html`<p class="departure">${evidence}</p>` : nothing}`;
 }

@@ -1,16 +1,17 @@
-//! Finds the decision at which a disabled rule caused a violation.
+//! Chooses which of the decisions that a disabled rule changed (its *hits*) a history marks.
 //!
-//! A disabled rule can change thousands of decisions, nearly all of them harmlessly. So the run is
-//! replayed with every rule enabled from just before one of them. Bisection finds the decision
-//! that is the last chance to avoid the violation in this way.
+//! A rule can have thousands of hits, nearly all of them harmless. So the run is replayed with every rule enabled from
+//! the tick of one of them, and bisection finds the last hit at which that avoids the violation. Enabling the rules at
+//! any early hit avoids a stall, so no replay is made for one, and its marks claim no cause.
 
 use super::{Departure, HistoryLine, Replay, sentence};
-use crate::ids::{ReplicaId, Tick};
+use crate::collections::sort_by_key;
+use crate::diagnosis::membership::group_name;
+use crate::ids::{GroupId, ReplicaId, Tick};
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
-use crate::scenario::{Cursor, Run, Verb};
-use crate::trace::{Actor, Event, EventClass, EventKind, Recording, class_of, is_major};
-use crate::vsr::ReplicaSet;
+use crate::scenario::duration::duration_text;
+use crate::trace::{Event, EventClass, EventKind, Recording, class_of};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::mutation::Mutation;
 
@@ -28,17 +29,37 @@ struct Hit {
     is_about_op: bool,
     /// Whether the replica had just stored that op, so that the hit is part of its write.
     follows_op: bool,
-    /// The number of faults before the hit.
-    faults: u32,
 }
 
 impl Hit {
-    /// The last position before the hit.
-    fn before(&self) -> Cursor {
-        let Event { tick, step, .. } = self.event;
-        let step = step.saturating_sub(1);
-        let tick = Tick(tick.0.saturating_sub(u64::from(step == 0)));
-        Cursor { tick, step }
+    /// The marked line, and the decision that followed unless the op's history has it.
+    fn lines(&self, sim: &Simulation, group: GroupId, evidence: String) -> Vec<HistoryLine> {
+        let rule = self.mutation;
+        let by = match rule.is_of_clients() {
+            true => "A client".to_owned(),
+            false => format!("R{}", self.replica),
+        };
+        let instead = rule.behaviour_when_disabled();
+        let other_group = self.event.kind.group().filter(|&it| it != group);
+        let place = other_group.map(|it| format!(" in {}", group_name(sim.simulator(), it)));
+        let (name, place) = (rule.name(), place.unwrap_or_default());
+        let text = format!("{by} skipped rule {name}{place}. {instead}");
+        let mut lines = vec![HistoryLine {
+            departure: Some(Departure {
+                rule: Some(rule),
+                text: rule.rule().to_owned(),
+                evidence: Some(evidence),
+            }),
+            ..HistoryLine::new(&self.event, text)
+        }];
+        if let Some(outcome) = self
+            .outcome
+            .as_ref()
+            .filter(|_| !self.is_about_op && other_group.is_none())
+        {
+            lines.push(HistoryLine::new(outcome, sentence(sim, outcome)));
+        }
+        lines
     }
 }
 
@@ -46,28 +67,21 @@ impl Hit {
 #[derive(Default)]
 pub(super) struct DepartureSearch {
     hits: Vec<Hit>,
-    faults: u32,
     /// The step in which a replica last stored an op, if that was the violation's op.
     stored: Option<(Tick, u32, ReplicaId)>,
-    /// Enabling the rules before hit `low - 1` avoids the violation.
+    /// Enabling the rules in the tick of hit `low - 1` avoids the violation.
     low: usize,
-    /// Enabling the rules before this hit does not. It starts just past the last hit.
+    /// Doing so at this hit does not. It starts just past the last hit.
     high: usize,
     /// The answer to try first.
     likely: usize,
-    /// The hit before which the running trial enables the rules, and that trial.
+    /// The hit at which the running trial enables the rules, and that trial.
     trial: Option<(usize, Replay)>,
 }
 
 impl DepartureSearch {
     pub(super) fn observe(&mut self, event: &Event, is_about_op: bool) {
         let EventKind::Noted { replica, note, .. } = &event.kind else {
-            // The quiesce phase ends faults, but a stall that outlasts it began earlier.
-            let is_fault = match &event.kind {
-                EventKind::Acted(act) => act.by != Actor::Settle && act.action.verb != Verb::Settle,
-                other => matches!(other, EventKind::Crashed { .. }),
-            };
-            self.faults += u32::from(is_fault && is_major(&event.kind));
             return;
         };
         if let ProtocolEvent::Mutated { mutation } = *note {
@@ -78,7 +92,6 @@ impl DepartureSearch {
                 outcome: None,
                 is_about_op: false,
                 follows_op: self.stored.take() == Some((event.tick, event.step, *replica)),
-                faults: self.faults,
             });
             return;
         }
@@ -102,11 +115,19 @@ impl DepartureSearch {
         }
     }
 
-    /// Ends the collection of hits. Those of other groups count only if the violation's has none.
+    /// Ends the collection of hits. A stall keeps only those of the replicas that are stuck.
     pub(super) fn start(&mut self, violation: &Violation) {
-        let is_in_group = |hit: &Hit| hit.event.kind.group() == Some(violation.group);
-        if self.hits.iter().any(is_in_group) {
-            self.hits.retain(is_in_group);
+        if is_stall(violation) {
+            // Availability names the healthy quorum, but the whole group is stuck.
+            let is_of_all = violation.property == Invariant::Availability;
+            self.hits
+                .retain(|it| is_of_all || violation.replicas.contains(it.replica));
+            // A lost wakeup belongs to a shard, not to the group that its violation names.
+            if violation.property != Invariant::NoLostWakeup {
+                self.hits
+                    .retain(|it| it.event.kind.group() == Some(violation.group));
+            }
+            return;
         }
         // A later op's fsync would have covered this op too, but the rule was broken at its own write.
         let mut hits = self.hits.iter();
@@ -116,63 +137,49 @@ impl DepartureSearch {
                 .retain(|it| it.event.number <= number || it.mutation != mutation);
         }
         self.high = self.hits.len();
-        self.likely = if is_liveness(violation.property) {
-            self.first_of_last_streak().unwrap_or(0)
-        } else {
-            let about_op = self.hits.iter().rposition(|hit| hit.is_about_op);
-            about_op.unwrap_or(self.high.saturating_sub(1))
-        };
+        let about_op = self.hits.iter().rposition(|hit| hit.is_about_op);
+        self.likely = about_op.unwrap_or(self.high.saturating_sub(1));
     }
 
-    /// The first hit since the last fault that repeats the last hit under consideration.
-    fn first_of_last_streak(&self) -> Option<usize> {
-        let key = |hit: &Hit| (hit.mutation, hit.faults);
-        let last = self.hits[..self.high].last()?;
-        self.hits.iter().position(|hit| key(hit) == key(last))
-    }
-
-    /// Simulates a few ticks of a trial. Returns whether the search has finished. `recurs` says
-    /// whether a simulation has the violation, given whether it has ended.
-    pub(super) fn advance(
-        &mut self,
-        run: &Run,
-        violation: &Violation,
-        recurs: &dyn Fn(&mut Simulation, bool) -> bool,
-    ) -> bool {
+    /// Simulates a few ticks of a trial. Returns whether the search has finished.
+    pub(super) fn advance(&mut self, original: &Simulation, violation: &Violation) -> bool {
         if self.low >= self.high {
             return true;
         }
-        let is_stall = is_liveness(violation.property);
-        let guesses = [self.likely + usize::from(!is_stall), self.likely];
-        let mut guesses = guesses.into_iter();
+        let mut guesses = [self.likely + 1, self.likely].into_iter();
         let guess = guesses.find(|index| (self.low..self.high).contains(index));
         let next = guess.unwrap_or(self.low.midpoint(self.high));
-        let start = || (next, Replay::new(run, Recording::Nothing));
+        let start = || (next, Replay::new(original.run(), Recording::Nothing));
         let (index, replay) = self.trial.get_or_insert_with(start);
-        let from = self.hits[*index].before();
-        if replay.sim.now().0 == 0 && violation.property == Invariant::Linearizability {
+        // Between ticks, as an action would enable them, so that anybody can repeat the trial.
+        let before = Tick(self.hits[*index].event.tick.0.saturating_sub(1));
+        let needs_histories = violation.property == Invariant::Linearizability;
+        if replay.sim.now().0 == 0 && needs_histories {
             replay.sim.keep_histories();
         }
-        let last_whole = Tick(from.tick.0 - u64::from(from.step > 0));
-        if replay.sim.now() <= last_whole {
-            if !replay.advance(last_whole) {
-                return false;
-            }
-            replay.sim.advance_to(from);
+        if replay.sim.now() < before && !replay.advance(before) {
+            return false;
         }
         // Once per tick, since the script may disable a rule again.
         replay.sim.enable_all_rules();
         replay.sim.tick();
-        let is_over =
-            replay.sim.now().0 >= violation.tick.0 + DELAY_TICKS || replay.sim.has_failed();
-        if recurs(&mut replay.sim, is_over) {
+        let is_over = replay.sim.now().0 >= violation.tick.0 + DELAY_TICKS;
+        if is_over && needs_histories {
+            replay.sim.search_histories();
+        }
+        // In any group and for any op, since a trial that only moves the violation has not avoided it.
+        let is_alike = |it: &Violation| it.property == violation.property;
+        let recurs = replay
+            .sim
+            .record()
+            .oracles
+            .violations()
+            .iter()
+            .any(is_alike);
+        if recurs || replay.sim.has_failed() {
             self.high = *index;
         } else if is_over {
             self.low = *index + 1;
-            // Any hit of a stall's last streak leads back to the same first one.
-            if is_stall && *index == self.likely {
-                self.high = self.low;
-            }
         } else {
             return false;
         }
@@ -180,62 +187,51 @@ impl DepartureSearch {
         false
     }
 
-    /// Returns the marked line, and the decision that followed unless the op's history has it.
-    /// There are none if the violation also occurs with every rule enabled.
-    pub(super) fn lines(
-        &self,
-        sim: &Simulation,
-        violation: &Violation,
-        lost_unsynced: ReplicaSet,
-    ) -> Vec<HistoryLine> {
-        let Some(hit) = self.first_departure(violation, lost_unsynced) else {
+    /// The lines of the last chance to avoid the violation. There are none unless a replay avoided it.
+    pub(super) fn last_chance(&self, sim: &Simulation, violation: &Violation) -> Vec<HistoryLine> {
+        let Some(last) = self.hits[..self.low].last() else {
             return Vec::new();
         };
-        let rule = hit.mutation;
-        let by = match rule.is_of_clients() {
-            true => "A client".to_owned(),
-            false => format!("R{}", hit.replica),
-        };
-        let instead = rule.behaviour_when_disabled();
-        let text = format!("{by} skipped rule {}. {instead}", rule.name());
-        let mut lines = vec![HistoryLine {
-            departure: Some(Departure {
-                rule: Some(rule),
-                text: rule.rule().to_owned(),
-            }),
-            ..HistoryLine::new(&hit.event, text)
-        }];
-        if let Some(outcome) = hit.outcome.as_ref().filter(|_| !hit.is_about_op) {
-            lines.push(HistoryLine::new(outcome, sentence(sim, outcome)));
+        let mut same_tick = self
+            .hits
+            .iter()
+            .filter(|it| it.event.tick == last.event.tick);
+        let hit = same_tick.find(|it| it.is_about_op).unwrap_or(last);
+        let mut evidence = format!(
+            "Replayed with every rule enabled from this tick on, the run does not violate {}, even {} later.",
+            violation.property.id(),
+            duration_text(DELAY_TICKS),
+        );
+        if self.high < self.hits.len() {
+            evidence += " Enabled only from the next skip on, it does.";
         }
-        lines
+        hit.lines(sim, violation.group, evidence)
     }
 
-    /// The last chance may be a repetition, or may only have shifted the timing. This goes back
-    /// from it to the first hit of the same rule that matters.
-    fn first_departure(&self, violation: &Violation, lost_unsynced: ReplicaSet) -> Option<&Hit> {
-        let hits = &self.hits[..self.high];
-        let last = hits.last()?;
-        let same_rule = || hits.iter().filter(|hit| hit.mutation == last.mutation);
-        if is_liveness(violation.property) {
-            return hits.get(self.first_of_last_streak()?);
-        }
-        let about_op = || same_rule().filter(|hit| hit.is_about_op);
-        let Some(latest) = about_op().next_back() else {
-            return Some(last);
-        };
-        let lost = about_op().find(|hit| lost_unsynced.contains(hit.replica));
-        lost.or_else(|| about_op().find(|hit| hit.replica == latest.replica))
+    /// For a stall, the lines of each rule's last hit by a replica that is stuck.
+    pub(super) fn last_hits(&self, sim: &Simulation, violation: &Violation) -> Vec<HistoryLine> {
+        let last_of = |rule| self.hits.iter().rfind(|it| it.mutation == rule);
+        let mut hits = Vec::from_iter(Mutation::all().filter_map(last_of));
+        sort_by_key(&mut hits, |it| it.event.number);
+        let lines = hits.into_iter().flat_map(|last| {
+            let is_alike = |it: &&Hit| (it.mutation, it.replica) == (last.mutation, last.replica);
+            let evidence = match self.hits.iter().filter(is_alike).count() {
+                1 => "It did so only this once before the violation.".to_owned(),
+                times => {
+                    format!("It did so {times} times before the violation, and this was the last.")
+                }
+            };
+            last.lines(
+                sim,
+                violation.group,
+                evidence + " No replay tested whether that matters.",
+            )
+        });
+        lines.collect()
     }
 }
 
-pub(super) fn is_liveness(invariant: Invariant) -> bool {
-    matches!(
-        invariant,
-        Invariant::Convergence
-            | Invariant::RepairProgress
-            | Invariant::NoLostWakeup
-            | Invariant::Availability
-            | Invariant::StablePrimary
-    )
+/// Whether progress failed to come. A deposed primary is one event, which a replay can tie to a hit.
+pub(super) fn is_stall(violation: &Violation) -> bool {
+    violation.property.is_liveness() && violation.property != Invariant::StablePrimary
 }

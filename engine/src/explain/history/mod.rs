@@ -40,7 +40,7 @@ const READ_TICKS: u64 = 8;
 pub struct History {
     /// Absent if the invariant was not violated.
     pub group: Option<GroupId>,
-    /// Absent if the violation is not about one op. For a stall, the op that is stuck.
+    /// Absent if the violation is not about one op. For a stall, the lowest op that a running replica lacks or has not executed.
     pub op: Option<Op>,
     /// The violation, expected stall or permitted loss that the history explains, in plain language.
     pub violation: Option<String>,
@@ -52,7 +52,7 @@ pub struct History {
     pub messages: Vec<u64>,
 }
 
-/// One step of a history. If several replicas took the step, its position is that of the first.
+/// One step of a history. If several replicas took the step within a moment, its position is that of the first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
@@ -70,7 +70,7 @@ pub struct HistoryLine {
     pub is_violation: bool,
 }
 
-/// Why a step is to blame for a violation.
+/// How a step departs from the protocol or its fault model.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
@@ -79,6 +79,8 @@ pub struct Departure {
     pub rule: Option<Mutation>,
     /// What the rule demands, or what the fault was.
     pub text: String,
+    /// For a disabled rule, what replays showed of this step, or that there were none.
+    pub evidence: Option<String>,
 }
 
 impl HistoryLine {

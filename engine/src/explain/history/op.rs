@@ -23,6 +23,9 @@ pub(super) const LINES_MAX: usize = 14;
 const FIRST_LINES: usize = 2;
 const LAST_LINES: usize = 2;
 
+/// A line has one time, so replicas share it only for a routine step that they take within this many ticks.
+const SHARED_LINE_TICKS: u64 = 15;
+
 /// How a step shares its line, and how long it survives when a history is shortened.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Weight {
@@ -44,6 +47,25 @@ struct Step {
     entry: Option<usize>,
     suffix: String,
     weight: Weight,
+}
+
+impl Step {
+    /// Whether the time of this step's line is also true of a later step with the same words.
+    fn has_time_of(&self, later: &Self, event: &Event) -> bool {
+        let delay = later.line.tick.0.saturating_sub(self.line.tick.0);
+        let is_boot = matches!(
+            event.kind,
+            EventKind::Noted {
+                note: ProtocolEvent::Booted { .. },
+                ..
+            }
+        );
+        if is_boot || class_of(&event.kind) == EventClass::Fault {
+            return delay == 0;
+        }
+        let is_repeat = later.replicas.without(self.replicas).is_empty();
+        is_repeat || delay <= SHARED_LINE_TICKS
+    }
 }
 
 #[derive(Default)]
@@ -83,8 +105,6 @@ pub(super) struct OpHistory {
     messages: Vec<u64>,
     /// The Prepares and Replies in flight, by packet number.
     in_flight: Vec<(u64, Rc<Frame>)>,
-    /// The replicas that went down before they had fsynced the op.
-    pub(super) lost_unsynced: ReplicaSet,
     has_blocked_merge: bool,
     /// The number of the latest event about the op.
     latest: Option<u64>,
@@ -102,7 +122,6 @@ impl OpHistory {
             steps: Vec::new(),
             messages: Vec::new(),
             in_flight: Vec::new(),
-            lost_unsynced: ReplicaSet::NONE,
             has_blocked_merge: false,
             latest: None,
         }
@@ -475,7 +494,6 @@ impl OpHistory {
         };
         // What a later incarnation finds on disk is reported when it boots.
         if !std::mem::replace(&mut holder.is_synced, true) {
-            self.lost_unsynced.insert(by);
             let torn = match event.kind {
                 EventKind::Crashed {
                     writes_torn: torn @ 1..,
@@ -519,13 +537,16 @@ impl OpHistory {
         (verb, entry, suffix): (&str, Option<usize>, &str),
         weight: Weight,
     ) {
-        self.add_step(Step {
-            line: HistoryLine::new(event, verb.to_owned()),
-            replicas: ReplicaSet::one(by),
-            entry,
-            suffix: entry.map_or("", |_| suffix).to_owned(),
-            weight,
-        });
+        self.add_step(
+            event,
+            Step {
+                line: HistoryLine::new(event, verb.to_owned()),
+                replicas: ReplicaSet::one(by),
+                entry,
+                suffix: entry.map_or("", |_| suffix).to_owned(),
+                weight,
+            },
+        );
     }
 
     /// Adds an event in the words of the event log.
@@ -534,22 +555,26 @@ impl OpHistory {
     }
 
     fn push(&mut self, event: &Event, text: String, weight: Weight) {
-        self.add_step(Step {
-            line: HistoryLine::new(event, text),
-            replicas: ReplicaSet::NONE,
-            entry: None,
-            suffix: String::new(),
-            weight,
-        });
+        self.add_step(
+            event,
+            Step {
+                line: HistoryLine::new(event, text),
+                replicas: ReplicaSet::NONE,
+                entry: None,
+                suffix: String::new(),
+                weight,
+            },
+        );
     }
 
-    fn add_step(&mut self, mut new: Step) {
+    fn add_step(&mut self, event: &Event, mut new: Step) {
         self.latest = new.line.events.first().copied();
         for step in self.steps.iter_mut().rev() {
             if step.line.text == new.line.text
                 && step.entry == new.entry
                 && step.suffix == new.suffix
-                // The same words can describe a harmless crash and the one that is to blame.
+                && step.has_time_of(&new, event)
+                // The same words can describe a harmless crash and one that destroyed a copy.
                 && (step.weight == Weight::Loss) == (new.weight == Weight::Loss)
             {
                 step.replicas = step.replicas.union(new.replicas);

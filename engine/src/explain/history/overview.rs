@@ -1,7 +1,6 @@
 //! The history of a violation that is not about one op: faults, view changes, and the main
 //! decisions of the replicas involved.
 
-use super::departure::is_liveness;
 use super::{History, HistoryLine, sentence};
 use crate::ids::View;
 use crate::oracle::{Invariant, Violation};
@@ -12,7 +11,7 @@ use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 
 const LINES_MAX: usize = 9;
 
-/// Lines kept from just before the first departure, however long ago it was.
+/// Lines kept from just before the departure, however long ago it was.
 const LINES_BEFORE_DEPARTURE: usize = 3;
 
 /// What a line means for a stall.
@@ -77,7 +76,7 @@ impl Overview {
             EventKind::Replied { .. } => return violation.property == Invariant::Linearizability,
             EventKind::Violated(_) => return false,
             // These are too small for the timeline, but enough to stall a group.
-            EventKind::Acted(act) if is_liveness(violation.property) => {
+            EventKind::Acted(act) if violation.property.is_liveness() => {
                 use Verb::{Delay, DelayExactly, Drop, Filter, Set};
                 let is_small = matches!(
                     act.action.verb,

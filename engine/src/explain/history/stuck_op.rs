@@ -1,4 +1,4 @@
-//! Finds the op that a stalled group is waiting for, and says where its copies are.
+//! Chooses the op that the history of a stall follows, and says where its copies are. It need not be the cause.
 
 use crate::diagnosis::membership;
 use crate::ids::{GroupId, Op, ReplicaId};
@@ -11,7 +11,7 @@ fn inspect_running(sim: &Simulation, group: GroupId, inspect: &mut dyn FnMut(Rep
     membership::inspect_running(sim.simulator(), group, sim.members_in(group), inspect);
 }
 
-/// Returns the op that holds a group up. In order of preference, that is the lowest op that no
+/// Returns the op to follow. In order of preference, that is the lowest op that no
 /// running replica has, that is a gap in some WAL, or that some replica has not executed.
 pub(super) fn find(sim: &Simulation, group: GroupId) -> Option<Op> {
     let (mut gaps, mut unexecuted) = (Vec::new(), Vec::new());

@@ -1,4 +1,4 @@
-//! Histories say what happened, and blame the step that mattered.
+//! Histories say what happened, and what replays showed of a skipped rule.
 
 use std::cell::Cell;
 
@@ -48,7 +48,9 @@ fn blamed_rule(run: &Run, history: &History) -> Mutation {
     assert!(history.lines.last().unwrap().is_violation, "{all}");
     let mut marked = history.lines.iter().filter(|line| line.departure.is_some());
     let line = marked.next().unwrap_or_else(|| panic!("no mark in\n{all}"));
-    assert!(marked.next().is_none(), "{all}");
+    // Only a stall has a mark for each rule.
+    let is_replayed = mark(history).is_some_and(|it| it.1.starts_with("Replayed"));
+    assert!(!is_replayed || marked.next().is_none(), "{all}");
     let mut sim = simulation_from_run(run.clone());
     sim.advance_ticks(line.tick.0.try_into().unwrap());
     let event = sim.events_since(line.events[0]).next().unwrap();
@@ -187,6 +189,7 @@ fn a_history_grows_with_the_run_and_outlasts_the_event_log() {
 
 #[test]
 fn ci_every_mutation_test_blames_its_rule() {
+    let mut unmarked = Vec::new();
     for mutant in MUTANTS {
         let mut sim = simulation_from_run(mutant.story_run(mutant.mutations()));
         // The rest fail only in the quiesce phase.
@@ -194,9 +197,15 @@ fn ci_every_mutation_test_blames_its_rule() {
             continue;
         }
         let history = explain(sim.run(), sim.violations()[0].property);
+        if mark(&history).is_none() {
+            unmarked.push(mutant.mutation);
+            continue;
+        }
         let rule = blamed_rule(sim.run(), &history);
         assert!(mutant.mutations().contains(rule), "{mutant:?}");
     }
+    // Its stuck replica skips no rule. The peer that should repair it does.
+    assert_eq!(unmarked, [Mutation::NoCorruptSlotRewrite]);
 }
 
 #[test]
@@ -254,14 +263,13 @@ fn the_mark_is_on_the_hit_that_mattered() {
             Invariant::StablePrimary,
             &["R1 voted to leave view 0", "heal", ">> R2 skipped rule M20"],
         ),
-        // A stall begins with the first of many hits.
+        // A stall shows the last of many hits.
         (
             "v=1&story=a49&mutations=M38",
             Invariant::RepairProgress,
             &[
                 "R2 crashed",
                 ">> R2 skipped rule M38",
-                "requested repair",
                 "requested repair",
                 "missing on R2",
             ],
@@ -358,7 +366,7 @@ fn a_stall_shows_its_stuck_op_instead_of_the_last_timeouts() {
     sim.advance_ticks(10_000);
     sim.quiesce();
     let history = explain(&decode(&sim.link()).unwrap(), Invariant::Convergence);
-    assert_in_order(&history, &["prepared", ">> R2 skipped rule M67", "is now"]);
+    assert_in_order(&history, &["prepared", "skipped rule M67", "is now"]);
     assert!(!text(&history).contains("timed out"), "{}", text(&history));
 }
 
@@ -464,4 +472,126 @@ fn a_step_of_several_replicas_is_in_the_plural() {
     let link = "v=1&load=0&do=0.warm.1_a0.hang.1_a0.hang.2_a0.write.c0_a40.kill.1_a0.kill.2";
     let history = follow(link, 3, 300);
     assert_in_order(&history, &["R1 and R2 were killed"]);
+}
+
+#[test]
+fn each_crash_is_told_at_its_own_tick() {
+    let url = "v=1&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes&act=114.lie.0_480.lie.1_554.lie.2\
+        _565.send.c0.hello_707.crash.0_1202.crash.1_1204.crash.2_1859.heal&at=2470";
+    let history = explain(&decode(url).unwrap(), Invariant::Durability);
+    let crashes = history
+        .lines
+        .iter()
+        .filter(|it| it.text.contains("lost power"));
+    assert_eq!(
+        Vec::from_iter(crashes.map(|it| (it.tick.0, it.text.as_str()))),
+        [
+            (707, "R0 lost power"),
+            (1_202, "R1 lost power"),
+            (1_204, "R2 lost power")
+        ]
+    );
+    assert_eq!(history.lines.last().unwrap().tick, Tick(1_204));
+}
+
+#[test]
+fn a_step_that_another_replica_takes_much_later_has_its_own_line() {
+    let url = "v=1&load=0&do=0.warm.1_a60.filter.0to2.Commit_a0.write.c0_a300.heal";
+    let history = follow(url, 3, 600);
+    assert_in_order(&history, &["R1 executed op 3", "\nR2 executed op 3"]);
+    assert!(history.lines.last().unwrap().tick > Tick(360));
+}
+
+/// The marked line, and what it says beyond the rule.
+fn mark(history: &History) -> Option<(&HistoryLine, String)> {
+    let line = history.lines.iter().find(|it| it.departure.is_some())?;
+    let departure = serde_json::to_value(&line.departure).unwrap();
+    let evidence = departure["evidence"].as_str().unwrap_or_default();
+    Some((line, evidence.to_owned()))
+}
+
+#[test]
+fn a_stall_marks_a_rule_that_the_stuck_replica_skipped() {
+    for seed in 1..=4 {
+        let url = format!(
+            "v=1&seed={seed}&clients=4&load=0.05&mutations=M38&act=1000.kill.2_1300.restart.2"
+        );
+        let history = explain(&decode(&url).unwrap(), Invariant::RepairProgress);
+        if seed != 4 && history.lines.is_empty() {
+            continue;
+        }
+        let (line, evidence) = mark(&history).unwrap();
+        assert!(
+            line.text.starts_with("R2 skipped rule M38"),
+            "{}",
+            text(&history)
+        );
+        assert!(line.tick > Tick(1_300), "{}", text(&history));
+        assert!(!evidence.contains("Replayed"), "{evidence}");
+    }
+}
+
+/// Whether a run violates an invariant by `until`, if a script enables its rules at the start of tick `from`.
+fn violates(run: &Run, invariant: Invariant, from: Tick, until: Tick) -> bool {
+    let mut run = run.clone();
+    for rule in Mutation::all()
+        .filter(|&it| run.mutations.contains(it))
+        .collect::<Vec<_>>()
+    {
+        let action = crate::scenario::Action::of(crate::scenario::Verb::Mutate(rule, false));
+        run.add_act(crate::scenario::TimedAction { tick: from, action });
+    }
+    let mut sim = simulation_from_run(run);
+    sim.advance_ticks(until.0.try_into().unwrap());
+    sim.violations().iter().any(|it| it.property == invariant)
+}
+
+#[test]
+fn enabling_the_rules_at_the_mark_avoids_the_violation_and_at_the_next_skip_does_not() {
+    for (url, invariant) in [
+        (
+            "seed=141&faults=swarm-4&mutations=M16&at=769",
+            Invariant::Durability,
+        ),
+        (
+            "seed=611&faults=swarm-4&mutations=M62-M68&at=594",
+            Invariant::ExactlyOnce,
+        ),
+        (
+            "mutations=M01&clients=4&load=1&act=200.cut.0-12&at=900",
+            Invariant::Durability,
+        ),
+    ] {
+        let run = decode(&format!("v=1&{url}")).unwrap();
+        let history = explain(&run, invariant);
+        let (line, evidence) = mark(&history).unwrap();
+        let until = Tick(history.lines.last().unwrap().tick.0 + 1_000);
+        assert!(
+            !violates(&run, invariant, line.tick, until),
+            "{url}: {line:?}"
+        );
+        assert!(
+            evidence.starts_with("Replayed with every rule enabled from this tick"),
+            "{evidence}"
+        );
+        let mut sim = simulation_from_run(run.clone());
+        sim.advance_to(run.at.unwrap());
+        let next = sim.events().find(|event| {
+            matches!(
+                event.kind,
+                EventKind::Noted {
+                    note: ProtocolEvent::Mutated { .. },
+                    ..
+                }
+            ) && event.tick > line.tick
+        });
+        assert!(
+            violates(&run, invariant, next.unwrap().tick, until),
+            "{url}"
+        );
+        assert!(
+            evidence.ends_with("from the next skip on, it does."),
+            "{evidence}"
+        );
+    }
 }

@@ -1,7 +1,7 @@
 //! Explains a violation, an expected stall or a permitted loss in three stages: one replay finds it, a second collects
-//! the history of its op, and further ones find the first departure from the protocol.
+//! the history of its op, and further ones find the last chance to avoid it.
 
-use super::departure::{DepartureSearch, is_liveness};
+use super::departure::{self, DepartureSearch};
 use super::divergence::Divergence;
 use super::op::{LINES_MAX, OpHistory};
 use super::overview::Overview;
@@ -34,8 +34,6 @@ struct Explanation {
     words: String,
     /// Whether this is an expected stall or a permitted loss, which stand in for a violation of convergence or durability.
     is_expected: bool,
-    /// Whether only the checks at the end of a run find the violation.
-    needs_final_checks: bool,
     broken_assumptions: Vec<(Tick, BrokenAssumption)>,
     op: Option<OpHistory>,
     overview: Overview,
@@ -78,22 +76,7 @@ impl ViolationReplay {
             }
             return None;
         }
-        let (violation, needs_final_checks) = (&found.violation, found.needs_final_checks);
-        let op = found
-            .op
-            .as_ref()
-            .and(violation.op)
-            .filter(|_| !is_liveness(violation.property));
-        let recurs = |sim: &mut Simulation, is_over: bool| {
-            if is_over && needs_final_checks {
-                sim.search_histories();
-            }
-            sim.record().oracles.violations().iter().any(|other| {
-                (other.property, other.group) == (violation.property, violation.group)
-                    && (op.is_none() || other.op == op)
-            })
-        };
-        let is_done = found.search.advance(&self.run, violation, &recurs);
+        let is_done = found.search.advance(&self.replay.sim, &found.violation);
         is_done.then(|| found.history(&self.replay.sim))
     }
 
@@ -101,10 +84,10 @@ impl ViolationReplay {
     fn locate(&mut self, until: Tick) -> Option<History> {
         let is_over = self.replay.advance(until);
         let sim = &mut self.replay.sim;
-        self.found = Explanation::find(sim, self.invariant, false);
+        self.found = Explanation::find(sim, self.invariant);
         if is_over && self.found.is_none() {
             sim.search_histories();
-            self.found = Explanation::find(sim, self.invariant, true);
+            self.found = Explanation::find(sim, self.invariant);
         }
         if self.found.is_none() && is_over && self.invariant == Invariant::Convergence {
             self.found = Explanation::of_expected_stall(sim);
@@ -122,15 +105,12 @@ impl ViolationReplay {
 }
 
 impl Explanation {
-    fn find(sim: &Simulation, invariant: Invariant, needs_final_checks: bool) -> Option<Self> {
+    fn find(sim: &Simulation, invariant: Invariant) -> Option<Self> {
         let record = sim.record();
         let violations = record.oracles.violations();
         let index = violations.iter().position(|it| it.property == invariant)?;
         let words = record.oracles.summaries()[index].to_string();
-        Some(Self {
-            needs_final_checks,
-            ..Self::new(sim, violations[index].clone(), words)
-        })
+        Some(Self::new(sim, violations[index].clone(), words))
     }
 
     fn of_expected_stall(sim: &Simulation) -> Option<Self> {
@@ -182,13 +162,12 @@ impl Explanation {
             // A stale read names the last op that its replica had executed, which is not at fault.
             Invariant::Linearizability => None,
             Invariant::Durability if !violation.text.is_empty() => lowest_dropped(sim, &violation),
-            _ if is_liveness(invariant) => stuck_op::find(sim, group),
+            _ if invariant.is_liveness() => stuck_op::find(sim, group),
             _ => violation.op.filter(|&op| op > Op(0)),
         };
         Self {
             words,
             is_expected: false,
-            needs_final_checks: false,
             broken_assumptions: sim.record().oracles.broken_assumptions().to_vec(),
             op: op.map(|op| OpHistory::new(sim.run(), group, op, true)),
             overview: Overview::default(),
@@ -219,7 +198,7 @@ impl Explanation {
         self.overview.observe(sim, event, &self.violation);
         if !self.is_expected {
             self.search
-                .observe(event, is_about_op && !is_liveness(self.violation.property));
+                .observe(event, is_about_op && !self.violation.property.is_liveness());
         }
         let is_ours = event.kind.group() == Some(self.violation.group);
         let class = class_of(&event.kind);
@@ -231,7 +210,7 @@ impl Explanation {
     }
 
     fn check_assumptions(&mut self, sim: &Simulation, event: &Event, is_about_op: bool) {
-        let has_stuck_op = self.op.is_some() && is_liveness(self.violation.property);
+        let has_stuck_op = self.op.is_some() && self.violation.property.is_liveness();
         let is_this_event = |fault: BrokenAssumption| match (fault, &event.kind) {
             (BrokenAssumption::Damage(action), EventKind::Acted(act)) => {
                 // Damage to one op does not explain why another is stuck.
@@ -255,23 +234,28 @@ impl Explanation {
                 }
                 other => format!("{other}."),
             };
-            line.departure = Some(Departure { rule: None, text });
+            line.departure = Some(Departure {
+                rule: None,
+                text,
+                evidence: None,
+            });
             self.fault = Some((line, is_about_op));
         }
     }
 
     fn history(&self, sim: &Simulation) -> History {
         let violation = &self.violation;
-        let lost = self.op.as_ref().map(|op| op.lost_unsynced);
-        let mut added = self
-            .search
-            .lines(sim, violation, lost.unwrap_or(ReplicaSet::NONE));
-        // A fault is not to blame if enabling a rule avoids the violation in spite of it.
-        if added.is_empty() {
+        let is_replayed = !departure::is_stall(violation);
+        let mut added = match is_replayed {
+            true => self.search.last_chance(sim, violation),
+            false => self.search.last_hits(sim, violation),
+        };
+        // A fault is left unmarked only if a replay avoided the violation in spite of it.
+        if !is_replayed || added.is_empty() {
             added.extend(self.fault.iter().map(|(line, _)| line.clone()));
         }
+        let is_stall = violation.property.is_liveness();
         let departure = added.iter().flat_map(|line| &line.events).min().copied();
-        let is_stall = is_liveness(violation.property);
         let mut history = if is_stall {
             self.stall_history(sim)
         } else {
