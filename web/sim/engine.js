@@ -344,11 +344,10 @@ export class Sim {
 
   /**
    * Starts to measure an outage without some of its faults. Only for a copy.
-   * @param {number} from the outage's first tick
    * @param {NonNullable<import("../pure/types.js").OutageCard["trial"]>} trial
    * @returns {() => number | undefined} runs on; undefined until there is a result
    */
-  beginTrial(from, { removal, until, ticks, clients, group, salt }) {
+  beginTrial({ removal, from, until, ticks, clients, group, salt }) {
     this.#call(() => this.#asFork.handle.begin_trial(from, until, ticks, Uint8Array.from(clients)));
     this.#call(() => this.#handle.configure_trial(group, removal.start, salt));
     return () => this.#call(() => this.#handle.advance_trial());

@@ -1,15 +1,18 @@
 //! Proves the cause of an outage by replay. A fault is named only if, without it, at most half of the outage is left.
+//! Only the client that waited longest is measured, since the others may have waited for other reasons.
 //! Any change moves a recurring outage, so that must also hold when the timing is reseeded, while the outage stays with the fault.
 //!
 //! The search keeps no state. It takes the results of the trials so far, and returns what they prove and the next trial to run. So
 //! the page can run trials from its memory checkpoints, and the CLI from tick 0.
 //!
 //! Candidates are tried in this order: random packet loss, clogs and holds, by setting their rates to zero; each fault
-//! of the outage's time; all of those together, shrunk to a minimal set; then earlier faults. Reseeding changes packet
+//! of the outage's time; all of those together, shrunk to a minimal set; then earlier faults. A lasting fault may bring
+//! an outage only now and then, so the last trials count every outage since it began. Reseeding changes packet
 //! delays, disk latencies, task order and backoff, while the load and the random faults keep their draws.
 
 use serde::Serialize;
 
+use super::account::place;
 use super::facts::{Fact, facts, facts_text};
 use super::footprint::past_label;
 use super::outage::{SharedOutage, shared_outages, tenths};
@@ -17,7 +20,7 @@ use super::quorum::QuorumLosses;
 use super::removal::{PACKET_LOSS, RATES, Removal, Suspect, joint_label, whole_script};
 use super::trial::Trial;
 use crate::collections::sort_by_key;
-use crate::ids::{CLIENTS_MAX, ClientId, GroupId, Process, Tick};
+use crate::ids::{GroupId, Tick};
 use crate::run::Simulation;
 use crate::scenario::Verb;
 use crate::scenario::fault::Impact;
@@ -93,6 +96,7 @@ pub(super) fn search(
     let mut search = Search {
         sim,
         outage,
+        measured_from: from,
         threshold,
         script,
         results,
@@ -136,11 +140,13 @@ type Tried<T> = Result<T, Box<Trial>>;
 struct Search<'a> {
     sim: &'a Simulation,
     outage: SharedOutage,
+    /// The tick from which trials count outages.
+    measured_from: Tick,
     threshold: u64,
     script: &'a [Tick],
     results: &'a [u32],
     /// The arguments of the replays that `results` belong to.
-    asked: Vec<(Vec<Suspect<'a>>, Tick, u32)>,
+    asked: Vec<(Vec<Suspect<'a>>, [Tick; 2], u32)>,
     causes: Vec<Cause>,
 }
 
@@ -158,7 +164,7 @@ impl<'a> Search<'a> {
                 self.try_together(vec![suspect])?;
             }
         }
-        let mut all = [rates, current].concat();
+        let mut all = [rates, current.clone()].concat();
         if self.causes.is_empty() {
             self.try_together(all.clone())?;
         }
@@ -170,6 +176,10 @@ impl<'a> Search<'a> {
         if self.causes.is_empty() && !earlier.is_empty() {
             all.extend(earlier);
             self.try_together(all)?;
+        }
+        if self.causes.is_empty() && start_of(&current) < self.before() {
+            self.measured_from = start_of(&current);
+            self.try_together(current)?;
         }
         Ok(())
     }
@@ -235,27 +245,29 @@ impl<'a> Search<'a> {
         let Some(mut left) = self.replay(&suspects, start_of(&suspects), 0)? else {
             return Ok(());
         };
-        for index in (0..suspects.len()).rev() {
-            let fewer = all_but(&suspects, index);
-            if !fewer.is_empty()
-                && let Some(ticks) = self.replay(&fewer, start_of(&fewer), 0)?
-            {
-                (suspects, left) = (fewer, ticks);
-            }
+        while let Some(fewer) = self.drop_one(&suspects)? {
+            (suspects, left) = fewer;
         }
         if !self.survives_reseeding(&suspects)? {
             return Ok(());
         }
-        let place = self.outage.place(self.sim);
+        let worst = self.outage.worst;
+        let (client, place) = (worst.client, place(self.sim, worst.group));
         let it = if suspects.len() == 1 {
             "it"
         } else {
             "all of these"
         };
-        let result = match (left, self.outage.who(self.sim)) {
-            (0, None) => format!("this run has no outage here{place}"),
-            (0, Some(who)) => format!("there is no outage here for {who}{place}"),
-            _ => format!("the outage lasts only {}", tenths(left.into())),
+        let when = match self.measured_from < self.outage.from {
+            true => "since that began",
+            false => "here",
+        };
+        let result = match left {
+            0 => format!("C{client} has no outage {when}{place}"),
+            _ => format!(
+                "C{client}’s outage {when}{place} lasts only {}",
+                tenths(left.into())
+            ),
         };
         let mut removal = Removal::of(self.sim, self.script, &suspects, start_of(&suspects));
         removal.label = joint_label(&suspects, &|it| self.name(it, &suspects));
@@ -265,6 +277,19 @@ impl<'a> Search<'a> {
             left_ticks: left,
         });
         Ok(())
+    }
+
+    /// The suspects but one, the last if possible, if leaving out those still helps, and the ticks of outage that are then left.
+    fn drop_one(&mut self, suspects: &[Suspect<'a>]) -> Tried<Option<(Vec<Suspect<'a>>, u32)>> {
+        for index in (0..suspects.len()).rev() {
+            let fewer = all_but(suspects, index);
+            if !fewer.is_empty()
+                && let Some(left) = self.replay(&fewer, start_of(&fewer), 0)?
+            {
+                return Ok(Some((fewer, left)));
+            }
+        }
+        Ok(None)
     }
 
     /// Names a fault of a cause, with its tick if the card has another by that name.
@@ -278,7 +303,7 @@ impl<'a> Search<'a> {
         });
         let steps = self.sim.record().courses.of(&self.outage.worst).steps;
         let stepped_down = steps.iter().find_map(|&(tick, step)| match step {
-            Step::Entered(at, _, EnterCause::StepDown) if tick >= incident.from => {
+            Step::Entered(at, _, EnterCause::StepDown, _) if tick >= incident.from => {
                 let mut verbs = incident.origins.iter().map(|it| it.action.verb);
                 verbs
                     .any(|it| it == Verb::StepDown(at))
@@ -331,15 +356,9 @@ impl<'a> Search<'a> {
 
     /// The ticks of outage that a replay has left, if it is much shorter. A positive `salt` reseeds it after tick `start`.
     fn replay(&mut self, without: &[Suspect<'a>], start: Tick, salt: u32) -> Tried<Option<u32>> {
-        let SharedOutage {
-            from,
-            until,
-            clients,
-            worst,
-            ..
-        } = self.outage;
+        let (from, SharedOutage { until, worst, .. }) = (self.measured_from, self.outage);
         let ticks = u32::try_from(worst.ticks).unwrap_or(u32::MAX);
-        let key = (without.to_vec(), start, salt);
+        let key = (without.to_vec(), [from, start], salt);
         let known = self.asked.iter().position(|it| *it == key);
         let index = known.unwrap_or_else(|| {
             self.asked.push(key);
@@ -348,14 +367,13 @@ impl<'a> Search<'a> {
         if let Some(&left) = self.results.get(index) {
             return Ok((left < ticks).then_some(left));
         }
-        let ids = (0..CLIENTS_MAX).filter(|&it| clients.contains(Process::Client(ClientId(it))));
         Err(Box::new(Trial {
             removal: Removal::of(self.sim, self.script, without, start),
             from,
             until,
             ticks,
-            clients: ids.collect(),
-            group: self.outage.is_in_one_group.then_some(worst.group),
+            clients: vec![worst.client.0],
+            group: Some(worst.group),
             salt,
         }))
     }

@@ -1,12 +1,13 @@
 //! The facts and proved causes of outages in staged runs.
 
 use super::cause::{OutageCard, outage_card};
-use super::outage::{explain_outage, shared_outages};
+use super::outage::{explain_outage, shared_outages, tenths};
 use super::proof::{prove, prove_worst, prove_worst_within};
 use super::removal::without_fault;
 use crate::diagnosis::{GroupPhase, diagnose};
 use crate::ids::Tick;
 use crate::run::VerdictKind;
+use crate::scenario::GroupName;
 use crate::testing::{simulate, simulation_from_url};
 
 const FREE_PLAY: &str = "clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
@@ -70,7 +71,7 @@ fn an_earlier_fault_that_changes_nothing_is_no_cause_and_does_not_open_the_facts
         );
         assert!(
             card.text()
-                .ends_with("Replayed without it, this run has no outage here.")
+                .ends_with("Replayed without it, C0 has no outage here.")
         );
         let steps = [
             "R0 (primary) crashed",
@@ -389,12 +390,22 @@ fn the_facts_tell_what_the_client_went_through_and_why_a_replica_voted() {
 #[test]
 fn groups_are_measured_and_named_apart() {
     let url = "load=0.2&partitions=2&act=200.crash.0";
-    let failover = cards(url, 2_000).remove(0).title;
     let both = cards(&format!("{url}_200.crash.2"), 4_000).remove(0);
-    let length = both.causes[1].proof.split("only ").nth(1).unwrap();
+    let failover = simulate(&format!("v=1&{url}"), 2_000);
+    let [first, second] = [0, 1].map(|index| {
+        let group = failover
+            .simulator()
+            .group_by_name(GroupName::Partition(index));
+        let wait = failover
+            .outages()
+            .into_iter()
+            .find(|it| Some(it.group) == group);
+        format!("in g{index} lasts only {}.", tenths(wait.unwrap().ticks))
+    });
+    let proof = &both.causes[1].proof;
     assert!(
-        format!("{failover}.").ends_with(length),
-        "{failover}, {length}"
+        proof.ends_with(&first) || proof.ends_with(&second),
+        "{proof}, {first}, {second}"
     );
     let filtered = cards("load=0.2&partitions=2&act=300.filter.0to12.all.g1", 700);
     assert_eq!(causes(&filtered[0]), ["R0 → R1, R2 drops everything in g1"]);
@@ -634,7 +645,7 @@ fn the_facts_have_the_vote_that_a_view_change_waited_for() {
         &card,
         &[
             "R1 voted",
-            "R0 voted for a view change: no reply to 5 probes",
+            "R0 voted for a view change, after R1: no reply to 5 probes",
             "began the change to view 1",
         ],
     );
@@ -657,4 +668,87 @@ fn a_redirect_explains_the_attempts_and_a_cause_is_what_happened() {
         ],
     );
     assert_eq!(causes(&card), ["R0 stepped down", "R1 crashed"]);
+}
+
+#[test]
+fn another_clients_fault_is_no_part_of_a_cause() {
+    for (acts, cause, client) in [
+        (
+            "200.cut.c1-0_600.cut.c0-012_700.send.c0.hi",
+            "C0 cut from R0, R1, R2",
+            "C0",
+        ),
+        (
+            "200.cut.c1-012_600.cut.c0-012_700.send.c0.hi",
+            "C1 cut from R0, R1, R2",
+            "C1",
+        ),
+    ] {
+        let card = cards(&format!("{FREE_PLAY}&act={acts}"), 3_000).remove(0);
+        assert_eq!(causes(&card), [cause], "{}", card.text());
+        assert_in_order(&card, &[&format!("{client} sent a request")]);
+        let proof = format!("Replayed without it, {client} has no outage here.");
+        assert_eq!(card.causes[0].proof, proof);
+    }
+}
+
+#[test]
+fn a_lasting_fault_is_the_cause_of_an_outage_that_it_brings_only_now_and_then() {
+    let url = "seed=5018&clients=2&load=0.1&act=1.slow.0.100";
+    for bystander in ["", "_2.skew.1.500"] {
+        let card = cards(&format!("{url}{bystander}"), 7_301).pop().unwrap();
+        assert_eq!(causes(&card), ["R0 slow disk"], "{}", card.text());
+    }
+}
+
+/// The replicas that the one fact before the first view change names as voters.
+fn voters(card: &OutageCard) -> Vec<&str> {
+    let mut earlier = card
+        .facts
+        .iter()
+        .take_while(|it| !it.text.contains("began"));
+    let facts = Vec::from_iter(earlier.by_ref().filter(|it| it.text.contains("voted")));
+    let (names, _reason) = facts.last().unwrap().text.split_once(':').unwrap();
+    let words = names.split([' ', ',']);
+    let mut voters = Vec::from_iter(words.filter(|it| it.starts_with('R')));
+    voters.sort_unstable();
+    voters
+}
+
+#[test]
+fn one_fact_names_the_quorum_that_voted_for_a_view_change() {
+    for (replicas, quorum) in [(3, 2), (4, 3), (5, 3), (9, 7)] {
+        let card = facts_of(&format!("replicas={replicas}&act=200.crash.0"), 900);
+        assert_eq!(voters(&card).len(), quorum, "{}", card.text());
+        assert_eq!(ticks_of(&card, "voted").len(), 1, "{}", card.text());
+    }
+    for (faults, expected) in [
+        // R4 votes long before the others, and its vote arrives.
+        ("100.cut.0-4_900.crash.0_900.pause.3", ["R1", "R2", "R4"]),
+        // Its vote never arrives.
+        ("100.cut.0123-4_900.crash.0", ["R1", "R2", "R3"]),
+        // Its vote arrived, but has expired.
+        ("100.cut.0-4_800.crash.4_900.crash.0", ["R1", "R2", "R3"]),
+    ] {
+        let card = facts_of(&format!("replicas=5&load=1&act={faults}"), 1_600);
+        assert_eq!(voters(&card), expected, "{}", card.text());
+    }
+}
+
+#[test]
+fn a_replica_has_the_role_that_it_had_when_its_fault_began() {
+    let card = facts_of("replicas=4&act=200.hang.2_200.hang.3_300.cut.c0-0", 4_500);
+    assert_in_order(&card, &["R2 disk hung", "began the change to view 2"]);
+    let card = facts_of(
+        "replicas=5&load=1&act=100.crash.0_100.crash.1_100.hang.2",
+        2_500,
+    );
+    assert_in_order(
+        &card,
+        &[
+            "R0 (primary) crashed",
+            "R1 (next primary) crashed",
+            "R2 disk hung",
+        ],
+    );
 }

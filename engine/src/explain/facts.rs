@@ -14,7 +14,9 @@ use crate::sim::faults::spans::Span;
 use crate::trace::course::{Course, Step};
 use crate::trace::labels::capitalised;
 use crate::trace::outage::Wait;
+use crate::trace::votes::{Vote, Voters};
 use crate::trace::{MomentKind, drop_reason, leave_cause, loss_reason};
+use crate::vsr::ReplicaSet;
 use crate::vsr::events::reason::{AbdicationCause, EnterCause, RequestDropped};
 
 /// Of a longer list of facts, this many of the first and of the last are kept.
@@ -39,7 +41,8 @@ pub(super) fn facts_text(facts: &[Fact]) -> String {
 }
 
 /// The course of a wait, with every fault that began or ended in the `ticks` of its outage, the last included. An
-/// earlier fault is told if it is `proved`, or was in the way of the primary, the next one, the quorum or the client.
+/// earlier fault is told if it is `proved`, or was on a primary of the wait, on a member while there was no quorum, or on
+/// a link that the client used.
 pub(super) fn facts(
     sim: &Simulation,
     wait: &Wait,
@@ -57,14 +60,19 @@ pub(super) fn facts(
     let mut facts = Vec::new();
     let mut add = |tick, kind, text| facts.push(Fact { tick, kind, text });
     for incident in incidents.into_iter().filter(|it| it.from <= ticks.end) {
-        let with_role = on_primaries.iter().find(|it| it.0 == incident);
+        let on_primary = on_primaries.iter().find(|it| it.0 == incident);
         let is_told = incident.from >= ticks.start
-            || with_role.is_some()
+            || on_primary.is_some()
             || proved.contains(&incident.id)
             || losses.involve(incident)
             || hinders_client(incident, wait, &course, primary);
         if is_told {
-            let text = with_role.map_or_else(|| past_label(incident), |it| it.1.clone());
+            let mut text = past_label(incident);
+            if let Some(&(_, replica)) = on_primary
+                && let Some(role) = role_before(sim, &course, replica, incident.from)
+            {
+                text = with_role(text, replica, role);
+            }
             add(incident.from, Some(MomentKind::Fault), capitalised(text));
         }
         let first = if is_told { incident.from } else { ticks.start };
@@ -87,6 +95,17 @@ pub(super) fn facts(
         }
     }
     for &(tick, step) in course.steps.iter().filter(|it| it.0 <= wait.until()) {
+        match step {
+            Step::Voted(vote) if is_told_with_voters(vote, &course) => continue,
+            Step::Entered(.., Some(voters)) => {
+                add(
+                    voters.last.tick,
+                    Some(MomentKind::Timeout),
+                    voters_text(voters, count),
+                );
+            }
+            _ => {}
+        }
         add(tick, Some(step.kind()), step_text(step, wait, count));
     }
     if wait.is_answered {
@@ -145,37 +164,88 @@ fn hinders_client(incident: &Incident, wait: &Wait, course: &Course, primary: Re
             .any(is_on_link)
 }
 
-/// The first fault that took out each primary or next primary during its turn, with its label.
+/// The first fault that took out the primary of each view during its turn.
 fn faults_on_primaries<'a>(
     sim: &'a Simulation,
     course: &Course,
     primary: ReplicaId,
     ticks: Range<Tick>,
-) -> Vec<(&'a Incident, String)> {
+) -> Vec<(&'a Incident, ReplicaId)> {
     let count = sim.run().cluster.replicas;
-    let mut turns = vec![(primary, "primary", ticks.start)];
+    let mut turns = vec![(primary, ticks.start)];
     for &(tick, step) in &course.steps {
-        if let Step::Entered(_, view, _) = step {
-            turns.push((view.primary(count), "next primary", tick));
+        if let Step::Entered(_, view, ..) = step {
+            turns.push((view.primary(count), tick));
         }
     }
     let incidents = || sim.simulator().fault_log().incidents.iter();
     let mut faults = Vec::new();
-    for (index, &(replica, role, from)) in turns.iter().enumerate() {
-        let until = turns.get(index + 1).map_or(ticks.end, |it| it.2);
+    for (index, &(replica, from)) in turns.iter().enumerate() {
+        let until = turns.get(index + 1).map_or(ticks.end, |it| it.1);
         let taken_out = incidents().filter(|it| {
             it.overlaps(from.min(until), until) && Footprint::of(it, count).takes_out(replica)
         });
-        if let Some(it) = taken_out.min_by_key(|it| it.id) {
-            let has_started = course.steps.iter().any(|&(tick, step)| {
-                matches!(step, Step::Started(at, _) if at == replica)
-                    && (from..it.from).contains(&tick)
-            });
-            let role = if has_started { "primary" } else { role };
-            faults.push((it, with_role(past_label(it), replica, role)));
-        }
+        faults.extend(taken_out.min_by_key(|it| it.id).map(|it| (it, replica)));
     }
     faults
+}
+
+/// A replica's role at the start of a tick. `None` for a backup, or if the course lacks the view of that time.
+fn role_before(
+    sim: &Simulation,
+    course: &Course,
+    replica: ReplicaId,
+    tick: Tick,
+) -> Option<&'static str> {
+    if course.view.is_some() && tick <= course.view_since {
+        return None;
+    }
+    let (earlier, later) = course
+        .steps
+        .split_at(course.steps.partition_point(|it| it.0 < tick));
+    let views = earlier
+        .iter()
+        .filter_map(|it| Some((it.1.view()?, matches!(it.1, Step::Started(..)))));
+    let first = course.view.unwrap_or(sim.run().first_view());
+    let (view, has_started) = views.fold((first, true), Ord::max);
+    let mut later = later.iter().filter(|it| matches!(it.1, Step::Entered(..)));
+    if later
+        .next()
+        .is_some_and(|it| it.1.view() > Some(view.next()))
+    {
+        return None;
+    }
+    let count = sim.run().cluster.replicas;
+    let next = if has_started { view.next() } else { view };
+    if has_started && view.primary(count) == replica {
+        return Some("primary");
+    }
+    (next.primary(count) == replica).then_some("next primary")
+}
+
+/// Whether the fact about a view change's voters already has this vote's time and reason.
+fn is_told_with_voters(vote: Vote, course: &Course) -> bool {
+    let mut steps = course.steps.iter();
+    steps.any(|it| matches!(it.1, Step::Entered(.., Some(voters)) if vote.is_like(voters.last)))
+}
+
+fn voters_text(
+    Voters {
+        all,
+        last,
+        are_alike,
+    }: Voters,
+    count: u8,
+) -> String {
+    let reason = leave_cause(last.view, last.cause, count);
+    if are_alike {
+        return format!("{all} voted for a view change: {reason}");
+    }
+    let others = all.without(ReplicaSet::one(last.by));
+    format!(
+        "R{} voted for a view change, after {others}: {reason}",
+        last.by
+    )
 }
 
 /// When a fault ended on some or all of its replicas or links, within these ticks and the last.
@@ -271,14 +341,21 @@ fn step_text(step: Step, wait: &Wait, count: u8) -> String {
             format!("R{at} abdicated, with a full WAL")
         }
         Step::Abdicated(at, _) => format!("R{at} abdicated"),
-        Step::Voted(at, view, cause) => format!(
-            "R{at} voted for a view change: {}",
-            leave_cause(view, cause, count)
+        Step::Voted(vote) => format!(
+            "R{} voted for a view change: {}",
+            vote.by,
+            leave_cause(vote.view, vote.cause, count)
         ),
-        Step::Entered(at, view, EnterCause::StepDown) => {
+        Step::Entered(at, view, EnterCause::StepDown, _) => {
             format!("R{at} stepped down in favour of R{}", view.primary(count))
         }
-        Step::Entered(at, view, _) => format!("R{at} began the change to view {view}"),
+        Step::Entered(at, view, EnterCause::Forfeit, _) => {
+            format!("R{at} forfeited its turn as primary, and began the change to view {view}")
+        }
+        Step::Entered(at, view, EnterCause::Pulled { by, .. }, _) => {
+            format!("R{at} followed R{by} into the change to view {view}")
+        }
+        Step::Entered(at, view, ..) => format!("R{at} began the change to view {view}"),
         Step::Undecidable(at, op) => format!("R{at} could neither keep nor truncate op {op}"),
         Step::Started(at, view) => format!("R{at} became primary of view {view}"),
         Step::HandedOver(at) => format!("R{at} prepared the handover to new members"),

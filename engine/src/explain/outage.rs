@@ -88,7 +88,7 @@ impl SharedOutage {
     }
 
     /// Such as ` in g1`, or empty.
-    pub(super) fn place(&self, sim: &Simulation) -> String {
+    fn place(&self, sim: &Simulation) -> String {
         let place = self.is_in_one_group.then(|| place(sim, self.worst.group));
         place.unwrap_or_default()
     }

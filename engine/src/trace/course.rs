@@ -5,11 +5,12 @@ use std::mem::discriminant;
 use super::event::{Event, EventKind, PacketOutcome};
 use super::moment::MomentKind;
 use super::outage::Wait;
+use super::votes::{Vote, Voters, Votes};
+use crate::collections::VecMap;
 use crate::ids::{ClientId, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::{
-    AbdicationCause, EnterCause, LeaveCause, MergeOutcome, ProtocolEvent, RequestDropped,
-    SnapshotEvent,
+    AbdicationCause, EnterCause, MergeOutcome, ProtocolEvent, RequestDropped, SnapshotEvent,
 };
 use crate::vsr::message::{Message, MessageKind};
 
@@ -35,8 +36,8 @@ pub(crate) enum Step {
     /// The primary had no room for the client's request.
     Deferred(ReplicaId, RequestDropped),
     Abdicated(ReplicaId, AbdicationCause),
-    Voted(ReplicaId, View, LeaveCause),
-    Entered(ReplicaId, View, EnterCause),
+    Voted(Vote),
+    Entered(ReplicaId, View, EnterCause, Option<Voters>),
     Undecidable(ReplicaId, Op),
     Started(ReplicaId, View),
     HandedOver(ReplicaId),
@@ -73,13 +74,9 @@ impl Step {
         }
     }
 
-    fn is_vote_for(self, next: View) -> bool {
-        matches!(self, Self::Voted(_, view, _) if view.next() == next)
-    }
-
-    fn view(self) -> Option<View> {
+    pub(crate) fn view(self) -> Option<View> {
         match self {
-            Self::Entered(_, view, _) | Self::Started(_, view) => Some(view),
+            Self::Entered(_, view, ..) | Self::Started(_, view) => Some(view),
             _ => None,
         }
     }
@@ -90,15 +87,15 @@ impl Step {
 pub(crate) struct Course {
     /// The last view that had started when the wait began, unless that is the first.
     pub(crate) view: Option<View>,
-    /// The first step of each kind, view or failed attempt, and the last vote before each view change. From before the
-    /// wait, only a view change that was still in progress.
+    /// When that view started.
+    pub(crate) view_since: Tick,
+    /// The first step of each kind, view or failed attempt. From before the wait, only a view change that was still in
+    /// progress.
     pub(crate) steps: Vec<(Tick, Step)>,
     /// The number of ticks in which the client sent a request, and the last of them.
     pub(crate) sends: (u32, Tick),
     /// The replicas to which it resent the request in that last tick.
     pub(crate) retried_at: ReplicaSet,
-    /// The latest vote, which is told if a view change follows.
-    vote: Option<(Tick, Step)>,
     /// The sender and packet number of the latest redirects.
     redirects: Vec<(ReplicaId, u64)>,
     /// When a redirect last arrived, and from where.
@@ -131,9 +128,6 @@ impl Course {
     }
 
     fn add(&mut self, tick: Tick, step: Step) {
-        if let Step::Voted(..) = step {
-            self.vote = Some((tick, step));
-        }
         let is_alike = |it: &&(Tick, Step)| discriminant(&it.1) == discriminant(&step);
         let alike = || self.steps.iter().filter(is_alike);
         let is_old = step.view().is_some() && step.view() <= self.view;
@@ -150,25 +144,10 @@ impl Course {
         }
         if alike().count() == VIEWS_MAX
             && let Some(last) = self.steps.iter().rposition(|it| is_alike(&it))
-            && let (_, Step::Entered(_, view, _)) = self.steps.remove(last)
         {
-            self.steps.retain(|it| !it.1.is_vote_for(view));
-        }
-        if let Step::Entered(_, view, _) = step {
-            self.add_deciding_vote(view);
+            self.steps.remove(last);
         }
         self.steps.push((tick, step));
-    }
-
-    /// A view change waits for the last of its votes, which can come long after the first.
-    fn add_deciding_vote(&mut self, view: View) {
-        let Some(vote) = self.vote.take().filter(|it| it.1.is_vote_for(view)) else {
-            return;
-        };
-        if !self.steps.contains(&vote) {
-            let place = self.steps.partition_point(|it| it.0 <= vote.0);
-            self.steps.insert(place, vote);
-        }
     }
 }
 
@@ -177,6 +156,7 @@ pub(crate) struct Courses {
     current: Vec<((ClientId, GroupId), Course)>,
     /// For each group that has changed views, what a new wait begins with.
     openings: Vec<(GroupId, Course)>,
+    votes: VecMap<GroupId, Votes>,
     /// Of the outages that have ended, by the start of the wait.
     ended: Vec<((ClientId, GroupId, Tick), Course)>,
 }
@@ -198,7 +178,7 @@ impl Courses {
         let kept = is_outage.then(|| course.clone());
         course.steps.clear();
         course.redirects.clear();
-        (course.sends, course.vote) = Default::default();
+        course.sends = Default::default();
         let key = (wait.client, wait.group, wait.from);
         self.ended.extend(kept.map(|it| (key, it)));
     }
@@ -206,6 +186,7 @@ impl Courses {
     pub(crate) fn drop_group(&mut self, group: GroupId) {
         self.current.retain(|it| it.0.1 != group);
         self.openings.retain(|it| it.0 != group);
+        self.votes.remove(&group);
     }
 
     fn current_mut(&mut self, client: ClientId, group: GroupId) -> &mut Course {
@@ -225,10 +206,10 @@ impl Courses {
     fn open(&mut self, client: ClientId, group: GroupId) -> &mut Course {
         let is_new = self.waiting_mut(client, group).is_none();
         let opening = self.openings.iter().find(|it| is_new && it.0 == group);
-        let opening = opening.map(|it| (it.1.view, it.1.steps.clone()));
+        let opening = opening.map(|it| (it.1.view, it.1.view_since, it.1.steps.clone()));
         let course = self.current_mut(client, group);
         if let Some(opening) = opening {
-            (course.view, course.steps) = opening;
+            (course.view, course.view_since, course.steps) = opening;
         }
         course
     }
@@ -242,17 +223,33 @@ impl Courses {
         });
         let opening = &mut self.openings[index].1;
         if let Step::Started(_, view) = step {
-            opening.view = opening.view.max(Some(view));
+            if opening.view < Some(view) {
+                (opening.view, opening.view_since) = (Some(view), tick);
+            }
             opening.steps.retain(|it| it.1.view() > Some(view));
         } else {
             opening.add(tick, step);
         }
     }
 
-    /// Returns early if the packet's client is not waiting.
+    /// Returns early if the packet is no vote, and its client is not waiting.
     fn on_packet(&mut self, event: &Event) -> Option<()> {
         use Process::{Client, Replica};
         match event.kind {
+            EventKind::Ended {
+                from: Replica(from),
+                to: Replica(to),
+                kind: MessageKind::StartViewChange,
+                group,
+                fate,
+                ..
+            } => {
+                let votes = self.votes.get_mut(&group)?;
+                votes.renew(from, from, event.tick);
+                if fate == PacketOutcome::Delivered {
+                    votes.renew(from, to, event.tick);
+                }
+            }
             EventKind::Sent {
                 ref frame, packet, ..
             } => {
@@ -296,6 +293,32 @@ impl Courses {
         Some(())
     }
 
+    /// Returns the voters, if the event is a view change that votes began.
+    #[inline]
+    fn count_votes(
+        &mut self,
+        group: GroupId,
+        at: ReplicaId,
+        tick: Tick,
+        note: &ProtocolEvent,
+    ) -> Option<Voters> {
+        use ProtocolEvent::{LeaveCounted, LeaveVoted, ViewEntered, VoteWithdrawn};
+        match *note {
+            ViewEntered {
+                from,
+                cause: EnterCause::Votes { have, .. },
+                ..
+            } => {
+                return self.votes.get(&group)?.voters(at, from, have);
+            }
+            LeaveVoted { .. } | LeaveCounted { .. } | VoteWithdrawn { .. } => {
+                self.votes.entry(group).or_default().observe(at, tick, note);
+            }
+            _ => {}
+        }
+        None
+    }
+
     #[inline]
     pub(crate) fn observe(&mut self, event: &Event) {
         let tick = event.tick;
@@ -318,7 +341,8 @@ impl Courses {
                 group,
                 ref note,
             } => {
-                let Some((step, only)) = step_of(replica, note) else {
+                let voters = self.count_votes(group, replica, tick, note);
+                let Some((step, only)) = step_of(replica, tick, note, voters) else {
                     return;
                 };
                 if step.view().is_some() {
@@ -337,7 +361,12 @@ impl Courses {
 
 /// The step that a protocol event is, and the client if it concerns only one.
 #[inline]
-fn step_of(at: ReplicaId, note: &ProtocolEvent) -> Option<(Step, Option<ClientId>)> {
+fn step_of(
+    at: ReplicaId,
+    tick: Tick,
+    note: &ProtocolEvent,
+    voters: Option<Voters>,
+) -> Option<(Step, Option<ClientId>)> {
     use ProtocolEvent as Note;
     use RequestDropped::{JournalFull, NotPrimary, PipelineFull};
     let step = match *note {
@@ -353,8 +382,13 @@ fn step_of(at: ReplicaId, note: &ProtocolEvent) -> Option<(Step, Option<ClientId
             ..
         } => return Some((Step::Misdirected(at, reason), Some(client))),
         Note::PrimaryStalled { cause, .. } => Step::Abdicated(at, cause),
-        Note::LeaveVoted { view, cause } => Step::Voted(at, view, cause),
-        Note::ViewEntered { view, cause, .. } => Step::Entered(at, view, cause),
+        Note::LeaveVoted { view, cause } => Step::Voted(Vote {
+            by: at,
+            tick,
+            view,
+            cause,
+        }),
+        Note::ViewEntered { view, cause, .. } => Step::Entered(at, view, cause, voters),
         Note::Merged {
             outcome: MergeOutcome::Undecidable { op },
             ..

@@ -15,6 +15,7 @@ pub mod schedule;
 mod series;
 mod text;
 pub(crate) mod timeouts;
+pub(crate) mod votes;
 
 pub(crate) use class::is_routine;
 pub use class::{EventClass, class_of, is_major};

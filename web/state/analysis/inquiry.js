@@ -84,7 +84,7 @@ async function proveOutage(copies, run, from, isWanted, report) {
     copy = await copies.at(removal.start - 1, isWanted, copy);
     if (!copy) return;
     copy.plan(actsAfter(actsIn(removal), copy.tick()));
-    const advance = copy.beginTrial(from, outage.trial);
+    const advance = copy.beginTrial(outage.trial);
     const result = await inSlices(() => {
       const left = advance();
       return left !== undefined && { left };

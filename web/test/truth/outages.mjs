@@ -1,12 +1,14 @@
 /**
  * Checks outage cards against the trace: each fact must be an event of its tick or agree with that tick's diagnosis, no fault of the outage
  * may be missing, and each cause must hold in a replay that this file builds and measures by itself, also when reseeded.
+ * Each part of a joint cause must hold up the named client, and each view change must name a quorum of voters.
  * For the full size on the last build: `node web/test/truth/outages.mjs 300 100`
  */
 
 import { pathToFileURL } from "node:url";
 import { randomOf } from "./generate.mjs";
 import { open } from "./runs.mjs";
+import { wrongRoles, wrongVoters } from "./view-changes.mjs";
 
 /** The share of outages that must have a cause. */
 export const PROVED_MIN = 0.9;
@@ -30,7 +32,10 @@ const FACTS = [
   [/^R(\d)’s reply did not reach C(\d): (.*)/, /^R$1 could not deliver Reply.* to C$2: $3$/],
   [/^R(\d) dropped C(\d)’s request: (.*)/, /^R$1 dropped .*C$2.*: $3$/],
   [/^R(\d) redirected C(\d) to R(\d),/, /^C$2 (resent|requested).* R$3\b/],
-  [/^R(\d) voted for a view change: (.*)/, /^R$1 voted to leave .*: $2$/],
+  [/^R(\d) voted for a view change(?:, after [^:]*)?: (.*)/, /^R$1 voted to leave .*: $2$/],
+  [/^R\d[R\d, ]* and R\d voted for a view change: (.*)/, /^R\d voted to leave .*: $1$/],
+  [/^R(\d) forfeited its turn as primary, .* view (\d+)$/, /^R$1 .*view change.* view $2\b.*forfeited/],
+  [/^R(\d) followed R(\d) into the change to view (\d+)$/, /^R$1 .*view change.* view $3\b.*R$2 sent/],
   [/^R(\d) began the change to view (\d+)$/, /^R$1 .*view change.* view $2\b/],
   [/^R(\d) stepped down in favour of R\d$/, /^R$1 .*view change/],
   [/^R(\d) became primary of view (\d+)$/, /^R$1 started view $2\b/],
@@ -80,6 +85,10 @@ export function visitorScript(seed) {
     (id) => [pick([`hang.${id}`, `fill.${id}`, `slow.${id}.20`])],
     (id) => [`step-down.${id}`],
   ];
+  const clients = pick([1, 1, 2, 3]);
+  // Clients that wait at the same time, for different reasons.
+  const cutClient = (id) => [`cut.c${below(clients)}-${pick([id, 0, ids.join("")])}`, "heal"];
+  faults.push(...Array(2 * (clients - 1)).fill(cutClient));
   const [acts, undos] = [[], []];
   let tick = 50 + below(200);
   for (let count = 2 + below(5); count > 0; count -= 1) {
@@ -89,7 +98,6 @@ export function visitorScript(seed) {
     tick += 1 + below(pick([50, 400, 900]));
   }
   const workload = pick([CALM, CALM, "load=1", "load=0.1"]);
-  const clients = pick([1, 1, 2, 3]);
   const link = `v=1&seed=${seed}&replicas=${replicas}&clients=${clients}&${workload}`;
   if (clients === 1 || random() < 0.5) return { link, acts, ticks: tick + 1200 };
   // The own client has been idle through all of it.
@@ -113,9 +121,9 @@ async function cardOf(run, copy, link, from) {
   for (const results = []; ; ) {
     const card = run.outage_card(from, Uint32Array.from(results));
     if (!card.trial) return card;
-    const { removal, until, ticks, clients, group, salt } = card.trial;
+    const { removal, from: start, until, ticks, clients, group, salt } = card.trial;
     const trial = copy(withActs(link, removal.acts.split("_").filter(Boolean)));
-    trial.begin_trial(from, until, ticks, Uint8Array.from(clients));
+    trial.begin_trial(start, until, ticks, Uint8Array.from(clients));
     trial.configure_trial(group, removal.start, salt);
     let left;
     while (left === undefined) left = trial.advance_trial();
@@ -181,6 +189,9 @@ export class OutageTally {
   facts = 0;
   quorumFacts = 0;
   causes = 0;
+  jointParts = 0;
+  viewChanges = 0;
+  roles = 0;
   failures = [];
   /** The outages without a cause. */
   unproved = [];
@@ -220,6 +231,12 @@ export class OutageTally {
       for (const fact of contradicted(quorumFacts, replay)) fail(`the diagnosis of tick ${fact.tick} contradicts: ${fact.text}`);
       replay.free();
       for (const fault of missingFaults(card.facts, spans, { from, until: until ?? ticks })) fail(`no fact tells ${fault}`);
+      const ofGroup = rows.filter(({ group }) => group === card.group);
+      const votes = wrongVoters(card.facts, ofGroup);
+      const roles = wrongRoles(card.facts, ofGroup, run.frame().replicas.length);
+      this.viewChanges += votes.checked;
+      this.roles += roles.checked;
+      for (const text of [...votes.wrong, ...roles.wrong]) fail(text);
       const stale = card.facts.find(({ tick, text }) => tick < card.since && text.includes("became primary"));
       if (stale) fail(`a view change was over at tick ${stale.tick}, before the wait`);
       if (new Set(card.causes.map(({ removal }) => removal.label)).size < card.causes.length) fail("two causes have the same name");
@@ -228,24 +245,32 @@ export class OutageTally {
       const [end, client] = [until ?? ticks, Number(/^C(\d) sent/m.exec(card.facts.map(({ text }) => text).join("\n"))?.[1] ?? clients[0])];
       // The own client sends one request, and is idle before it and after its reply.
       const isOwn = client === 0 && link.includes("own-client=yes");
-      const longestGap = (some) => (isOwn ? gaps(some, client, card.since, end)[0] : Math.max(...gaps(some, client, from, end)));
+      const longestGap = (some, since = from) => (isOwn ? gaps(some, client, card.since, end)[0] : Math.max(...gaps(some, client, since, end)));
       const before = longestGap(rows);
       if (before <= threshold) fail(`the trace has no such outage: C${client} waited ${before} ticks`);
-      const gapWith = (actions) => {
+      const gapSince = (since, actions) => {
         const sorted = actions.toSorted((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10));
         const replay = start(withActs(calm, sorted));
-        const gap = longestGap(play(replay, end, "marks"));
+        const gap = longestGap(play(replay, end, "marks"), since);
         replay.free();
         return gap;
       };
       for (const { removal, proof } of card.causes) {
         const named = faults.filter(({ id }) => removal.faults.includes(id));
-        const isNamed = (act) => named.some(({ from: tick, word }) => act.startsWith(`${tick}.`) && act.includes(".clog.") === (word === "clogged"));
-        const without = script.filter((act) => !isNamed(act) && !hadNoEffect(act));
+        const gapWith = (actions) => gapSince(proof.includes("since that began") ? removal.start : from, actions);
+        const isOf = (act, { from: tick, word }) => act.startsWith(`${tick}.`) && act.includes(".clog.") === (word === "clogged");
+        const leaveOut = (some) => script.filter((act) => !some.some((fault) => isOf(act, fault)) && !hadNoEffect(act));
+        const without = leaveOut(named);
         const after = gapWith(without);
         this.causes += 1;
         const most = (/no outage/.test(proof) ? Math.min(threshold, before / 2) : before / 2) + IDLE_TICKS;
         if (named.length === 0 || after >= before || after > most) fail(`without “${removal.label}”, ${before} ticks become ${after}: ${proof}`);
+        if (!proof.includes(`, C${client}`)) fail(`the facts are of C${client}, but the proof is not: ${proof}`);
+        for (const part of named.length > 1 ? named : []) {
+          const alone = gapWith(leaveOut(named.filter((other) => other !== part)));
+          this.jointParts += 1;
+          if (alone <= Math.max(after, Math.min(threshold, before / 2))) fail(`“${part.label}” of “${removal.label}” costs C${client} only ${alone} ticks`);
+        }
         const helps = (salt) => {
           const reseed = `${removal.start + 1}.luck.${salt}`;
           return gapWith([...script, reseed]) - gapWith([...without, reseed]) > before / 4;
@@ -282,7 +307,7 @@ if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
     for (const text of tally.failures) console.log(`FALSE: ${text}`);
     for (const text of tally.unproved) console.log(`No cause: ${text}`);
     console.log(
-      `${count} ${name}: ${tally.facts} facts (${tally.quorumFacts} on the quorum), ${tally.causes} causes, ${tally.failures.length} false; ${tally.proved} of ${tally.outages} outages have a cause`,
+      `${count} ${name}: ${tally.facts} facts (${tally.quorumFacts} on the quorum), ${tally.viewChanges} quorums of voters, ${tally.roles} roles, ${tally.causes} causes (${tally.jointParts} parts of joint ones), ${tally.failures.length} false; ${tally.proved} of ${tally.outages} outages have a cause`,
     );
     if (tally.failures.length > 0 || tally.proved < PROVED_MIN * tally.outages) process.exitCode = 1;
   }

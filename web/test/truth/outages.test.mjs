@@ -34,6 +34,17 @@ test("a fault whose beginning or end is not told fails the check", () => {
   assert.deepEqual([facts, facts.slice(1), facts.slice(0, 2)].map(missing), [0, 1, 1]);
 });
 
+test("a joint cause is about the named client, a view change names its voters, and a role is that of its time", async () => {
+  const link = "v=1&clients=2&load=0.1&retry=50&ordered=yes";
+  const tally = new OutageTally();
+  await tally.check(`${link}&own-client=yes`, ["200.cut.c1-0", "600.cut.c0-012", "700.send.c0.hi"], 3000);
+  await tally.check(`${link}&replicas=5`, ["200.crash.0", "202.crash.1", "203.hang.2"], 1900);
+  await tally.check(link, ["200.cut.0-12", "201.crash.0"], 1000);
+  await tally.check("v=1&seed=5018&clients=2&load=0.1", ["1.slow.0.100"], 7301);
+  assert.deepEqual([...tally.failures, ...tally.unproved], []);
+  assert.ok(tally.jointParts > 0 && tally.viewChanges > 1 && tally.roles > 1, JSON.stringify(tally));
+});
+
 test("a fact with another tick, replica or view, or of an unknown kind, fails the check", () => {
   const rows = [{ tick: 5, replica: 1, act: null, text: "started view 1" }];
   const facts = [
