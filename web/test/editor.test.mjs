@@ -250,3 +250,13 @@ test("completions depend on the place in the line", () => {
     assert.deepEqual(completionsFor(before, "card", vocabulary)?.options.map(({ label }) => label) ?? [], expected, before);
   }
 });
+
+test("captions that gave an unchecked reason in stored drafts are still recognised", () => {
+  for (const sentence of [
+    "R0 needs no quorum to commit, because rule M01 is disabled.",
+    "R1 needs no quorum to commit, because of the written commit rule.",
+    "Clients are evicting each other: C3 lost its session, because the table holds only 2.",
+  ]) {
+    assert.ok(isGeneratedWording(sentence), sentence);
+  }
+});

@@ -142,7 +142,7 @@ blockers! {
     AckWithheld: Normal MissingAcks "{who} {is} withholding the ack of op {op}.";
     // A client.
     CutOff: Normal ClientCutOff "Requests or replies between {client} and the primary, {primary}, are blocked.";
-    Evicted: Normal Evictions "Clients are evicting each other: {client} lost its session, because the table holds only {need}.";
+    Evicted: Normal Evictions "Clients are evicting each other: {client} keeps losing its session, in a table of {need}.";
     ReplyInFlight: Normal NoReply "A reply from {primary} to {client} is in flight.";
     Dropped: Normal NoReply "The primary, {primary}, received {client}’s request and dropped it.";
     RequestInFlight: Normal NoReply "A request from {client} to {primary} is in flight.";

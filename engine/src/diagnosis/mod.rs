@@ -28,7 +28,6 @@ use crate::sim::faults::healing::undo_all;
 use crate::sim::faults::spans::Span;
 use crate::vsr::ReplicaSet;
 use crate::vsr::io::Status;
-use crate::vsr::mutation::Mutation;
 use crate::vsr::written::RuleName;
 pub(crate) use blocker::{Blocker, Kind};
 pub use blocker::{GroupPhase, WaitCause, replica_blocker};
@@ -44,12 +43,7 @@ const READY: &str = "{primary} started view {view} and has a quorum.";
 const STARTED: &str = "{primary} started view {view}. ";
 const FIRST_COMMIT: &str = "First commit in view {view}: {primary} committed op {op}";
 const RESUMED: &str = "; requests resumed after ";
-const ALONE: [&str; 2] = [
-    "{primary} needs no quorum to commit, because rule M84 is disabled.",
-    "{primary} needs no quorum to commit, because rule M01 is disabled.",
-];
-const ALONE_BY_WRITTEN_RULE: &str =
-    "{primary} needs no quorum to commit, because of the written commit rule.";
+const ALONE: &str = "{primary} needs no quorum to commit.";
 
 /// A wait of more than two seconds without a commit is always a stall.
 pub(crate) const STALL_TICKS: u64 = 200;
@@ -196,12 +190,7 @@ pub(crate) fn diagnose_with(
             let resumed = time.map(|it| RESUMED.to_owned() + &it.replace(' ', "\u{a0}"));
             it.at(op).fill(FIRST_COMMIT) + &resumed.unwrap_or_default() + "."
         }
-        _ if quorum.len() < members.configured && disabled.written.has(RuleName::Commit) => {
-            it.fill(ALONE_BY_WRITTEN_RULE)
-        }
-        _ if quorum.len() < members.configured => {
-            it.fill(ALONE[usize::from(disabled.contains(Mutation::CommitWithoutQuorum))])
-        }
+        _ if quorum.len() < members.configured => it.fill(ALONE),
         _ if is_first_awaited => it.fill(READY),
         _ => it.fill(if named.is_empty() { SERVING } else { DEGRADED }),
     };
@@ -281,7 +270,7 @@ pub(crate) fn diagnose_with(
     }
 }
 
-/// Why a client's request has no reply yet, and the faults that may be in the way.
+/// What a client's request is waiting for, and the active faults on its links or among the members.
 pub(crate) fn client_wait(simulator: &Simulator, client: &Connection) -> (String, Vec<Span>) {
     let (members, own) = (
         Members::new(simulator, client.group()),
@@ -389,7 +378,7 @@ pub(crate) fn example_sentences() -> Vec<String> {
         READY,
         STARTED,
         FIRST_COMMIT,
-        ALONE[0],
+        ALONE,
         &resumed,
     ]) {
         for (have, has_spares) in [(0, false), (0, true), (1, false), (1, true)] {

@@ -1,4 +1,4 @@
-//! What one replica is waiting for, from whom, and which faults are in the way.
+//! What one replica is waiting for, from whom, and the active faults on the replicas and links involved.
 
 use super::blocker::Blocker;
 use super::faults::report;

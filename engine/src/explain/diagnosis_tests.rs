@@ -320,3 +320,46 @@ fn a_correct_replica_has_a_reason_for_each_withheld_ack() {
     assert!(reasons.contains(&AckDelay::Fsync), "{reasons:?}");
     assert!(reasons.contains(&AckDelay::Checkpoint), "{reasons:?}");
 }
+
+#[test]
+fn clients_are_said_to_evict_each_other_only_after_evictions_in_the_trace() {
+    use crate::diagnosis::Kind;
+    use crate::trace::EventKind;
+    use crate::vsr::events::protocol::ProtocolEvent;
+
+    let mut checked = 0;
+    for seed in 1..=24 {
+        let (clients, sessions) = (2 + seed % 7, 1 + seed % 5);
+        let faults = ["none", "heavy", "chaos"][seed % 3];
+        let url =
+            format!("v=1&seed={seed}&faults={faults}&load=1&clients={clients}&sessions={sessions}");
+        let mut sim = simulation_from_url(&url);
+        for _ in 0..10 {
+            sim.advance_ticks(60);
+            let blocker = diagnose(sim.simulator(), sim.selected_group()).blocker;
+            let Some(blocker) = blocker.filter(|it| it.kind == Kind::Evicted) else {
+                continue;
+            };
+            let mut evicted = Vec::from_iter(sim.events().filter_map(|event| {
+                match event.kind {
+                    EventKind::Noted {
+                        note: ProtocolEvent::SessionEvicted { client, session },
+                        ..
+                    } => blocker
+                        .text()
+                        .contains(&format!("C{client} "))
+                        .then_some(session),
+                    _ => None,
+                }
+            }));
+            evicted.sort_unstable();
+            evicted.dedup();
+            assert!(evicted.len() > 1 && clients > sessions, "{}", sim.link());
+            assert!(blocker.text().ends_with(&format!(
+                "keeps losing its session, in a table of {sessions}."
+            )));
+            checked += 1;
+        }
+    }
+    assert!(checked >= 10, "{checked}");
+}

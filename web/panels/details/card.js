@@ -86,7 +86,7 @@ export class DetailsCard extends FaultPanel {
   /** @param {Content} content */
   #content({ headline, text, timer, faults = [], hasFaultsLast, body, sections = [] }) {
     const chips = faults.map((fault) => this.#fault(fault));
-    const list = chips.length > 0 ? html`<ul class="faults" aria-label="Faults in the way">${chips}</ul>` : nothing;
+    const list = chips.length > 0 ? html`<ul class="faults" aria-label="Related faults">${chips}</ul>` : nothing;
     return html`<div class="explanation" ?hidden=${!headline && !text}>
         <p class="headline">${headline}</p>
         <p>${text}</p>

@@ -1,4 +1,4 @@
-/** Why an event happened: its rule, its cause, the manual's section, and the code that decided it. */
+/** An event's rule, the input that it followed, the manual's section, and the code that decided it. */
 
 import { css, html, nothing } from "lit";
 import { isEmbedsOnly } from "../../browser/site.js";
@@ -100,7 +100,7 @@ export class Rule extends Panel {
       ${code(html`<vsr-code .path=${source.path} .line=${source.line}></vsr-code>`)}`;
     return html`${written ? html`<dl><dt>Written rule</dt><dd>${written.sentence}</dd></dl>` : builtIn}
       <dl class="references">
-        ${causes.length === 0 ? nothing : html`<dt>${causes.length === 1 ? "Cause" : "One of"}</dt>`}
+        ${causes.length === 0 ? nothing : html`<dt>After</dt>`}
         ${causes.map(causeRow)}
         <dt>Manual</dt>
         <dd>${manualLink(`docs/${manual.page}.html#${manual.anchor}`, manual.heading)}</dd>

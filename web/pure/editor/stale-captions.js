@@ -51,6 +51,9 @@ const STATE_WORDING = [
 const EARLIER_WORDING = [
   ["LIST (is|are) cut off( from the primary)?", ({ hasBlockedLink }) => hasBlockedLink],
   ["No quorum: a (commit|view change) needs # of # connected, and the largest group has #", ({ phase }) => phase === "no-quorum"],
+  // These gave a reason that nothing had checked, so they are always offered for a refresh.
+  ["R# needs no quorum to commit, because (rule M# is disabled|of the written commit rule)", () => false],
+  ["Clients are evicting each other: C# lost its session, because the table holds only #", () => false],
   ...[
     "R# is starting view #",
     "View change to view #: R# has # of the # logs it needs",

@@ -11,6 +11,7 @@ export function checkDetails(run, copy, judge) {
   const frame = run.frame();
   const cards = frame.replicas.map(({ id }) => run.details("replica", String(id)));
   for (const replica of frame.replicas) checkWait(frame, replica, cards[replica.id], judge);
+  for (const { id } of frame.clients) checkFaults(frame, run.details("client", String(id)).faults, judge);
   for (const decision of frame.decisions.filter(({ is_open }) => is_open)) checkTally(frame.replicas[decision.replica], decision, judge);
   checkMessages(run, frame, copy, judge);
   const others = [...frame.clients.map(({ id }) => ["client", id]), ...frame.data.writes.map(({ id }) => ["write", id]), ["link", "0-c0"], ["entry", 2]];
@@ -32,9 +33,13 @@ function checkWait(frame, replica, { headline, text, faults }, judge) {
   if (lacked) judge("an awaited op is missing", !replica.log.some(({ op, label }) => op === Number(lacked) && label), said);
   const unsynced = /fsync op (\d+)/.exec(headline)?.[1];
   if (unsynced) judge("an awaited fsync is pending", replica.writes_pending > 0, said);
+  checkFaults(frame, faults, judge);
+}
+
+function checkFaults(frame, faults, judge) {
   for (const { kind, links, label } of faults) {
     const active = frame.active_faults.filter((fault) => fault.kind === kind);
-    judge("a fault in the way is active", active.length > 0 && links.every((link) => active.some((fault) => fault.links.includes(link))), label);
+    judge("a fault on a card is active", active.length > 0 && links.every((link) => active.some((fault) => fault.links.includes(link))), label);
   }
 }
 

@@ -153,7 +153,7 @@ for (const [name, link, tick, expected, sides] of /** @type {[string, string, nu
   ],
   ["a handover that no member has entered yet", "story=swap&act=85.fill.0_99.hang.3_99.hang.0_99.hang.1_99.hang.2_99.hang.4", 85, /Handover: [^.]*\.$/],
   ["a handover that only a spare has entered", "load=0&members=01&do=0.warm.1_a0.members.2_when-sealed.clog.01to2.220", 180, /view change begins in 1\.5/],
-  ["a primary that commits alone", "seed=5&load=0.005&mutations=M01&act=1.mute.0-12", 400, /R0 needs no quorum to commit, because rule M01 is disabled/],
+  ["a primary that commits alone", "seed=5&load=0.005&mutations=M01&act=1.mute.0-12", 400, /R0 needs no quorum to commit\./],
   ["a client that tries backups", "seed=211&replicas=9&faults=heavy", 3200, /C0 is trying R\d, but the primary is R0/],
   ["a backup that still gets heartbeats", "seed=211&replicas=5&act=101.cut.01-234", 101, /Timeout: R2, R3 and R4 are waiting for a heartbeat/],
 ])) {

@@ -38,7 +38,7 @@ pub struct Details {
     /// Sentences that support the headline. May be empty.
     text: String,
     timer: Option<Countdown>,
-    /// The faults that are in the way.
+    /// The active faults on what it is waiting for. They need not be the cause.
     faults: Vec<FaultSpan>,
     fields: Fields,
     all_fields: Fields,

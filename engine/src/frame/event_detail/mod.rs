@@ -23,12 +23,12 @@ use crate::vsr::mutation::Mutation;
 use crate::vsr::written::RuleName;
 pub use source::SourceLine;
 
-/// Why an event happened, and where to read more about it.
+/// What an event followed, and where to read more about it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct EventDetail {
-    /// The event that led to this one. Several if the replica got them in the same tick.
+    /// The input that this event followed, which need not be its cause. Several if the replica got them in the same tick.
     pub causes: Vec<Row>,
     /// The rule or invariant that applies, in one sentence.
     pub rule: Option<&'static str>,
