@@ -68,6 +68,13 @@ function addSharedFrame(page) {
   document.head.append(sharedFrames[src]);
 }
 
+/** A rule goes as hex, because it may contain `&`, `#` or `%`. @param {string} key @param {string} value */
+function urlValue(key, value) {
+  if (!key.startsWith("rule-") || /^[a-z\d.]+$/.test(value)) return value || "yes";
+  const bytes = new TextEncoder().encode(value || " ");
+  return `hex.${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+}
+
 class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLElement} */ (class {})) {
   #root = this.attachShadow({ mode: "open" });
   /** Unlike a style attribute, this passes the host's content security policy and does not disturb hydration. */
@@ -285,7 +292,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
 
   #read() {
     const pairs = (/** @type {string[]} */ names) => [...this.attributes].filter(({ name }) => names.includes(name)).map(({ name, value }) => [name, value]);
-    const keys = pairs(KEYS).map(([name, value]) => `${name}=${value?.trim() || "yes"}`);
+    const keys = pairs(KEYS).map(([name, value]) => `${name}=${urlValue(name, value.trim())}`);
     // A browser's translator rewrites the content in <font> elements, which must not replace the author's script.
     if (this.#content === undefined || !this.querySelector("font:not([slot] *)")) this.#content = contentOf(this);
     const content = this.#content;

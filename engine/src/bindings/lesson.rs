@@ -107,7 +107,7 @@ mod tests {
             ("Goal: `lost-write`", "Goal: `new-view`", "without the bug"),
             (
                 "Write: commit",
-                "- [x] Wait\n- [ ] Count to two `rule-commit=acks.ge.2`",
+                "- [x] Wait\n- [ ] Count to two `rule-commit=acks >= 2`",
                 "“Count to two” is marked wrongly",
             ),
         ] {

@@ -273,7 +273,7 @@ fn read_run(pairs: &Pairs<'_>) -> Result<Run, InputError> {
     );
     for rule in RuleName::ALL {
         if let Some(text) = pairs.get(rule.key()) {
-            run.mutations.written.set(rule.read(text)?);
+            run.mutations.written.set(rule.read_url_value(text)?);
         }
     }
     if let Some(text) = pairs.get("act") {

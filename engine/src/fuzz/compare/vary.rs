@@ -74,10 +74,15 @@ pub(super) fn parse(text: &str) -> Result<Vec<Variant>, InputError> {
         InputError::new("vary", excerpt_for_error(found), expected)
     };
     let mut variants = vec![Variant::default()];
-    for axis in text.split([';', '&']).filter(|it| !it.trim().is_empty()) {
+    for axis in split_axes(text) {
         let (keys, list) = axis.split_once('=').ok_or_else(|| wrong(axis))?;
         let keys: Vec<_> = keys.split('/').map(parse_key).collect::<Result<_, _>>()?;
-        let items = split_list(list);
+        let is_rule = matches!(keys[..], [key] if RuleName::from_key(key).is_some());
+        let items = if is_rule {
+            split_rules(list)
+        } else {
+            split_list(list)
+        };
         if items.is_empty() {
             return Err(wrong(axis));
         }
@@ -94,7 +99,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<Variant>, InputError> {
         }
         for before in std::mem::take(&mut variants) {
             for item in &items {
-                let values: Vec<&str> = item.split('/').collect();
+                let values: Vec<&str> = item.split(|c| c == '/' && !is_rule).collect();
                 if values.len() != keys.len() {
                     let expected = format!("one value for each of {}", keys.join("/"));
                     return Err(InputError::new("vary", excerpt_for_error(item), expected));
@@ -111,6 +116,40 @@ pub(super) fn parse(text: &str) -> Result<Vec<Variant>, InputError> {
         return Err(wrong(""));
     }
     Ok(variants)
+}
+
+/// Splits at `;` and `&`, but not at the `&&` of a written rule.
+fn split_axes(text: &str) -> Vec<&str> {
+    let (mut axes, mut start) = (Vec::new(), 0);
+    for (at, _) in text.match_indices([';', '&']) {
+        let key = text[start..at].split('=').next().unwrap_or_default();
+        let is_doubled = text[at..].starts_with("&&") || text[..=at].ends_with("&&");
+        if !is_doubled || RuleName::from_key(key.trim()).is_none() {
+            axes.push(&text[start..at]);
+            start = at + 1;
+        }
+    }
+    axes.push(&text[start..]);
+    axes.retain(|it| !it.trim().is_empty());
+    axes
+}
+
+/// Splits written rules at the commas outside brackets. A comma between digits stays, for the rule's parser to judge.
+fn split_rules(list: &str) -> Vec<String> {
+    let mut rules: Vec<String> = Vec::new();
+    for part in list.trim().trim_end_matches(',').split(',') {
+        let is_open =
+            |rule: &str| rule.matches(['(', '[']).count() > rule.matches([')', ']']).count();
+        let is_in_number = |rule: &str| {
+            let digits = part.bytes().take_while(u8::is_ascii_digit).count();
+            digits == 3 && rule.ends_with(|c: char| c.is_ascii_digit())
+        };
+        match rules.last_mut() {
+            Some(last) if is_open(last) || is_in_number(last) => *last += &format!(",{part}"),
+            _ => rules.push(part.to_owned()),
+        }
+    }
+    rules
 }
 
 /// Expands a range such as `3..=7`. Otherwise splits at commas or, without any, at spaces that are not followed by a unit.

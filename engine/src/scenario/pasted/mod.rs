@@ -16,7 +16,7 @@ use super::run::Run;
 use crate::error::InputError;
 pub(super) use pairs::normalize_action_case;
 use pairs::{RepairedUrl, repair};
-pub(super) use rules::with_url_rules;
+pub(super) use rules::{Within, respell_rules};
 use scan::{BYTES_MAX, UrlMatch, find_matches};
 pub use unescape::text_from_bytes;
 
@@ -57,8 +57,7 @@ fn best_candidate(text: &str) -> Result<Candidate, InputError> {
         return Err(InputError::new("URL", found, expected));
     }
     let text = messages::with_hex_messages(text);
-    // What does not parse as a rule may be prose after the URL.
-    let text = unescape::unescape_all(&with_url_rules(&text).unwrap_or(text));
+    let text = with_url_rules(&text, Within::Text)?;
     let text = join_listed_pairs(&text).unwrap_or(text);
     let matches = find_matches(&text).take(URLS_MAX);
     let mut candidates = Vec::from_iter(matches.map(|url_match| Candidate {
@@ -69,6 +68,12 @@ fn best_candidate(text: &str) -> Result<Candidate, InputError> {
     drop_variants(&mut candidates);
     let best = candidates.into_iter().reduce(Candidate::keep_best);
     best.ok_or_else(|| no_url_error(&text))
+}
+
+/// Unescapes a text, and spells its rules as a URL does.
+pub(super) fn with_url_rules(text: &str, within: Within) -> Result<String, InputError> {
+    let text = unescape::unescape_all(&rules::with_wide_remainders(text)?);
+    Ok(respell_rules(&text, within))
 }
 
 /// A run's report also links to that run without each cause of its outage. Those URLs have no hash, and otherwise differ only
@@ -153,6 +158,14 @@ fn decode_match(url_match: &UrlMatch) -> Result<FoundLink, InputError> {
     if url_match.is_shortened && !last.starts_with("epoch=") && !last.starts_with("hash=") {
         let expected = "the full URL (this one looks truncated)";
         return Err(InputError::new("URL", "ends with an ellipsis", expected));
+    }
+    if let Some(dropped) = &url_match.dropped_pairs {
+        let found = format!(
+            "a space or another character interrupts it before {}",
+            excerpt_for_error(dropped)
+        );
+        let expected = "letters, digits, and . _ - & = only";
+        return Err(InputError::new("URL", found, expected));
     }
     let mut readings = url_match.candidates().map(repair_and_decode);
     readings

@@ -2,6 +2,7 @@
 
 use super::continuation::Continuation;
 use super::keys::{is_key, run_key};
+use super::unescape::NESTED_URL_END;
 
 /// The maximum length of a rejoined URL. The decoder's own limit is lower.
 pub(super) const BYTES_MAX: usize = 64 * 1024;
@@ -29,6 +30,8 @@ pub(super) struct UrlMatch {
     pub(super) is_query: bool,
     /// Whether an ellipsis follows the URL, as on sites that truncate URLs for display.
     pub(super) is_shortened: bool,
+    /// The text after the URL's end, if more of its pairs follow there.
+    pub(super) dropped_pairs: Option<String>,
 }
 
 impl UrlMatch {
@@ -207,6 +210,7 @@ fn join_wrapped_url(text: &str, begin: usize) -> (UrlMatch, usize) {
         looks_wrapped: false,
         is_query: before.ends_with(b"?"),
         is_shortened: false,
+        dropped_pairs: None,
     };
     // The pairs may be separated by spaces instead of `&`.
     let is_list = !first.text.contains('&');
@@ -257,8 +261,21 @@ fn join_wrapped_url(text: &str, begin: usize) -> (UrlMatch, usize) {
         url.uncertain_lens.clear();
     }
     url.is_shortened = text[end..].starts_with('…');
+    url.dropped_pairs = dropped_pairs(&text[end..]).map(str::to_owned);
     url.drop_italics(before);
     (url, end)
+}
+
+/// Returns the text after a URL up to a pair that can only belong to it, as in `v=1&load=0.1 * 2&seed=5`.
+fn dropped_pairs(after: &str) -> Option<&str> {
+    const LOOKAHEAD_BYTES: usize = 200;
+    let after = &after[..after.floor_char_boundary(LOOKAHEAD_BYTES)];
+    // A quote ends an attribute, or a URL within another.
+    let end = after.find(['=', '\n', NESTED_URL_END])?;
+    let (gap, key) = after[..end].rsplit_once('&')?;
+    let is_attached = !gap.is_empty() && !gap.ends_with([' ', '`', '\'', '(']);
+    let is_pair = after[end..].starts_with('=') && run_key(key).is_some_and(|key| key != "v");
+    (is_attached && is_pair).then(|| after[..end].trim_start())
 }
 
 impl UrlMatch {

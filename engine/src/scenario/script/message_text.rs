@@ -47,7 +47,7 @@ impl MessageText {
     }
 }
 
-fn from_hex(digits: &str) -> Option<String> {
+pub(in crate::scenario) fn from_hex(digits: &str) -> Option<String> {
     let bytes = digits.as_bytes().chunks(2).map(|pair| {
         let digit = |index: usize| char::from(*pair.get(index)?).to_digit(16);
         u8::try_from(digit(0)? * 16 + digit(1)?).ok()

@@ -9,6 +9,7 @@ use super::values::is_url_key;
 use super::{ParsedStory, Staging};
 use crate::error::InputError;
 use crate::scenario::challenge::lesson::{GOAL_PART, GoalPart, SHOW_ME, parse_attack};
+use crate::scenario::pasted::{Within, respell_rules};
 use crate::scenario::{decode, encode, write_acts};
 
 /// What a lesson adds to its challenge.
@@ -151,7 +152,9 @@ impl LessonPlan {
 impl FixChoice {
     /// An answer may end with settings, which replace those of the link `base`.
     fn read(answer: &Answer, base: &str) -> Result<Self, InputError> {
-        let (text, setup) = match answer.text.rsplit_once(' ') {
+        // A rule may have spaces.
+        let whole = respell_rules(&answer.text, Within::Settings);
+        let (text, setup) = match whole.rsplit_once(' ') {
             Some((text, settings)) if settings.contains('=') && is_url_key(key_of(settings)) => {
                 let keys: Vec<&str> = settings.split('&').map(key_of).collect();
                 (text, format!("{}&{settings}", without_keys(base, &keys)))

@@ -82,7 +82,7 @@ pub(super) fn parse(line: &str) -> Option<Result<PlaybackLine, Problem>> {
         "fuzz" => return Some(Ok(PlaybackLine::Fuzz(CardFuzz::parse(value)?))),
         "marks" => return Some(Ok(PlaybackLine::Marks(Marks::parse(written)?))),
         "decider" => return Some(Ok(PlaybackLine::Decider(marks::parse_decider(value)?))),
-        "write" => return Some(Ok(PlaybackLine::Write(WriteStep::parse(written)?))),
+        "write" => return Some(WriteStep::parse(written)?.map(PlaybackLine::Write)),
         "pause" => PlaybackSetting::Pause(match value {
             "yes" | "true" | "on" => true,
             "no" | "false" | "off" => false,

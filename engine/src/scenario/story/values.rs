@@ -2,7 +2,7 @@
 
 use crate::scenario::link::keys;
 use crate::scenario::pasted::unescape::normalize_char;
-use crate::scenario::pasted::{find_link, read_pairs, with_url_rules};
+use crate::scenario::pasted::{Within, find_link, read_pairs, with_url_rules};
 use crate::scenario::problem::{Problem, excerpt_for_error};
 use crate::scenario::run::Run;
 
@@ -37,7 +37,7 @@ pub(super) fn parse_settings(text: &str) -> Result<Run, Problem> {
     let found = if text.contains("://") || text.contains("#v=") || text.contains("(v=") {
         find_link(&text)
     } else {
-        match with_url_rules(&text) {
+        match with_url_rules(&text, Within::Settings) {
             Ok(text) => read_pairs(&split_pairs(&text)?.join("&")),
             Err(error) => Err(error),
         }

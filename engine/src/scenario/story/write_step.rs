@@ -2,7 +2,8 @@
 
 use serde::Serialize;
 
-use crate::scenario::written::parse;
+use crate::scenario::problem::Problem;
+use crate::scenario::written::resembles_name;
 use crate::vsr::written::RuleName;
 
 /// The rule that a card asks for.
@@ -16,19 +17,32 @@ pub(super) struct WriteStep {
 
 impl WriteStep {
     /// Reads `log` or `log, from log.view`. Anything else is prose, such as "Write: log entries go to disk".
-    pub(super) fn parse(value: &str) -> Option<Self> {
+    pub(super) fn parse(value: &str) -> Option<Result<Self, Problem>> {
         let value = value.trim().trim_end_matches('.');
         if let Ok(rule) = RuleName::from_text(value) {
-            return Some(Self {
+            return Some(Ok(Self {
                 rule,
                 start: rule.buggy_text().to_owned(),
-            });
+            }));
         }
         let (name, rest) = value.split_once([',', ' '])?;
         let rule = RuleName::from_text(name).ok()?;
-        let start = parse(rule, rest.trim_start().strip_prefix("from ")?)
-            .ok()?
-            .text();
-        Some(Self { rule, start })
+        let typed = rest.trim_start().strip_prefix("from ")?;
+        match rule.read(typed) {
+            Ok(start) => Some(Ok(Self {
+                rule,
+                start: start.text(),
+            })),
+            Err(error) => is_meant_as_rule(rule, typed).then(|| {
+                let found = format!("{}: {}", error.what, error.found);
+                Err(Problem::new(found, error.expected))
+            }),
+        }
     }
+}
+
+/// Whether the text has an operator or starts like a name, unlike that of "Write: log, from memory".
+fn is_meant_as_rule(rule: RuleName, text: &str) -> bool {
+    let text = text.trim_start_matches(['(', '[']).to_ascii_lowercase();
+    text.contains(['+', '*', '%', '<', '>', '=']) || resembles_name(rule, &text)
 }

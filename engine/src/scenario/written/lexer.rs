@@ -6,7 +6,7 @@ use super::RuleError;
 use crate::scenario::problem::excerpt_for_error;
 use crate::scenario::suggest;
 use crate::vsr::written::RuleName;
-use crate::vsr::written::expression::{Operator, Term};
+use crate::vsr::written::expression::{Operator, Term, precedence};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Token {
@@ -21,21 +21,20 @@ pub(super) enum Token {
 }
 
 /// The spellings besides those of [`Operator::TABLE`], separated by spaces.
-const SPELLINGS: [(Token, &str); 17] = [
+const SPELLINGS: [(Token, &str); 16] = [
     (Token::Operand(Term::Bool(true)), "true"),
     (Token::Operand(Term::Bool(false)), "false"),
     (Token::Not, "! not ¬"),
     // Every number is whole already, so `floor` only groups.
-    (Token::Open, "( [ （ open floor( math.floor( ⌊"),
-    (Token::Close, ") ] ） close ⌋"),
-    (Token::Comma, ", ， then"),
+    (Token::Open, "( [ open floor( math.floor( ⌊"),
+    (Token::Close, ") ] close ⌋"),
+    (Token::Comma, ", then"),
     (Token::Operator(Operator::Or), "| ∨"),
     (Token::Operator(Operator::And), "& ∧"),
     (Token::Operator(Operator::Equal), "= ==="),
     (Token::Operator(Operator::NotEqual), "≠ <> !== /="),
-    (Token::Operator(Operator::AtMost), "≤ ⩽ =<"),
-    (Token::Operator(Operator::AtLeast), "≥ ⩾ =>"),
-    (Token::Operator(Operator::Subtract), "− –"),
+    (Token::Operator(Operator::AtMost), "≤ ⩽ ≦ =<"),
+    (Token::Operator(Operator::AtLeast), "≥ ⩾ ≧ =>"),
     (Token::Operator(Operator::Multiply), "× ·"),
     (Token::Operator(Operator::Divide), "÷ //"),
     (Token::Operator(Operator::Min), "math.min"),
@@ -80,20 +79,24 @@ const NAMES: [(&str, &str, &str); 8] = [
 
 pub(super) type Spanned = (Token, Range<usize>);
 
-/// Returns the tokens with their ranges. The last one is [`Token::End`].
+/// Returns the tokens of a [plain](super::plain) text with their ranges. The last one is [`Token::End`].
 pub(super) fn tokens(rule: RuleName, text: &str) -> Result<Vec<Spanned>, RuleError> {
-    let is_padding = |c: char| c.is_whitespace() || "`'\"‘’“”\u{200b}\u{feff}".contains(c);
-    let lowercase = text.to_ascii_lowercase();
-    let whole = lowercase.trim_end_matches(|c| is_padding(c) || ";.".contains(c));
-    let mut rest = whole.trim_start_matches(is_padding);
-    rest = strip_token(rest, "return").unwrap_or(rest);
-    let mut found = Vec::new();
+    let mut found: Vec<Spanned> = Vec::new();
+    let mut rest = strip_lead(rule, skip_blank(rule, text));
     loop {
-        rest = rest.trim_start_matches(is_padding);
-        let start = whole.len() - rest.len();
-        if rest.is_empty() {
-            found.push((Token::End, start..start));
+        rest = skip_blank(rule, rest);
+        let start = text.len() - rest.len();
+        if is_ending(rule, rest) {
+            let end = found.last().map_or(start, |it| it.1.end);
+            found.push((Token::End, end..end));
             return Ok(found);
+        }
+        if may_be_comment(rule, rest, &found) {
+            return Err(RuleError::new(
+                start..start + 2,
+                "“//” may divide or start a comment",
+                "/ to divide, or # for a comment",
+            ));
         }
         let (token, length) = match fixed_token(rest) {
             Some(fixed) => fixed,
@@ -105,6 +108,88 @@ pub(super) fn tokens(rule: RuleName, text: &str) -> Result<Vec<Spanned>, RuleErr
         // A URL joins its words with dots.
         rest = rest.strip_prefix('.').filter(|_| is_word).unwrap_or(rest);
     }
+}
+
+/// Skips spaces, quotes and comments.
+fn skip_blank(rule: RuleName, mut text: &str) -> &str {
+    loop {
+        text = text.trim_start_matches(|c: char| c.is_whitespace() || "`'\"‘’“”".contains(c));
+        let after_slashes = text.strip_prefix("//");
+        if text.starts_with('#') || after_slashes.is_some_and(|it| !is_divisor(rule, it)) {
+            text = text.trim_start_matches(|c| c != '\n');
+        } else if let Some((_, after)) = text.strip_prefix("/*").and_then(|it| it.split_once("*/"))
+        {
+            text = after;
+        } else {
+            return text;
+        }
+    }
+}
+
+/// Whether the text after a `//` starts like a value, as in Python, and not like a comment.
+fn is_divisor(rule: RuleName, text: &str) -> bool {
+    let text = text.trim_start_matches(' ');
+    match name(rule, text, 0) {
+        // As in `// acks from a majority`.
+        Ok((_, length)) => {
+            let next = text[length..].trim_start_matches(' ');
+            !next.starts_with(char::is_alphabetic) || fixed_token(next).is_some()
+        }
+        Err(_) => {
+            let is_call = |word| text.starts_with(word);
+            text.starts_with(|c: char| c.is_ascii_digit() || "(-".contains(c))
+                || ["min(", "max(", "floor(", "math."].into_iter().any(is_call)
+        }
+    }
+}
+
+/// Whether `text` starts with `//` and a name, where the rule could end: `(view, length // view, then length)`.
+fn may_be_comment(rule: RuleName, text: &str, before: &[Spanned]) -> bool {
+    let is_comparison = |it: &Spanned| match it.0 {
+        Token::Operator(operator) => operator.precedence() == precedence::COMPARISON,
+        _ => false,
+    };
+    let after_slashes = text.strip_prefix("//");
+    after_slashes.is_some_and(|it| name(rule, it.trim_start(), 0).is_ok())
+        && (rule == RuleName::Log || before.iter().any(is_comparison))
+}
+
+/// Whether only a closing semicolon or full stop is left.
+fn is_ending(rule: RuleName, mut text: &str) -> bool {
+    while let Some(rest) = text.strip_prefix([';', '.']) {
+        text = skip_blank(rule, rest);
+    }
+    text.is_empty()
+}
+
+/// Removes `return`, or an assignment such as `is_new =`.
+fn strip_lead(rule: RuleName, text: &str) -> &str {
+    if let Some(rest) = strip_token(text, "return") {
+        return rest;
+    }
+    let mut declarations = ["let ", "const ", "var "].into_iter();
+    let declared = declarations.find_map(|it| text.strip_prefix(it));
+    let target = declared.unwrap_or(text).trim_start();
+    let word = match strip_token(target, rule.key()) {
+        Some(_) => rule.key(),
+        None => word_at(target),
+    };
+    let after = target[word.len()..].trim_start();
+    let value = after.strip_prefix(":=").or(after.strip_prefix('='));
+    // `acks = 2` and `ack = 2` are comparisons.
+    let is_target = word.starts_with(char::is_alphabetic)
+        && fixed_token(word).is_none()
+        && !resembles_name(rule, word);
+    value
+        .filter(|it| is_target && !it.starts_with(['=', '<', '>']))
+        .unwrap_or(text)
+}
+
+/// Whether `text` starts with one of the rule's names, or with a word for which one would be suggested.
+pub(in crate::scenario) fn resembles_name(rule: RuleName, text: &str) -> bool {
+    name(rule, text, 0)
+        .err()
+        .is_none_or(|it| it.suggestion.is_some())
 }
 
 fn is_word_character(character: char) -> bool {
@@ -171,13 +256,12 @@ fn number(text: &str, start: usize) -> Result<(Term, usize), RuleError> {
             "a whole number: write a half as x / 2",
         ));
     }
-    // It would be read as a tuple.
-    if rest.starts_with(",000") {
+    if is_digit_group(rest) {
         let comma = start + length;
         return Err(RuleError::new(
             comma..comma + 1,
             "a comma within a number",
-            "only digits, such as 1000",
+            "only digits, such as 1000, or a space after the comma for two values",
         ));
     }
     let number = text[..length].replace('_', "").parse::<u64>().ok();
@@ -189,6 +273,37 @@ fn number(text: &str, start: usize) -> Result<(Term, usize), RuleError> {
             "one below 2^63",
         )),
     }
+}
+
+/// Whether the text after a number continues it, as in `1,024`. It would be read as a tuple.
+fn is_digit_group(text: &str) -> bool {
+    let Some(after_comma) = text.strip_prefix(',') else {
+        return false;
+    };
+    let digits = |text: &str| text.bytes().take_while(u8::is_ascii_digit).count();
+    // A phone's keyboard adds a space after a comma.
+    let spaced = after_comma.trim_start();
+    digits(after_comma) >= 3 || (digits(spaced) >= 2 && spaced.starts_with('0'))
+}
+
+/// The name that `text` spells with other separators, such as `log view` or `last-op-view`, and its length there.
+fn misjoined_name(rule: RuleName, text: &str) -> Option<(&'static str, usize)> {
+    const WORDS_MAX: usize = 4;
+    let (mut joined, mut rest, mut longest) = (String::new(), text, None);
+    for _ in 0..WORDS_MAX {
+        let word = word_at(rest);
+        joined += &word.replace('_', "");
+        rest = &rest[word.len()..];
+        let field = joined.strip_prefix("log").unwrap_or(&joined);
+        let spelled = NAMES.iter().find(|(name, same, _)| {
+            rule.inputs().contains(name) && same.split(' ').any(|it| it == field)
+        });
+        if let Some(&(name, ..)) = spelled.filter(|_| !word.is_empty()) {
+            longest = Some((name, text.len() - rest.len()));
+        }
+        rest = rest.trim_start_matches(|c| " .,:->'’".contains(c));
+    }
+    longest
 }
 
 fn name(rule: RuleName, text: &str, start: usize) -> Result<(Term, usize), RuleError> {
@@ -224,6 +339,10 @@ fn name(rule: RuleName, text: &str, start: usize) -> Result<(Term, usize), RuleE
         if has_word(similar) || (is_typo && suggestion.is_none()) {
             suggestion = Some(name.to_owned());
         }
+    }
+    let mut length = length;
+    if let Some((name, spelled_length)) = misjoined_name(rule, text) {
+        (suggestion, length) = (Some(name.to_owned()), spelled_length);
     }
     let found = format!("unknown name “{}”", excerpt_for_error(&text[..length]));
     let all = format!("one of {}", rule.inputs().join(", "));

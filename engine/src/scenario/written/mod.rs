@@ -2,6 +2,7 @@
 
 mod lexer;
 mod parser;
+mod plain;
 #[cfg(test)]
 pub(crate) mod tests;
 
@@ -10,13 +11,18 @@ use std::ops::Range;
 use serde::Serialize;
 
 use super::problem::{Problem, excerpt_for_error};
+use super::script::message_text::from_hex;
 use super::setting::Setting;
 use super::suggest;
 use super::values::Values;
 use crate::error::InputError;
 use crate::vsr::written::RuleName;
 use crate::vsr::written::expression::Expression;
+pub(super) use lexer::resembles_name;
 pub(crate) use parser::{CHARACTERS_MAX, parse};
+
+/// In a URL, it precedes the UTF-8 bytes of a rule as it was typed.
+pub(super) const HEX_PREFIX: &str = "hex.";
 
 const QUORUM_SETTINGS: [Setting; 2] = [Setting::ReplicationQuorum, Setting::ViewChangeQuorum];
 
@@ -83,6 +89,12 @@ impl RuleName {
                 "commit, new-request or log",
             )
         })
+    }
+
+    /// Reads the value of the rule's URL key.
+    pub(super) fn read_url_value(self, value: &str) -> Result<Expression, InputError> {
+        let typed = value.strip_prefix(HEX_PREFIX).and_then(from_hex);
+        self.read(typed.as_deref().unwrap_or(value))
     }
 
     /// Like [`parse`], with the position in the error's text.

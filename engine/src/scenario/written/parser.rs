@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::RuleError;
 use super::lexer::{Spanned, Token, tokens};
+use super::plain::Plain;
 use crate::vsr::written::RuleName;
 use crate::vsr::written::expression::{Expression, Operator, TERMS_MAX, Term, precedence};
 
@@ -47,6 +48,14 @@ pub(crate) fn parse(rule: RuleName, text: &str) -> Parsed<Expression> {
         let expected = format!("at most {CHARACTERS_MAX} characters");
         return Err(RuleError::new(excess..text.len(), "too long", &expected));
     }
+    let plain = Plain::of(text);
+    parse_plain(rule, &plain.text).map_err(|error| RuleError {
+        range: plain.typed_range(error.range),
+        ..error
+    })
+}
+
+fn parse_plain(rule: RuleName, text: &str) -> Parsed<Expression> {
     let mut parser = Parser {
         rule,
         tokens: tokens(rule, text)?,

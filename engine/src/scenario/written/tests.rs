@@ -3,6 +3,7 @@
 use super::parse;
 use crate::bindings::rules::{ParsedRule, parse_rule};
 use crate::prng::{Purpose, Rng};
+use crate::scenario::script::message_text::to_hex;
 use crate::scenario::{ParsedStory, Run, decode, encode, find_link};
 use crate::vsr::written::RuleName;
 use crate::vsr::written::expression::{ArithmeticError, Expression, Value};
@@ -245,6 +246,44 @@ fn common_spellings_are_accepted() {
         ("log", "(lastOpView)", "log.last_op_view"),
         (
             "log",
+            "（ｖｉｅｗ、ｌｏｇ。ｌｅｎ）",
+            "(log.view, log.length)",
+        ),
+        (
+            "commit",
+            "２＊acks ＞＝ replicas＋１",
+            "2 * acks >= replicas + 1",
+        ),
+        ("commit", "\u{202b}acks >\u{200f}= 2\u{202c}", "acks >= 2"),
+        (
+            "commit",
+            "acks > replicas // 2 // more than half",
+            "acks > replicas / 2",
+        ),
+        (
+            "commit",
+            "replicas // acks < 2; // acks from most",
+            "replicas / acks < 2",
+        ),
+        (
+            "log",
+            "# newest\nview, /* then */ len",
+            "(log.view, log.length)",
+        ),
+        (
+            "new-request",
+            "let isNew = last < request;",
+            "last < request",
+        ),
+        ("new-request", "is_new = true", "true"),
+        ("new-request", "last = 0", "last == 0"),
+        (
+            "log",
+            "min(len,100),2, 100",
+            "(min(log.length, 100), 2, 100)",
+        ),
+        (
+            "log",
             "max(view, 1, commit) - (1 - 1_000)",
             "max(max(log.view, 1), log.commit) - (1 - 1000)",
         ),
@@ -300,6 +339,28 @@ fn errors_mark_their_place_and_suggest_a_name() {
         ("log", "view «len»", "a comma", None),
         ("log", "«view > 1»", "rank the log", None),
         ("log", "view * 1«,»000 + len", "only digits", None),
+        ("log", "len + view * 65«,»536", "only digits", None),
+        ("log", "len + view * 1«，» 048", "only digits", None),
+        ("log", "«log view», len", "Did you mean", Some("log.view")),
+        (
+            "log",
+            "«Log last op view»",
+            "Did you mean",
+            Some("log.last_op_view"),
+        ),
+        (
+            "log",
+            "\u{200e}ｖｉｅｗ，«ｌｅｎｇｈｔ»",
+            "Did you mean",
+            Some("log.length"),
+        ),
+        (
+            "log",
+            "view, len «//» view, then length",
+            "# for a comment",
+            None,
+        ),
+        ("commit", "«ack» = 2", "Did you mean", Some("acks")),
         (
             "commit",
             "acks >= «Math.ceil»(replicas / 2)",
@@ -361,32 +422,167 @@ fn length_and_depth_are_limited() {
     }
 }
 
-#[test]
-fn a_rule_typed_into_a_url_or_a_story_is_read_whole() {
-    let story = |settings: &str| {
-        let text = format!("# T\n\nSettings: `{settings}`\n\n## One\n\n    1.warm.1\n\nText.\n");
-        ParsedStory::read(&text).unwrap()
+/// Rules as people type them, right and wrong.
+const TYPED: [(&str, &str); 32] = [
+    ("log", "view,length"),
+    ("log", "(log.view, log.length)"),
+    ("log", "view then length"),
+    ("log", "view * 1000 + length"),
+    ("log", "view*1000+length"),
+    ("log", "(view, length % 16)"),
+    ("log", "view,length%16"),
+    ("log", "view * 1000 + lenght"),
+    ("log", "view*1000+lenght"),
+    ("log", "view * 1,024 + length"),
+    ("log", "view, lenght"),
+    ("log", "view, foo"),
+    ("log", "view length"),
+    ("log", "view and length"),
+    ("log", "view - foo"),
+    ("log", "view times foo"),
+    ("commit", "acks >= 2 || replicas=1"),
+    ("log", "view *"),
+    ("log", "view+"),
+    ("log", "(view, length"),
+    ("log", "view), length"),
+    ("log", "log view"),
+    ("log", "view.then.lenght"),
+    ("commit", "acks >= 2"),
+    ("commit", "acks > 1 && replicas==3"),
+    ("commit", "acks>1 & acks>replicas/2"),
+    ("commit", "acks ＞ replicas ／ ２"),
+    ("commit", "acks > replicas / 2 // majority"),
+    ("commit", "acks >= 2 || quorum"),
+    ("commit", "acks > replicas * 0.5"),
+    ("new-request", "is_new = request > last"),
+    ("new-request", "request > last + one"),
+];
+
+fn percent_encoded(text: &str, is_kept: fn(u8) -> bool) -> String {
+    let encode = |byte| match is_kept(byte) {
+        true => char::from(byte).to_string(),
+        false => format!("%{byte:02X}"),
     };
-    for (pair, standard) in [
-        ("rule-log=view,length", "(log.view, log.length)"),
-        ("rule-log=(log.view, log.length)", "(log.view, log.length)"),
-        ("rule-commit=acks%20%3E%3D%202", "acks >= 2"),
-        (
-            "rule-commit=acks > 1 && replicas==3",
-            "acks > 1 && replicas == 3",
-        ),
-    ] {
-        for run in [
-            find_link(&format!("v=1&{pair}&seed=7")).unwrap().run,
-            find_link(&format!("v=1&seed=7&{pair}")).unwrap().run,
-            story(&format!("seed=7&{pair}")).run,
-            story(&format!("{pair}, seed=7")).run,
-        ] {
-            assert_eq!(run.written_rules()[0].text, standard);
-            assert_eq!(run.seed, 7, "{pair}");
+    text.bytes().map(encode).collect()
+}
+
+#[test]
+fn a_rule_in_a_url_gives_the_same_rule_or_error_as_by_itself() {
+    let in_address_bar = |it: u8| it.is_ascii_graphic() && !b"<>".contains(&it);
+    for (name, typed) in TYPED {
+        let mut alone = Run {
+            seed: 7,
+            ..Run::default()
+        };
+        let expected = alone.write_rule(name, typed).map(|()| alone);
+        let mut values = vec![
+            typed.to_owned(),
+            percent_encoded(typed, in_address_bar),
+            typed.replace('&', "&amp;").replace('>', "&gt;"),
+            format!("hex.{}", to_hex(typed)),
+        ];
+        if !typed.contains("%1") {
+            values.push(percent_encoded(typed, |it| it.is_ascii_alphanumeric()));
+        }
+        for value in values {
+            let pair = format!("rule-{name}={value}");
+            for url in [format!("v=1&{pair}&seed=7"), format!("v=1&seed=7&{pair}")] {
+                for text in [
+                    url.clone(),
+                    format!("See https://example.com/#{url} for the details."),
+                    format!("It fails:\n\nhttps://example.com/#{url}\n\nThanks"),
+                ] {
+                    let found = find_link(&text).map(|it| it.run);
+                    // Where a wrong rule ends within a sentence is a guess, and “foo” may be prose.
+                    if expected.is_err() && text.ends_with("details.") && url.ends_with(&pair) {
+                        assert!(found.is_err() || typed.ends_with("foo"), "{text}");
+                    } else {
+                        assert_eq!(found, expected, "{text}");
+                    }
+                }
+            }
         }
     }
-    assert!(!story("rule-log=view, lenght").problems.is_empty());
+}
+
+#[test]
+fn a_rule_in_a_story_gives_the_same_rule_or_error_as_by_itself() {
+    for (name, typed) in TYPED {
+        let pair = format!("rule-{name}={typed}");
+        for settings in [
+            format!("seed=7&{pair}"),
+            format!("{pair}&seed=7"),
+            format!("{pair}, seed=7"),
+        ] {
+            let text =
+                format!("# T\n\nSettings: `{settings}`\n\n## One\n\n    1.warm.1\n\nText.\n");
+            let story = ParsedStory::read(&text).unwrap();
+            let mut alone = Run::default();
+            match alone.write_rule(name, typed) {
+                Ok(()) => assert_eq!(
+                    (story.run.written_rules(), story.run.seed),
+                    (alone.written_rules(), 7),
+                    "{settings}"
+                ),
+                Err(error) => assert_eq!(story.problems[0].expected, error.expected, "{settings}"),
+            }
+        }
+    }
+}
+
+#[test]
+fn prose_and_markup_after_a_rule_are_not_part_of_it() {
+    for typed in [
+        "view",
+        "view.then.length",
+        "(view, length)",
+        "view*1000+length",
+    ] {
+        let mut expected = Run::default();
+        expected.write_rule("log", typed).unwrap();
+        for pattern in [
+            "Try URL, which loses a write.",
+            "Try URL and tell me",
+            "Open URL please",
+            "URL - it loses 2 writes",
+            "Is it URL? I think so",
+            "(see URL).",
+            "URL (the first try)",
+            "[URL](URL) and more",
+            "[this](URL), 3 times",
+            "**URL** is wrong",
+            "`URL` is wrong",
+            "<URL> is wrong",
+            "| URL | fails |",
+            "<a href=\"URL\">1</a>",
+            "URL\n2 writes are lost",
+        ] {
+            let text =
+                pattern.replace("URL", &format!("https://example.com/#v=1&rule-log={typed}"));
+            assert_eq!(
+                find_link(&text).map(|it| it.run),
+                Ok(expected.clone()),
+                "{text}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_url_never_loses_its_later_keys() {
+    let wrapped = find_link("v=1&rule-log=view * 1000\n+ length&seed=7").unwrap();
+    assert!(wrapped.link.ends_with("plus.length&seed=7"), "{wrapped:?}");
+    for (text, found) in [
+        ("v=1&load=0.1 * 2&seed=7", "interrupts it before * 2&seed"),
+        ("v=1&rule-commit=acks > 1 and is majority", "“is”"),
+        ("v=1&rule-log=view.then.length - comit", "“comit”"),
+        ("v=1&replicas=5(five)&seed=7", "interrupts it"),
+        ("v=1&rule-log=length%256&seed=7", "percent-encoding"),
+        ("v%3D1%26rule-log%3Dview%20*%20lenght%26seed%3D7", "lenght"),
+    ] {
+        let error = find_link(text).unwrap_err();
+        assert!(error.found.contains(found), "{text}: {error}");
+    }
 }
 
 #[test]
@@ -398,5 +594,14 @@ fn a_url_with_a_rule_survives_markdown_and_chat() {
         assert_eq!(decode(&link).as_ref(), Ok(&run));
         let message = format!("See [this](https://example.com/#{link}).");
         assert_eq!(find_link(&message).unwrap().run, run);
+        let (before, after) = link.split_at(link.len() * (seed as usize + 100) / 201);
+        for space in [" ", "\n", " \r\n> "] {
+            let wrapped = format!("{before}{space}{after}");
+            assert_eq!(
+                find_link(&wrapped).map(|it| it.run),
+                Ok(run.clone()),
+                "{wrapped}"
+            );
+        }
     }
 }
