@@ -2387,7 +2387,7 @@ export type Row = {
   waited_ticks: number | null,
 };
 
-/** The decision that led to a failure. */
+/** A decision of the failed run that the built-in rule would have made otherwise. */
 export type RuleDecision = {
   rule: RuleName,
   /** The expression. */

@@ -44,9 +44,12 @@ pub(crate) fn run(arguments: &RuleArgs) -> Result<u8, InputError> {
         }
     };
     if arguments.json {
-        out::line(
-            json!({ "rules": rules.written_rules(), "progress": check.progress(), "outcome": outcome }),
-        );
+        out::line(json!({
+            "rules": rules.written_rules(),
+            "progress": check.progress(),
+            "tried": check.tried(),
+            "outcome": outcome,
+        }));
     }
     match outcome {
         RuleOutcome::Passed { summary, notes } => {

@@ -8,9 +8,13 @@ fn right_rules_exit_with_0_and_say_what_was_tried() {
     let text = stdout(&output);
     assert_eq!(output.status.code(), Some(0), "{text}");
     assert!(
-        text.contains("ok      5 random seeds") && text.contains("not a proof"),
+        text.contains("ok      5 random seeds") && text.contains("clusters of 1 to 9 replicas"),
         "{text}"
     );
+    let output = run_cli("rule new-request request>last --seeds 0 --json");
+    let tried = &json_lines(&stdout(&output))[0]["tried"];
+    assert_eq!(tried["cluster_sizes"], serde_json::json!([3]));
+    assert!(tried["longest_log"].as_u64().unwrap() > 100);
 }
 
 #[test]
@@ -33,6 +37,14 @@ fn bad_input_exits_with_2() {
             "rule log view,lenght",
             "at character 6; expected log.length",
         ),
+        (
+            "replay v=1&rule-log=view*1000+lenght&seed=5",
+            "at character 11; expected log.length",
+        ),
+        (
+            "compare v=1&at=300 --vary rule-log=none,(view,lenght)",
+            "at character 7; expected log.length",
+        ),
         ("rule logs view", "commit, new-request or log"),
         ("rule log view len", "in quotes"),
         ("rule log view log len", "each rule once"),
@@ -45,10 +57,10 @@ fn bad_input_exits_with_2() {
 #[test]
 fn compare_varies_a_rule() {
     let text = stdout(&run_cli(
-        "compare v=1&at=300 --vary rule-commit=none,acks==replicas --seeds 2",
+        "compare v=1&at=300 --vary rule-commit=none,acks==replicas,acks>replicas/2&&true --seeds 2",
     ));
     assert!(
-        text.contains("built-in commit rule") && text.contains("acks == replicas"),
+        text.contains("built-in commit rule") && text.contains("acks > replicas / 2 && true"),
         "{text}"
     );
 }

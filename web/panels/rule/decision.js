@@ -1,4 +1,4 @@
-/** The decision that a written rule got wrong: the values that it read, what it gave, and the harm. */
+/** A written rule's decision in a failed run: the values that it read, what it gave, and the harm. */
 
 import { html, nothing } from "lit";
 import { counted } from "../../pure/format.js";

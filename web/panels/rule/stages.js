@@ -17,7 +17,12 @@ const FIELD_COLUMNS_MIN = 50;
 export function stageList({ cases, seeds }, { attack }, check) {
   const names = [...(attack ? [attack.name] : []), ...cases, counted(seeds, "random seed")];
   const progress = check?.progress;
-  const items = names.map((name, index) => stageItem(name, progress?.steps[index]?.state, check));
+  const items = names.map((name, index) => {
+    const step = progress?.steps[index];
+    // A case can fail before what its name describes, so the engine renames it.
+    const isRenamed = step?.stage === "case" && step.state === "failed";
+    return stageItem(isRenamed ? step.name : name, step?.state, check);
+  });
   return html`<ol class="stages" aria-label="Stages">${items}</ol>${progress ? seedSquares(progress) : nothing}`;
 }
 

@@ -313,7 +313,7 @@ export class WriteRule extends Panel {
 
 /** @param {RuleCheck | undefined} check one without an outcome */
 function pending(check) {
-  const idle = "Check your rule. If a run breaks it, the decision that went wrong appears here.";
+  const idle = "Check your rule. If a run breaks it, that run and what your rule decided appear here.";
   return html`<p class="soft num">${check ? checkStatus(check).sentence : idle}</p>`;
 }
 

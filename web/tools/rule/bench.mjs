@@ -15,7 +15,7 @@ import { editorIn } from "../../e2e/rule/editor.mjs";
 const RULES = {
   commit: ["acks == replicas", "acks > replicas / 2"],
   "new-request": ["request != last", "request > last"],
-  log: ["(log.last_op_view, log.length)", "(log.view, log.length)", "(log.view, log.commit, log.length)"],
+  log: ["(log.last_op_view, log.length)", "(log.view, log.length)", "(log.view, log.length != 14, log.length)"],
 };
 
 /** @param {import("../../e2e/harness.mjs").Site} site @returns {Promise<Wait[]>} each check is the first of its page */

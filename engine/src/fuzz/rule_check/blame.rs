@@ -1,7 +1,7 @@
-//! Finds the decision behind a run that has failed, with the values that the rule read and gave.
+//! Chooses a decision of a failed run to show, with the values that the rule read and gave.
 //!
-//! The built-in rules survive the same run, so the suspects are the decisions that they would have made otherwise.
-//! That only chooses what to show. Many such decisions are harmless, and none fails a rule.
+//! The suspects are the decisions that the built-in rules would have made otherwise. Many are harmless, so none fails a
+//! rule, and the report does not call the chosen one a cause.
 
 use super::report::{RuleDecision, RuleRead, RuleRow, RuleTile};
 use crate::frame::message_text;

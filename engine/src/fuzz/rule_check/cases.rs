@@ -6,11 +6,11 @@ use std::ops::{Range, RangeInclusive};
 
 use crate::vsr::written::{RuleName, WrittenRules};
 
-/// A name, and the URLs of its variants.
+/// The name of what it tests, and the URLs of its variants.
 type Case = (&'static str, fn() -> Vec<String>);
 
-/// A smaller cluster has no minority that could fail.
-pub(super) const CLUSTER_SIZES: RangeInclusive<u8> = 3..=9;
+/// The sizes that have a minority which could fail.
+const CLUSTER_SIZES: RangeInclusive<u8> = 3..=9;
 
 pub(super) fn cases(rule: RuleName) -> &'static [Case] {
     match rule {
@@ -19,6 +19,7 @@ pub(super) fn cases(rule: RuleName) -> &'static [Case] {
             ("A minority is down", minority_down),
             ("The primary and one backup are cut off", pair_cut_off),
             ("Acks arrive out of order", acks_out_of_order),
+            ("One or two replicas", small_clusters),
         ],
         RuleName::NewRequest => &[
             ("A reply is lost, and the client retries", lost_reply),
@@ -101,9 +102,18 @@ fn acks_out_of_order() -> Vec<String> {
     };
     let mut links = Vec::new();
     for replicas in CLUSTER_SIZES {
-        links.extend((replicas / 2 + 2..=replicas).map(|up| variant(replicas, up)));
+        links.extend((replicas / 2 + 1..=replicas).map(|up| variant(replicas, up)));
     }
     links
+}
+
+/// The primary crashes with a write that no backup has. With two replicas, one nack truncates it.
+fn small_clusters() -> Vec<String> {
+    let restart = "a0.send.c0.plum a100.crash.0 a10.heal a10.restart.0 a0.send.c0.pear a0.expect-replied-c0-3.3000";
+    vec![
+        script(1, 1, &format!("{FIRST_WRITE} {restart}")),
+        script(2, 1, &format!("{FIRST_WRITE} a10.cut.0-1 {restart}")),
+    ]
 }
 
 // The `new-request` rule.
@@ -124,7 +134,15 @@ fn lost_reply() -> Vec<String> {
         );
         script(3, 1, &actions)
     };
-    [1, 0, 2, 12].iter().map(variant).collect()
+    let mut links: Vec<String> = [1, 0, 2, 12].iter().map(variant).collect();
+    let retry = "a0.filter.0toc0.Reply a0.send.c0.rent a50.heal a0.expect-reply a0.warm.1";
+    links.push(script(3, 1, &format!("{} {retry}", high_numbers())));
+    links
+}
+
+/// Each process of C0 starts a thousand numbers higher, so its next request is above 10,000.
+fn high_numbers() -> String {
+    format!("0.warm.1 {}", " a1.respawn.c0 a0.warm.1".repeat(10))
 }
 
 /// The first copy of a request is delayed until its retry and `later` other requests have been executed.
@@ -142,10 +160,13 @@ fn late_request() -> Vec<String> {
         );
         script(3, 1, &actions).replace("&ordered=yes", "")
     };
-    [(1, 1), (0, 1), (1, 2), (1, 3), (1, 12), (1, 110)]
+    let mut links: Vec<String> = [(1, 1), (0, 1), (1, 2), (1, 3), (1, 12), (1, 110), (1, 255)]
         .iter()
         .map(variant)
-        .collect()
+        .collect();
+    let late = "a0.delay.c0to0.520 a0.send.c0.rent a30.delay.c0to0.0 a0.expect-reply a1.warm.1 a520.expect-same-log";
+    links.push(script(3, 1, &format!("{} {late}", high_numbers())).replace("&ordered=yes", ""));
+    links
 }
 
 /// A new process starts from a higher number. A request that bypasses the log leaves a gap within a session.
@@ -159,6 +180,8 @@ fn skipped_numbers() -> Vec<String> {
             &format!("{FIRST_WRITE} {} a0.warm.50", respawn.repeat(2)),
         ),
         script(3, 1, "0.load.1000000 a0.expect-replies-150") + "&offset-quorum=0",
+        // One session, whose numbers wrap a remainder by 1,000 or 1,024.
+        script(3, 1, "0.warm.1000 a0.warm.25"),
     ]
 }
 
@@ -176,9 +199,15 @@ fn in_view(view: u8) -> String {
     Vec::from_iter((0..view).map(step_down)).join(" ")
 }
 
+/// Of three replicas, the primaries of this view and of the next two.
+fn primaries_from(view: u8) -> [u8; 3] {
+    [0, 1, 2].map(|later| (view + later) % 3)
+}
+
 /// The primary is cut off, and prepares ops that never commit. The next view commits “plum”.
 fn longer_old_log() -> Vec<String> {
-    let variant = |start: &str, [old, next, last]: [u8; 3], clients: u8, stale_writes: &str| {
+    let variant = |view: u8, clients: u8, stale_writes: &str| {
+        let (start, [old, next, last]) = (in_view(view), primaries_from(view));
         let stranded = each(1..clients, "c#");
         let actions = format!(
             "{start} a0.warm.1 a0.cut.{old}{stranded}-{next}{last}c0 {stale_writes} when-r{next}-primary.send.c0.plum \
@@ -189,12 +218,10 @@ fn longer_old_log() -> Vec<String> {
     let two = "a0.send.c1.pear a1.send.c2.lime";
     // A client has one request in flight, but its next process adds a registration.
     let many = each(1..8, " a0.send.c#.pear") + &each(1..8, " a5.respawn.c# a0.send.c#.lime");
-    vec![
-        variant("", [0, 1, 2], 3, two),
-        variant(&in_view(2), [2, 0, 1], 3, two),
-        variant(&in_view(11), [2, 0, 1], 3, two),
-        variant(&in_view(2), [2, 0, 1], 8, &many) + "&pipeline=16&slots=64",
-    ]
+    // Views 16 and 100 wrap a remainder by a power of two or of ten.
+    let mut links = Vec::from_iter([0, 2, 11, 15, 99].map(|view| variant(view, 3, two)));
+    links.push(variant(2, 8, &many) + "&pipeline=16&slots=64");
+    links
 }
 
 /// One backup misses the last write, and then the primary crashes.
@@ -226,13 +253,53 @@ fn logs_of_one_view() -> Vec<String> {
         2,
         &format!("{both_uncommitted} when-replied-c1-2.{failover}"),
     ));
+    links.extend([1, 2, 11, 99].map(first_write_of_view));
+    // “plum” is op 20, 256 or 200. The last two wrap a remainder.
+    let restarts = [(0, 18, 1), (0, 254, 1), (0, 198, 2), (12, 1, 1), (3, 18, 2)];
+    links.extend(restarts.map(restarted_backup));
+    links.extend([3, 125].map(backup_far_behind));
     links
+}
+
+/// The last op of the shorter log is from view 0, and that of the longer one from `view`.
+fn first_write_of_view(view: u8) -> String {
+    let (start, [primary, next, last]) = (in_view(view), primaries_from(view));
+    let behind = next.max(last);
+    let actions = format!(
+        "0.warm.1 {start} a0.expect-r{behind}-normal-v{view} a0.cut.{primary}-{behind} a0.send.c0.plum \
+         a0.expect-replied-c0-2 a0.crash.{primary} a0.expect-r{next}-primary a0.expect-same-log"
+    );
+    script(3, 1, &actions)
+}
+
+/// With no checkpoint, a restart takes a commit number back to 0.
+const NO_CHECKPOINT: &str = "&slots=1024";
+
+/// R0 crashes, and the backups cannot catch up from each other before the view change.
+const CRASH_PRIMARY: &str = "a0.crash.0 a0.filter.12to12.RequestStartView";
+
+/// In a view of R0, R2 misses the last write. R1 or R2 restarts, and has the lower commit number.
+fn restarted_backup((view, earlier, restarted): (u8, u8, u8)) -> String {
+    let (start, request) = (in_view(view), earlier + 1);
+    let actions = format!(
+        "{start} a0.warm.{earlier} a0.cut.0-2 a0.send.c0.plum a0.expect-replied-c0-{request} {CRASH_PRIMARY} \
+         a0.crash.{restarted} a1.restart.{restarted} a0.expect-r1-primary a0.expect-same-log"
+    );
+    script(3, 1, &actions) + NO_CHECKPOINT
+}
+
+fn backup_far_behind(missed: u8) -> String {
+    let actions = format!(
+        "0.warm.1 a0.crash.2 a0.warm.{missed} {CRASH_PRIMARY} a0.restart.2 a0.expect-r1-primary a0.expect-same-log"
+    );
+    script(3, 1, &actions) + NO_CHECKPOINT
 }
 
 /// Figure 8 of the Raft paper. One view prepares “plum”, the next starts only on its own primary, and the third
 /// commits “plum”. The second primary then returns, with a last op that is newer.
 fn carried_op() -> Vec<String> {
-    let variant = |start: &str, [first, second, third]: [u8; 3], rival_writes: &str| {
+    let variant = |view: u8, rival_writes: &str| {
+        let (start, [first, second, third]) = (in_view(view), primaries_from(view));
         let actions = format!(
             "{start} a0.warm.1 a0.cut.{first}c0-{second}{third}c1c2 a0.cut.c1c2-{third} \
              a0.filter.{second}to{third}.StartView-Prepare-Commit a0.send.c0.plum a0.expect-r{second}-primary \
@@ -243,14 +310,20 @@ fn carried_op() -> Vec<String> {
         script(3, 3, &actions)
     };
     // No other view can start, so the turn comes back to R1.
-    let views_later = "a0.filter.1to2.StartView-Prepare-Commit-DoViewChange a0.send.c1.pear \
-                       a0.expect-r1-primary-v4.9000 a0.send.c2.lime";
+    let views_later = |view: u8| {
+        format!(
+            "a0.filter.1to2.StartView-Prepare-Commit-DoViewChange a0.send.c1.pear a0.set.view-change-wait.20 \
+             a0.expect-r1-primary-v{view}.9000 a0.set.view-change-wait.500 a0.send.c2.lime"
+        )
+    };
     let (one, two) = ("a0.send.c1.pear", "a0.send.c1.pear a1.send.c2.lime");
     vec![
-        variant("", [0, 1, 2], one),
-        variant("", [0, 1, 2], two),
-        variant(&in_view(2), [2, 0, 1], one),
-        variant("", [0, 1, 2], views_later),
+        variant(0, one),
+        variant(0, two),
+        variant(2, one),
+        variant(11, two),
+        variant(0, &views_later(4)),
+        variant(0, &views_later(13)),
     ]
 }
 

@@ -30,7 +30,7 @@ pub(super) fn describe(failed: &Simulation, step: &RuleStep) -> Result<RuleFailu
         tick: violation.as_ref().map_or(failed.now(), |it| it.tick),
         step: 0,
     };
-    // A scripted case has only the steps that its name describes.
+    // A scripted case has no random faults to remove.
     let to_shrink = violation.filter(|_| step.stage != RuleStage::Case);
     let shrunk = to_shrink.and_then(|it| shrink(failed.run(), &it));
     let end = shrunk.as_ref().and_then(|it| it.at).unwrap_or(end);
@@ -47,7 +47,9 @@ pub(super) fn describe(failed: &Simulation, step: &RuleStep) -> Result<RuleFailu
         // Shrinking also accepts a loss that only the final audit finds.
         sim.search_histories();
     }
-    let played = run.story.actions().iter().take(sim.story_done());
+    // A warm-up counts once it has begun.
+    let begun = sim.simulator().story_ticks().len();
+    let played = run.story.actions().iter().take(begun);
     let mut steps: Vec<String> = played
         .filter(|it| it.action.verb.effect() != Effect::Asserts)
         .map(|it| match it.trigger {
@@ -124,9 +126,13 @@ fn harm(
             };
             (RuleHarm::Arithmetic, headline, text.to_owned())
         }
-        (Some(Mistake::Refused(client, request)), ..) => stall(format!(
-            "C{client}’s request #{request} was never executed, and is refused."
+        (_, Some(Invariant::Durability), Some(op)) => loss(format!(
+            "{} was acknowledged, and is lost.",
+            op_name(sim, op)
         )),
+        (_, Some(Invariant::MonotonicCommits), Some(op)) => {
+            loss(format!("{} was committed, and is lost.", op_name(sim, op)))
+        }
         (Some(Mistake::Repeated(client, request)), Some(Invariant::ExactlyOnce), _) => {
             let text = format!("C{client}’s request #{request} was executed twice.");
             (
@@ -135,13 +141,11 @@ fn harm(
                 text,
             )
         }
-        (_, Some(Invariant::Durability), Some(op)) => loss(format!(
-            "{} was acknowledged, and is lost.",
-            op_name(sim, op)
-        )),
-        (_, Some(Invariant::MonotonicCommits), Some(op)) => {
-            loss(format!("{} was committed, and is lost.", op_name(sim, op)))
-        }
+        (Some(Mistake::Refused(client, request)), ..) => (
+            RuleHarm::StopsServing,
+            "Your rule refuses a new request",
+            format!("C{client}’s request #{request} was never executed, and is refused."),
+        ),
         // A primary that knows of the commit halts before it starts the view.
         (Some(Mistake::LeftOut(op)), Some(Invariant::Assertions), _)
             if is_known_committed(blamed) =>
@@ -195,9 +199,15 @@ fn unanswered_text(sim: &Simulation) -> String {
         .find(|it| it.state == RequestState::Pending);
     let word = waiting.and_then(|it| pinned_text(&it.body));
     let up = sim.simulator().nodes().iter().filter(|it| it.up).count();
-    format!(
-        "{} gets no reply, although {up} of {} replicas are up.",
-        word.map_or("A client".to_owned(), quoted),
-        sim.run().cluster.replicas
-    )
+    let replicas = count(sim.run().cluster.replicas.into(), "replica");
+    match waiting {
+        Some(_) => format!(
+            "{} gets no reply, with {up} of {replicas} up.",
+            word.map_or("A client".to_owned(), quoted)
+        ),
+        None => capitalised(format!(
+            "{}.",
+            sim.story_stuck().unwrap_or("the script did not finish")
+        )),
+    }
 }

@@ -1,25 +1,29 @@
 //! Checks written rules in three stages: the author's own attack, scripted cases, and seeds. The first failure
 //! ends the check. Unstable: this module is not part of the library API.
 //!
-//! A rule is judged only by what the cluster does (`trial`). Once a run has failed, `blame` finds the decision
-//! behind it, and `failure` shrinks and describes it.
+//! A rule is judged only by what the cluster does (`trial`). Once a run has failed, `failure` shrinks and describes
+//! it, and `blame` chooses one of its decisions to show.
 
 mod blame;
 mod cases;
+mod coverage;
 mod failure;
 mod report;
 #[cfg(test)]
 #[cfg(not(target_arch = "wasm32"))]
 mod tests;
 mod trial;
+#[cfg(test)]
+#[cfg(not(target_arch = "wasm32"))]
+mod truth_tests;
 
 use crate::error::InputError;
 use crate::scenario::{Run, Story, Verb, decode};
 use crate::trace::labels::count;
 use crate::vsr::mutation::Mutations;
-use crate::vsr::quorum::Quorums;
-use crate::vsr::written::{RuleName, WrittenRules};
+use crate::vsr::written::WrittenRules;
 pub(crate) use cases::{case_names, default_seeds};
+pub use coverage::RuleCoverage;
 pub use report::*;
 use trial::{Ending, Trial};
 
@@ -46,9 +50,7 @@ pub struct RuleCheck {
     passed: u32,
     trial: Option<Trial>,
     notes: Vec<String>,
-    scripts: u64,
-    commits: u64,
-    view_changes: u64,
+    tried: RuleCoverage,
 }
 
 impl RuleCheck {
@@ -114,16 +116,20 @@ impl RuleCheck {
             line: 0,
             passed: 0,
             trial: None,
-            notes: Vec::from_iter(small_quorum_note(&rules)),
-            scripts: 0,
-            commits: 0,
-            view_changes: 0,
+            notes: Vec::new(),
+            tried: RuleCoverage::default(),
         })
     }
 
     #[must_use]
     pub fn progress(&self) -> &RuleProgress {
         &self.progress
+    }
+
+    /// What the runs that have passed so far reached.
+    #[must_use]
+    pub fn tried(&self) -> &RuleCoverage {
+        &self.tried
     }
 
     /// Does a few milliseconds of work, or all the shrinking. Returns the outcome once there is one.
@@ -144,28 +150,28 @@ impl RuleCheck {
             let failure = Box::new(failure::describe(&trial.sim, step)?);
             return Ok(Some(RuleOutcome::Failed { failure }));
         }
-        let Some(mut has_passed) = trial.advance() else {
+        let Some(has_passed) = trial.advance() else {
             return Ok(None);
         };
-        if let Runs::Attack(attack) = &self.lines[self.line]
-            && !has_passed
+        if has_passed {
+            self.tried.add(&trial.sim, step.stage);
+            self.progress.seeds_passed += u32::from(step.stage == RuleStage::Seeds);
+        } else if let Runs::Attack(attack) = &self.lines[self.line]
             && defeats_built_in_rules(attack)?
         {
             self.notes.push(
                 "Your attack also breaks the built-in rules, so it does not count.".to_owned(),
             );
-            has_passed = true;
-        }
-        if !has_passed {
+        } else {
             step.state = RuleStepState::Failed;
             self.progress.is_shrinking = step.stage != RuleStage::Case;
+            if step.stage == RuleStage::Case {
+                // The run may have failed before what the case's name describes.
+                let replicas = count(trial.sim.run().cluster.replicas.into(), "replica");
+                step.name = format!("A scripted run with {replicas}");
+            }
             return Ok(None);
         }
-        let totals = trial.sim.totals();
-        self.commits += totals.commits;
-        self.view_changes += totals.view_changes;
-        self.scripts += u64::from(step.stage == RuleStage::Case);
-        self.progress.seeds_passed += u32::from(step.stage == RuleStage::Seeds);
         self.passed += 1;
         self.trial = None;
         Ok(None)
@@ -197,17 +203,8 @@ impl RuleCheck {
     }
 
     fn pass(&self) -> RuleOutcome {
-        let has_attack = matches!(self.lines.first(), Some(Runs::Attack(_)));
-        let summary = format!(
-            "Tried {}{} and {}, with {} and {} in all. That is evidence, not a proof.",
-            if has_attack { "your own attack, " } else { "" },
-            count(self.scripts, "scripted run"),
-            count(self.progress.seeds.into(), "random seed"),
-            count(self.commits, "commit"),
-            count(self.view_changes, "view change"),
-        );
         RuleOutcome::Passed {
-            summary,
+            summary: self.tried.summary(),
             notes: self.notes.clone(),
         }
     }
@@ -260,17 +257,4 @@ fn defeats_built_in_rules(attack: &Run) -> Result<bool, InputError> {
             return Ok(!has_passed);
         }
     }
-}
-
-/// Explains why a `commit` rule can pass with less than a majority.
-fn small_quorum_note(rules: &WrittenRules) -> Option<String> {
-    cases::CLUSTER_SIZES.into_iter().find_map(|replicas| {
-        let acks = rules.acks_needed(1, replicas).filter(|&acks| acks <= replicas / 2)?;
-        let logs = Quorums::of(replicas).view_change;
-        Some(format!(
-            "Your {} rule accepts {acks} of {replicas} acks, which is not a majority. That is safe here: a view \
-             change needs {logs} of the {replicas} logs, so one of them has the op.",
-            RuleName::Commit.name()
-        ))
-    })
 }

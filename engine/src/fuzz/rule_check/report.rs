@@ -83,7 +83,7 @@ pub struct RuleFailure {
     pub decision: Option<RuleDecision>,
 }
 
-/// The decision that led to a failure.
+/// A decision of the failed run that the built-in rule would have made otherwise.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct RuleDecision {

@@ -13,17 +13,18 @@ use crate::scenario::ParsedStory;
 use crate::scenario::written::tests::Generator;
 use crate::testing::simulate;
 use crate::trace::{Recorder, Recording};
+use crate::vsr::written::RuleName;
 
-const RIGHT: &str =
+pub(super) const RIGHT: &str =
     "rule-commit=acks.gt.replicas.div.2&rule-new-request=request.gt.last&rule-log=view.then.length";
 
-fn rules(name: &str, expression: &str) -> Run {
+pub(super) fn rules(name: &str, expression: &str) -> Run {
     let mut run = Run::default();
     run.write_rule(name, expression).unwrap();
     run
 }
 
-fn check(rules: &Run, attack: Option<&str>, seeds: Option<u32>) -> RuleOutcome {
+pub(super) fn check(rules: &Run, attack: Option<&str>, seeds: Option<u32>) -> RuleOutcome {
     let mut check = RuleCheck::new(rules, attack.map(|it| decode(it).unwrap()), seeds).unwrap();
     loop {
         if let Some(outcome) = check.step().unwrap() {
@@ -33,7 +34,7 @@ fn check(rules: &Run, attack: Option<&str>, seeds: Option<u32>) -> RuleOutcome {
 }
 
 /// Returns the failure, if any, after checking that it names a decision and that its URL fails with the same hash.
-fn failure(outcome: RuleOutcome) -> Option<RuleFailure> {
+pub(super) fn failure(outcome: RuleOutcome) -> Option<RuleFailure> {
     let RuleOutcome::Failed { failure } = outcome else {
         return None;
     };
@@ -55,16 +56,16 @@ fn failure(outcome: RuleOutcome) -> Option<RuleFailure> {
     Some(*failure)
 }
 
+/// The name, verdict and expression of each rule in the table.
+pub(super) fn table() -> Vec<Vec<&'static str>> {
+    let lines = include_str!("../../../tests/rules.txt").lines();
+    let rows = lines.filter(|it| !it.is_empty() && !it.starts_with('#'));
+    rows.map(|it| it.splitn(3, " | ").collect()).collect()
+}
+
 fn check_table(seeds_of_a_pass: Option<u32>) {
-    let table = include_str!("../../../tests/rules.txt");
-    let lines = Vec::from_iter(
-        table
-            .lines()
-            .filter(|it| !it.is_empty() && !it.starts_with('#')),
-    );
-    assert!(lines.len() > 32);
-    for line in lines {
-        let cells = Vec::from_iter(line.splitn(3, " | "));
+    assert!(table().len() > 32);
+    for cells in table() {
         let (expected, seeds) = match cells[1] {
             "pass" => (None, seeds_of_a_pass),
             "case" => (Some(RuleStage::Case), None),
@@ -74,7 +75,7 @@ fn check_table(seeds_of_a_pass: Option<u32>) {
         assert_eq!(
             found.as_ref().map(|it| it.stage),
             expected,
-            "{line}: {found:?}"
+            "{cells:?}: {found:?}"
         );
     }
 }
@@ -200,22 +201,96 @@ fn an_attack_is_replayed_without_its_planted_bug_and_shrunk() {
 }
 
 #[test]
-fn a_pass_explains_a_small_quorum_and_an_attack_that_no_rule_survives() {
-    let unsafe_quorums = "v=1&story=m01&replication-quorum=1&view-change-quorum=2";
-    for (run, attack, note) in [
-        (rules("commit", "2 * acks >= replicas"), None, "2 of 4 acks"),
+fn a_pass_notes_an_attack_that_no_rule_survives() {
+    let attack = "v=1&story=m01&replication-quorum=1&view-change-quorum=2";
+    let outcome = check(&rules("log", "view, len"), Some(attack), Some(0));
+    assert!(
+        matches!(&outcome, RuleOutcome::Passed { notes, .. } if notes[0].contains("does not count")),
+        "{outcome:?}"
+    );
+}
+
+#[test]
+fn a_pass_states_the_sizes_and_lengths_that_ran() {
+    let long_attack = "v=1&replicas=5&load=0&do=0.warm.400&at=1";
+    for (name, expression, attack, tried) in [
         (
-            rules("log", "view, len"),
-            Some(unsafe_quorums),
-            "does not count",
+            "commit",
+            "acks > min(replicas / 2, 2)",
+            None,
+            "of 1 to 9 replicas, logs of up to 6 ops,",
+        ),
+        (
+            "log",
+            "view, len",
+            None,
+            "of 3 replicas, logs of up to 256 ops,",
+        ),
+        (
+            "log",
+            "view, len",
+            Some(long_attack),
+            "of 3 and 5 replicas, logs of up to 401 ops,",
         ),
     ] {
-        let outcome = check(&run, attack, Some(0));
+        let outcome = check(&rules(name, expression), attack, Some(0));
         assert!(
-            matches!(&outcome, RuleOutcome::Passed { notes, .. } if notes[0].contains(note)),
+            matches!(&outcome, RuleOutcome::Passed { summary, notes } if summary.contains(tried) && notes.is_empty()),
             "{outcome:?}"
         );
     }
+}
+
+/// A `commit` rule has only 45 inputs, so each can be made wrong by itself.
+#[test]
+fn a_commit_rule_fails_if_it_is_wrong_for_any_one_count_of_acks() {
+    // The fewest acks that every view change and every nack quorum must meet, by cluster size.
+    const FEWEST_SAFE: [u8; 9] = [1, 2, 2, 2, 3, 3, 3, 3, 3];
+    for (replicas, fewest_safe) in (1..=9).zip(FEWEST_SAFE) {
+        for acks in (1..=replicas).filter(|&it| it < fewest_safe || it > replicas / 2) {
+            let flipped =
+                format!("(acks > replicas / 2) != (acks == {acks} && replicas == {replicas})");
+            let found = failure(check(&rules("commit", &flipped), None, Some(0)));
+            let harm = match acks < fewest_safe {
+                true => RuleHarm::LostWrite,
+                false => RuleHarm::StopsServing,
+            };
+            assert_eq!(found.map(|it| it.harm), Some(harm), "{flipped}");
+        }
+    }
+}
+
+/// Otherwise a replica has caught up before the view change, and the script tests nothing.
+#[test]
+fn every_log_script_loses_a_write_to_some_wrong_choice() {
+    for link in cases::cases(RuleName::Log).iter().flat_map(|it| it.1()) {
+        let loses_a_write = |expression: &&str| {
+            let mut run = decode(&link).unwrap();
+            run.write_rule("log", expression).unwrap();
+            let mut trial = Trial::new(run, Ending::Script).unwrap();
+            while trial.advance().is_none() {}
+            trial::first_harm(&trial.sim).is_some_and(|it| !it.property.is_liveness())
+        };
+        let wrong = ["view, -length", "length", "last_op_view, length"];
+        assert!(wrong.iter().any(loses_a_write), "{link}");
+    }
+}
+
+#[test]
+fn a_failure_says_what_was_seen_and_not_the_name_of_its_case() {
+    let mut check =
+        RuleCheck::new(&rules("new-request", "request > last + 1"), None, None).unwrap();
+    let outcome = std::iter::repeat_with(|| check.step().unwrap())
+        .flatten()
+        .next();
+    let found = failure(outcome.unwrap()).unwrap();
+    assert_eq!(
+        found.harm_text,
+        "C0’s request #1 was never executed, and is refused."
+    );
+    assert_eq!(found.steps, ["Every client registers and writes once"]);
+    assert_eq!(found.title, "A scripted run with 3 replicas");
+    assert_eq!(check.progress().steps[0].name, found.title);
 }
 
 #[test]
@@ -372,4 +447,12 @@ fn a_story_can_carry_a_rule_and_ask_for_one() {
         );
         assert_eq!(story.cards[0].text.contains("Write"), start.is_none());
     }
+}
+
+#[test]
+fn a_mistyped_starting_rule_is_a_problem_of_the_story() {
+    let text =
+        "# T\n\n## One\n\n    1.warm.1\n\nText.\n\nWrite: log, from `view * 1000 + lenght`\n";
+    let problems = ParsedStory::read(text).unwrap().problems;
+    assert_eq!(problems[0].expected, "log.length");
 }

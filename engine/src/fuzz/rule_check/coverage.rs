@@ -1,0 +1,73 @@
+//! Measures the runs that a rule has passed, so that a pass can say what it did not try.
+
+use serde::Serialize;
+
+use super::report::RuleStage;
+use crate::run::Simulation;
+use crate::scenario::words::{count, join_with_and};
+
+/// What the runs of a check reached. Each is measured at its end.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct RuleCoverage {
+    pub attacks: u64,
+    pub scripted_runs: u64,
+    pub seeds: u64,
+    /// The numbers of members, in ascending order.
+    pub cluster_sizes: Vec<u8>,
+    /// In ops.
+    pub longest_log: u64,
+    pub highest_view: u32,
+    pub commits: u64,
+    pub view_changes: u64,
+}
+
+impl RuleCoverage {
+    pub(super) fn add(&mut self, sim: &Simulation, stage: RuleStage) {
+        match stage {
+            RuleStage::Attack => self.attacks += 1,
+            RuleStage::Case => self.scripted_runs += 1,
+            RuleStage::Seeds => self.seeds += 1,
+        }
+        let size = sim.members().len();
+        if let Err(index) = self.cluster_sizes.binary_search(&size) {
+            self.cluster_sizes.insert(index, size);
+        }
+        for replica in sim.groups().iter().flat_map(|&it| sim.replicas_in(it)) {
+            self.longest_log = self.longest_log.max(replica.head.0);
+            self.highest_view = self.highest_view.max(replica.view.count());
+        }
+        let totals = sim.totals();
+        self.commits += totals.commits;
+        self.view_changes += totals.view_changes;
+    }
+
+    pub(super) fn summary(&self) -> String {
+        let attack = if self.attacks > 0 {
+            "your own attack, "
+        } else {
+            ""
+        };
+        format!(
+            "Tried {attack}{} and {}, with {} and {} in all. They had clusters of {} replicas, logs of up to {}, and \
+             views up to {}. That is evidence, not a proof.",
+            count(self.scripted_runs, "scripted run"),
+            count(self.seeds, "random seed"),
+            count(self.commits, "commit"),
+            count(self.view_changes, "view change"),
+            sizes_text(&self.cluster_sizes),
+            count(self.longest_log, "op"),
+            self.highest_view,
+        )
+    }
+}
+
+/// Such as `3`, `3 and 5` or `1 to 9`.
+fn sizes_text(sizes: &[u8]) -> String {
+    match sizes {
+        [first, _, .., last] if usize::from(last - first) + 1 == sizes.len() => {
+            format!("{first} to {last}")
+        }
+        _ => join_with_and(&Vec::from_iter(sizes.iter().map(u8::to_string))),
+    }
+}
