@@ -4,11 +4,12 @@
  */
 
 import { closeCard } from "../state/navigation/layers.js";
+import { cardExercise } from "../state/story/exercise.js";
 import { SCREENS } from "../pure/routes.js";
 import { restOf, sidesAct } from "../pure/acts.js";
 import { isValidSplit } from "../pure/faults.js";
 import { PACES } from "../pure/format.js";
-import { keyOf } from "../pure/keyboard.js";
+import { keyOf, undoCommandOf } from "../pure/keyboard.js";
 import { paceIndex } from "../pure/speed.js";
 import { hasPower } from "../pure/replica-state.js";
 
@@ -50,8 +51,10 @@ export function listenToKeys(app) {
   const { store } = app;
   const listener = (/** @type {KeyboardEvent} */ event) => {
     if (store.state.run.phase !== "ready" || store.state.run.earlier || !SCREENS[store.state.route.screen].hasRun) return;
-    if (undoByKey(event, app)) return;
     const key = keyOf(event);
+    // A rule's editor hides the run, so a key would change it unseen.
+    if (cardExercise(store.state) && key !== "?" && key !== "Escape") return;
+    if (undoByKey(event, app)) return;
     if (key === null || store.state.route.dialog !== null || event.defaultPrevented) return;
     if (!store.state.preferences.hasKeys && key !== "?") return;
     if (isTaken(event)) return;
@@ -63,13 +66,12 @@ export function listenToKeys(app) {
 
 /** A text field keeps its own undo. @param {KeyboardEvent} event @param {App} app @returns {boolean} whether the key was Undo or Redo */
 function undoByKey(event, { store, hand }) {
-  const letter = /^[a-z]$/i.test(event.key) ? event.key.toUpperCase() : event.code?.replace("Key", "");
-  const isShortcut = (event.ctrlKey && letter === "Y") || ((event.ctrlKey || event.metaKey) && letter === "Z");
+  const command = undoCommandOf(event);
   const [target] = event.composedPath();
   const isTyping = target instanceof Element && target.matches(":read-write");
-  if (!isShortcut || event.altKey || isTyping || event.defaultPrevented || store.state.route.dialog !== null) return false;
+  if (!command || isTyping || event.defaultPrevented || store.state.route.dialog !== null) return false;
   event.preventDefault();
-  if (!event.repeat) void (event.shiftKey || letter === "Y" ? hand.redo() : hand.undo());
+  if (!event.repeat) void (command === "redo" ? hand.redo() : hand.undo());
   return true;
 }
 

@@ -25,3 +25,15 @@ export function keyOf(event) {
   if (digit !== undefined) return digit;
   return (/^[a-z]$/i.test(key) ? key : (letter ?? key)).toLowerCase();
 }
+
+/**
+ * @param {Pick<KeyboardEvent, "key" | "code" | "altKey" | "ctrlKey" | "metaKey" | "shiftKey">} event
+ * @returns {"undo" | "redo" | null}
+ */
+export function undoCommandOf({ key, code, altKey, ctrlKey, metaKey, shiftKey }) {
+  const letter = /^[a-z]$/i.test(key) ? key.toUpperCase() : code?.replace("Key", "");
+  if (altKey) return null;
+  if (ctrlKey && letter === "Y") return "redo";
+  if (!(ctrlKey || metaKey) || letter !== "Z") return null;
+  return shiftKey ? "redo" : "undo";
+}

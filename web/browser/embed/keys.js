@@ -1,6 +1,7 @@
 /** The keyboard shortcuts of an embed: Space and Escape. Other keys are left to the focused control or to the host page. */
 
 import { closeCard } from "../../state/navigation/layers.js";
+import { cardExercise } from "../../state/story/exercise.js";
 import { report } from "./parent.js";
 
 /** Keys that always go to the host: those of a presentation remote, and Escape for closing its dialogs. */
@@ -16,7 +17,7 @@ export function listenToEmbedKeys({ store, time, tools }) {
     if (event.key === "Escape" && tool) tools.cancel();
     else if (event.key === "Escape" && selection.kind !== "none") closeCard(store);
     else if (event.key !== " " || target.closest("input, select, button, a, summary, [role=button]")) return;
-    else if (!event.repeat) time.togglePlay();
+    else if (!event.repeat && !cardExercise(store.state)) time.togglePlay();
     event.preventDefault();
   });
   forwardKeys(window);

@@ -99,6 +99,50 @@ test("a rule is typed, corrected, checked, watched, shared and removed", async (
   await person.close();
 });
 
+test("in a lesson, keys leave the hidden run alone, and the field undoes its buttons", async () => {
+  const person = await Person.calm(host.site);
+  const { page } = person;
+  const { root, field, button, check } = editorIn(page);
+  await person.open("challenge=fix-retry");
+  await person.button("Show me").click();
+  await person.button("Now fix it").click({ timeout: 60_000 });
+  const input = await field.elementHandle();
+  const holds = (text) => page.waitForFunction(([{ value }, wanted]) => value === wanted, [input, text]);
+  await person.stands();
+  const before = await person.place();
+
+  await field.fill("");
+  await field.pressSequentially("last <");
+  await button(/^request/).click();
+  await holds("last < request");
+  await button("Clear").press("Enter");
+  await holds("");
+  for (const text of ["last < request", "last <"]) {
+    await page.keyboard.press("Control+z");
+    await holds(text);
+  }
+  await field.press("Control+Shift+z");
+  await holds("last < request");
+
+  await button("Hint").focus();
+  for (const key of ["h", "w", "c", "1", "Home", "Shift+ArrowRight", "Control+z"]) await page.keyboard.press(key);
+  await check("request > last + 1");
+  await root.getByText("C0’s request #1 was never executed").waitFor();
+  assert.deepEqual(await person.place(), before);
+  await person.close();
+});
+
+test("an embed reads a typed rule whole, and reports a mistyped one", async () => {
+  const rule = "acks > 1 && acks > replicas%16 / 2";
+  const element = `<vsr-playground id="v" link="v=1" rule-commit="${rule}"></vsr-playground>`;
+  const { page, embed, close } = await host.post(element);
+  await pressPlay(embed);
+  await embed.getByText("Written commit rule: acks > 1 && acks > replicas % 16 / 2").waitFor();
+  await page.evaluate('v.setAttribute("rule-commit", "acks > 1 && replicsa > 2")');
+  await embed.getByText(/unknown name “replicsa” at character 13/).waitFor();
+  await close();
+});
+
 test("a decision quotes the written rule in place of the built-in code", async () => {
   const person = await Person.calm(host.site);
   await person.open("v=1&load=0&rule-commit=acks.gt.2&do=0.warm.1_a0.crash.2_a0.send.c0.hi&at=150");

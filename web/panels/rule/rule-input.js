@@ -2,7 +2,8 @@
 
 import { html, LitElement, nothing } from "lit";
 import { live } from "lit/directives/live.js";
-import { deleteToken, insertToken, replaceSelection } from "../../pure/rule/typing.js";
+import { undoCommandOf } from "../../pure/keyboard.js";
+import { changeBetween, deleteToken, insertToken, replaceSelection } from "../../pure/rule/typing.js";
 import { shared } from "../panel.js";
 import { inputStyles } from "./input-styles.js";
 
@@ -59,7 +60,7 @@ export class RuleInput extends LitElement {
     const insert = (/** @type {string} */ token) => this.#press((line) => insertToken(line, token));
     const nameKey = (/** @type {RuleInfo["names"][number]} */ { name, meaning }) =>
       html`<button @click=${insert(name)}><code translate="no">${name}</code> <span>${meaning}</span></button>`;
-    return html`<div class=${isWrong ? "wrong" : ""} @mousedown=${keepCaret}>
+    return html`<div class=${isWrong ? "wrong" : ""} @mousedown=${keepCaret} @keydown=${this.#undoFromButton}>
       <label for="rule">${info.lead}</label>
       <div class="line" translate="no">
         <input id="rule" autocomplete="off" autocapitalize="off" autocorrect="off" spellcheck="false" enterkeyhint="go"
@@ -127,10 +128,37 @@ export class RuleInput extends LitElement {
 
   /** @param {Line} line */
   #apply({ text, start, end }) {
-    this.#input.value = text;
-    this.#input.setSelectionRange(start, end);
+    const input = this.#input;
+    const change = changeBetween(input.value, text);
+    if (text !== input.value) {
+      this.#inField(() => {
+        // A new selection keeps the browser from merging this edit with the one before.
+        input.select();
+        input.setSelectionRange(change.start, change.end);
+        // Unlike setting the value, a command enters the field's undo history.
+        document.execCommand(change.text ? "insertText" : "delete", false, change.text);
+      });
+    }
+    if (text !== input.value) input.value = text;
+    input.setSelectionRange(start, end);
     this.#reveal(start);
     this.#edited();
+  }
+
+  /** An editing command needs the focus, which a button then gets back. @param {() => void} edit */
+  #inField(edit) {
+    const focused = this.shadowRoot?.activeElement;
+    this.focus();
+    edit();
+    if (focused instanceof HTMLButtonElement) focused.focus({ preventScroll: true });
+  }
+
+  /** @param {KeyboardEvent} event */
+  #undoFromButton(event) {
+    const command = undoCommandOf(event);
+    if (!command || event.target === this.#input) return;
+    event.preventDefault();
+    this.#inField(() => document.execCommand(command));
   }
 
   /** Scrolls a long rule, whose letters are all equally wide. @param {number} index */

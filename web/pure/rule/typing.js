@@ -23,6 +23,19 @@ export function deleteToken(line) {
   return replaceSelection({ ...line, start: kept.length }, "");
 }
 
+/**
+ * @param {string} before
+ * @param {string} after
+ * @returns {Line} the shortest range of `before` to replace, and the text that takes its place
+ */
+export function changeBetween(before, after) {
+  const shorter = Math.min(before.length, after.length);
+  let [start, kept] = [0, 0];
+  while (start < shorter && before[start] === after[start]) start += 1;
+  while (start + kept < shorter && before.at(-1 - kept) === after.at(-1 - kept)) kept += 1;
+  return { text: after.slice(start, after.length - kept), start, end: before.length - kept };
+}
+
 /** @param {string} left @param {string} right */
 function gap(left, right) {
   const isOneNumber = /\d$/.test(left) && /^\d/.test(right);

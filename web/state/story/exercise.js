@@ -20,7 +20,7 @@ export function cardExercise(state) {
   if (!branch || (caption?.step !== "card" && caption?.step !== "end")) return null;
   const { story, number } = caption.told;
   const { write } = markedAt(branch.telling, number);
-  // A fault tool, which a key can arm, needs the cluster.
+  // An armed fault tool needs the cluster.
   if (!write || state.selection.tool || state.playback.figure?.decides === false) return null;
   const link = linkOf(branch, null);
   const hasScript = ["story", "do", "act"].some((key) => valueIn(link, key));
