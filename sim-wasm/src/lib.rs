@@ -17,12 +17,14 @@ mod worker;
 #[doc(hidden)]
 pub use compat::{built_in_stories, read_story};
 
-use engine::bindings::{AppliedAction, ParsedLink, Series, SettingRefusal, StorySteps, log_rows};
+use engine::bindings::{
+    AppliedAction, ParsedLink, PastedLink, Series, SettingRefusal, StorySteps, log_rows,
+};
 use engine::command::{read_pasted, real, replay_command};
 use engine::frame::{Lookahead, Question, TrialRun, diagnosed_frame, disk, fault_history, packets};
 use engine::ids::Tick;
 use engine::run::{CardStops, Simulation, Until};
-use engine::scenario::{GroupCondition, Run, decode, encode, find_link};
+use engine::scenario::{GroupCondition, Run, decode, encode};
 use engine::trace::{Recorder, Recording, story_step};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
@@ -469,8 +471,7 @@ pub fn read_link(text: &str) -> Result<JsValue, JsError> {
     let group = pasted.group();
     let found = pasted.found;
     let run = found.run;
-    let given = find_link(text).ok();
-    to_js(&ParsedLink {
+    let parsed = ParsedLink {
         link: found.link,
         passed_over: found.passed_over,
         notes: pasted.notes,
@@ -478,8 +479,6 @@ pub fn read_link(text: &str) -> Result<JsValue, JsError> {
         tick: run.at.map_or(0, |at| at.tick.0),
         step: run.at.map_or(0, |at| at.step),
         hash: run.expected_hash.map(|hash| format!("{hash:016x}")),
-        is_from_flags: given.is_none() && run.story.name().is_none(),
-        is_hash_given: given.is_some_and(|it| it.run.expected_hash.is_some()),
         epoch: run.epoch,
         current_epoch: engine::scenario::EPOCH,
         seed: run.seed.to_string(),
@@ -502,7 +501,8 @@ pub fn read_link(text: &str) -> Result<JsValue, JsError> {
             expected_hash: None,
             ..run
         }),
-    })
+    };
+    to_js(&PastedLink::new(parsed, text))
 }
 
 /// The shell command that replays a share link.

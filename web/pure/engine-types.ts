@@ -1907,32 +1907,6 @@ export type PacketOutcome = "delivered"
   | "dropped"
   | "inbox-full";
 
-/** The run found in pasted text. */
-export type ParsedLink = {
-  link: string,
-  passed_over: string | null,
-  notes: Array<string>,
-  group: string | null,
-  tick: number,
-  step: number,
-  hash: string | null,
-  /** False if `hash` was not in the text, but was computed by running its command. */
-  is_hash_given: boolean,
-  /** Whether the text is a command whose flags describe the run, as those of Apache Iggy's fuzzer do. */
-  is_from_flags: boolean,
-  epoch: number,
-  current_epoch: number,
-  seed: string,
-  replicas: number,
-  clients: number,
-  partitions: number,
-  story: string | null,
-  acts: string,
-  start: string,
-  /** The run without any script. It spells out the settings that a story implies. */
-  settings: string,
-};
-
 export type ParsedRule = {
   "kind": "rule",
   /** The standard spelling. */
@@ -1966,6 +1940,32 @@ export type PartitionMode = "none"
 /** Whether a network partition blocks both directions or only one. */
 export type PartitionSymmetry = "symmetric"
   | "asymmetric";
+
+/** The run found in pasted text, and how the text gave it. */
+export type PastedLink = {
+  /** False if `hash` was not in the text, but was computed by running its command. */
+  is_hash_given: boolean,
+  /** Whether the text is a command whose flags describe the run, as those of Apache Iggy's fuzzer do. */
+  is_from_flags: boolean,
+  link: string,
+  passed_over: string | null,
+  notes: Array<string>,
+  group: string | null,
+  tick: number,
+  step: number,
+  hash: string | null,
+  epoch: number,
+  current_epoch: number,
+  seed: string,
+  replicas: number,
+  clients: number,
+  partitions: number,
+  story: string | null,
+  acts: string,
+  start: string,
+  /** The run without any script. It spells out the settings that a story implies. */
+  settings: string,
+};
 
 /** What one or more packets carry. */
 export type Payload = {

@@ -8,7 +8,7 @@ export type * from "./engine-types.js";
 export type Acted = Engine.AppliedAction;
 export type Client = Engine.ClientFrame;
 export type Frame = Omit<Engine.DiagnosedFrame, "replicas"> & { replicas: Replica[] } & Pick<Engine.FrameTables, "tools" | "aliases">;
-export type FoundLink = Engine.ParsedLink;
+export type FoundLink = Engine.PastedLink;
 export type GroupSummary = Engine.GroupFrame;
 export type LogEntry = Engine.OpFrame;
 export type Mutation = Engine.MutationState;

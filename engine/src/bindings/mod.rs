@@ -205,10 +205,6 @@ pub struct ParsedLink {
     pub tick: u64,
     pub step: u32,
     pub hash: Option<String>,
-    /// False if `hash` was not in the text, but was computed by running its command.
-    pub is_hash_given: bool,
-    /// Whether the text is a command whose flags describe the run, as those of Apache Iggy's fuzzer do.
-    pub is_from_flags: bool,
     pub epoch: u32,
     pub current_epoch: u32,
     pub seed: String,
@@ -220,6 +216,31 @@ pub struct ParsedLink {
     pub start: String,
     /// The run without any script. It spells out the settings that a story implies.
     pub settings: String,
+}
+
+/// The run found in pasted text, and how the text gave it.
+#[derive(Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct PastedLink {
+    #[serde(flatten)]
+    parsed: ParsedLink,
+    /// False if `hash` was not in the text, but was computed by running its command.
+    is_hash_given: bool,
+    /// Whether the text is a command whose flags describe the run, as those of Apache Iggy's fuzzer do.
+    is_from_flags: bool,
+}
+
+impl PastedLink {
+    /// `parsed` is what was read from `text`.
+    #[must_use]
+    pub fn new(parsed: ParsedLink, text: &str) -> Self {
+        let given = crate::scenario::find_link(text).ok();
+        Self {
+            is_from_flags: given.is_none() && parsed.story.is_none(),
+            is_hash_given: given.is_some_and(|it| it.run.expected_hash.is_some()),
+            parsed,
+        }
+    }
 }
 
 /// What a challenge asks for and allows.

@@ -16,7 +16,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<super::lesson::GoalProgress>();
     types.visit::<super::CompactFrame>();
     types.visit::<super::LogRow>();
-    types.visit::<super::ParsedLink>();
+    types.visit::<super::PastedLink>();
     types.visit::<super::Series>();
     types.visit::<super::SettingRefusal>();
     types.visit::<super::StorySteps>();
