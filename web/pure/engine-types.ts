@@ -625,7 +625,7 @@ export type Diagnosis = {
   waited_ticks: number,
   /** Whether that wait is unusually long. */
   is_stalled: boolean,
-  /** Sentences that name the faults that may be in the way. Empty, or ends in a space. */
+  /** Sentences that name active faults, which need not be the cause. Empty, or ends in a space. */
   context: string,
   /** Sentences that say what the group is doing or waiting for. */
   text: string,
@@ -1057,7 +1057,7 @@ export type GroupPhase = "recovery"
 export type History = {
   /** Absent if the invariant was not violated. */
   group: GroupId | null,
-  /** Absent if the violation is not about one op. For a stall, the lowest op that a running replica lacks or has not executed. */
+  /** Absent if the violation is not about one op. For a stall, an op that a running replica lacks, or else one that it has not executed. */
   op: Op | null,
   /** The violation, expected stall or permitted loss that the history explains, in plain language. */
   violation: string | null,
@@ -1884,7 +1884,7 @@ export type OutageTrial = {
   until: Tick,
   ticks: number,
   clients: Array<number>,
-  /** Null if the waits of every group count. */
+  /** The group whose waits count. */
   group: GroupId | null,
   /** Unless it is zero, it reseeds the timing after the removal's first tick. */
   salt: number,

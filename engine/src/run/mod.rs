@@ -42,6 +42,7 @@ use crate::scenario::{Run, TimedAction, encode};
 use crate::sim::Simulator;
 use crate::sim::record::Record;
 use crate::sim::runtime::executor::Livelock;
+use crate::vsr::mutation::Mutation;
 use crate::workload::Histories;
 
 /// A running cluster with its clients, network, disks and invariant checkers.
@@ -131,9 +132,9 @@ impl Simulation {
         &self.simulator
     }
 
-    /// Enables every disabled rule from now on. The run no longer matches its share URL.
-    pub(crate) fn enable_all_rules(&mut self) {
-        self.simulator.enable_all_rules();
+    /// Enables one disabled rule from now on, or else all. The run no longer matches its share URL.
+    pub(crate) fn enable_rules(&mut self, only: Option<Mutation>) {
+        self.simulator.enable_rules(only);
     }
 
     pub(crate) fn record(&self) -> Ref<'_, Record> {

@@ -274,9 +274,11 @@ impl Simulator {
     }
 
     /// Enables every rule at once, without the event and step that an action would add.
-    pub(crate) fn enable_all_rules(&mut self) {
-        if !self.cluster.run.mutations.is_empty() {
-            self.cluster.run.set_mutations(Default::default());
+    pub(crate) fn enable_rules(&mut self, only: Option<Mutation>) {
+        let disabled = self.cluster.run.mutations;
+        let left = only.map_or_else(Default::default, |rule| disabled.with(rule, false));
+        if left != disabled {
+            self.cluster.run.set_mutations(left);
             super::settings::apply(&mut self.cluster, &mut self.clients);
         }
     }

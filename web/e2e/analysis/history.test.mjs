@@ -149,7 +149,7 @@ test("the code of a step loads on demand, also after a failed download and for a
   });
   await person.open("v=1&story=a3&mutations=M08&at=10", "?follow=I4");
   const { hash } = await person.place();
-  const step = person.card.getByRole("listitem").filter({ hasText: "Replayed with every rule enabled" });
+  const step = person.card.getByRole("listitem").filter({ hasText: "Replayed with M08 enabled" });
   await person.button(/^\d+ earlier steps$/).click();
   await person.card.getByText("C0 sent its request #2").waitFor();
   assert.deepEqual(requests, []);

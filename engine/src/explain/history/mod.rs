@@ -5,6 +5,7 @@
 
 mod departure;
 mod divergence;
+mod last_chance;
 mod op;
 mod overview;
 mod stuck_op;
@@ -40,7 +41,7 @@ const READ_TICKS: u64 = 8;
 pub struct History {
     /// Absent if the invariant was not violated.
     pub group: Option<GroupId>,
-    /// Absent if the violation is not about one op. For a stall, the lowest op that a running replica lacks or has not executed.
+    /// Absent if the violation is not about one op. For a stall, an op that a running replica lacks, or else one that it has not executed.
     pub op: Option<Op>,
     /// The violation, expected stall or permitted loss that the history explains, in plain language.
     pub violation: Option<String>,

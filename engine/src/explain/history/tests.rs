@@ -7,7 +7,8 @@ use crate::fuzz::{FuzzOptions, FuzzRun, Limit, MUTANTS, Reaches, ShrinkInput, St
 use crate::ids::GROUP_PARTITION_0;
 use crate::oracle::Violation;
 use crate::run::VerdictKind;
-use crate::scenario::decode;
+use crate::scenario::duration::duration_text;
+use crate::scenario::{Action, TimedAction, Verb, decode, encode};
 use crate::testing::simulation_from_run;
 use crate::trace::EventKind;
 use crate::vsr::events::protocol::ProtocolEvent;
@@ -531,67 +532,102 @@ fn a_stall_marks_a_rule_that_the_stuck_replica_skipped() {
     }
 }
 
-/// Whether a run violates an invariant by `until`, if a script enables its rules at the start of tick `from`.
-fn violates(run: &Run, invariant: Invariant, from: Tick, until: Tick) -> bool {
+/// Whether a run violates an invariant by `until`, or at its own end, if actions enable `rules` in tick `from`.
+fn violates(run: &Run, invariant: Invariant, rules: &[Mutation], from: Tick, until: Tick) -> bool {
     let mut run = run.clone();
-    for rule in Mutation::all()
-        .filter(|&it| run.mutations.contains(it))
-        .collect::<Vec<_>>()
-    {
-        let action = crate::scenario::Action::of(crate::scenario::Verb::Mutate(rule, false));
-        run.add_act(crate::scenario::TimedAction { tick: from, action });
+    for &rule in rules {
+        let action = Action::of(Verb::Mutate(rule, false));
+        run.add_act(TimedAction { tick: from, action });
     }
-    let mut sim = simulation_from_run(run);
-    sim.advance_ticks(until.0.try_into().unwrap());
-    sim.violations().iter().any(|it| it.property == invariant)
+    [run.at.unwrap().tick, until].into_iter().any(|end| {
+        let mut sim = simulation_from_run(run.clone());
+        sim.advance_ticks(end.0.try_into().unwrap());
+        sim.search_histories();
+        sim.violations().iter().any(|it| it.property == invariant)
+    })
+}
+
+/// Repeats the replays that a mark reports, with a script's actions. Returns the rule that it says is enough.
+fn check_evidence(run: &Run, invariant: Invariant) -> Option<Mutation> {
+    let history = explain(run, invariant);
+    let (line, evidence) = mark(&history)?;
+    let rule = line.departure.as_ref()?.rule?;
+    let all = Vec::from_iter(run.mutations.iter());
+    let until = Tick(history.lines.last().unwrap().tick.0 + 1_000);
+    let is_enough = evidence.starts_with(&format!("Replayed with {} enabled", rule.name()));
+    let enabled = if is_enough { vec![rule] } else { all.clone() };
+    let place = format!("{}: {line:?}", encode(run));
+    assert!(
+        !violates(run, invariant, &enabled, line.tick, until),
+        "{place}"
+    );
+    if evidence.ends_with("too late.") {
+        let is_stated =
+            |ticks: &u64| evidence.contains(&format!("rule {} after", duration_text(*ticks)));
+        let later = Tick(line.tick.0 + (1..until.0).find(is_stated).unwrap());
+        assert!(violates(run, invariant, &all, later, until), "{place}");
+    }
+    is_enough.then_some(rule)
 }
 
 #[test]
-fn enabling_the_rules_at_the_mark_avoids_the_violation_and_at_the_next_skip_does_not() {
-    for (url, invariant) in [
+fn a_mark_says_what_enabling_its_rule_there_does() {
+    use Invariant::{Durability, DurableAcks, ExactlyOnce};
+    // Only the audit at the end of the run finds this loss.
+    let hung = "load=1&clients=4&mutations=M17&act=200.hang.0_200.hang.1_200.hang.2_260.crash.0_260.crash.1\
+        _260.crash.2&at=500";
+    for (url, invariant, rule) in [
         (
             "seed=141&faults=swarm-4&mutations=M16&at=769",
-            Invariant::Durability,
+            Durability,
+            "M16",
         ),
         (
             "seed=611&faults=swarm-4&mutations=M62-M68&at=594",
-            Invariant::ExactlyOnce,
+            ExactlyOnce,
+            "M68",
         ),
         (
             "mutations=M01&clients=4&load=1&act=200.cut.0-12&at=900",
-            Invariant::Durability,
+            Durability,
+            "M01",
         ),
+        (
+            "seed=16&faults=swarm-4&mutations=M74-M38&at=102",
+            DurableAcks,
+            "M74",
+        ),
+        (
+            "seed=3&faults=swarm-4&mutations=M74-M01&at=172",
+            DurableAcks,
+            "M74",
+        ),
+        (hung, Durability, "M17"),
     ] {
         let run = decode(&format!("v=1&{url}")).unwrap();
-        let history = explain(&run, invariant);
-        let (line, evidence) = mark(&history).unwrap();
-        let until = Tick(history.lines.last().unwrap().tick.0 + 1_000);
-        assert!(
-            !violates(&run, invariant, line.tick, until),
-            "{url}: {line:?}"
-        );
-        assert!(
-            evidence.starts_with("Replayed with every rule enabled from this tick"),
-            "{evidence}"
-        );
-        let mut sim = simulation_from_run(run.clone());
-        sim.advance_to(run.at.unwrap());
-        let next = sim.events().find(|event| {
-            matches!(
-                event.kind,
-                EventKind::Noted {
-                    note: ProtocolEvent::Mutated { .. },
-                    ..
-                }
-            ) && event.tick > line.tick
-        });
-        assert!(
-            violates(&run, invariant, next.unwrap().tick, until),
+        assert_eq!(
+            check_evidence(&run, invariant).map(Mutation::name),
+            Some(rule),
             "{url}"
         );
-        assert!(
-            evidence.ends_with("from the next skip on, it does."),
-            "{evidence}"
-        );
     }
+}
+
+#[test]
+fn ci_the_evidence_of_random_failures_can_be_repeated() {
+    let mut checked = 0;
+    for seed in 1..=24 {
+        let rules = ["M74-M38", "M17-M30", "M01-M23", "M25-M16"][seed % 4];
+        let mut run = decode(&format!("v=1&seed={seed}&faults=swarm-4&mutations={rules}")).unwrap();
+        let mut sim = simulation_from_run(run.clone());
+        if !sim.run_until(600, |sim| !sim.record().oracles.violations().is_empty()) {
+            continue;
+        }
+        run.at = decode(&sim.link()).unwrap().at;
+        let invariant = sim.violations()[0].property;
+        if !invariant.is_liveness() && invariant != Invariant::Linearizability {
+            checked += u32::from(check_evidence(&run, invariant).is_some());
+        }
+    }
+    assert!(checked >= 6, "{checked}");
 }

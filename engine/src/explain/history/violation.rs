@@ -1,8 +1,9 @@
 //! Explains a violation, an expected stall or a permitted loss in three stages: one replay finds it, a second collects
 //! the history of its op, and further ones find the last chance to avoid it.
 
-use super::departure::{self, DepartureSearch};
+use super::departure::{Hits, is_stall};
 use super::divergence::Divergence;
+use super::last_chance::LastChance;
 use super::op::{LINES_MAX, OpHistory};
 use super::overview::Overview;
 use super::{Departure, History, HistoryLine, Replay, sentence, stuck_op};
@@ -38,7 +39,8 @@ struct Explanation {
     op: Option<OpHistory>,
     overview: Overview,
     divergence: Option<Divergence>,
-    search: DepartureSearch,
+    hits: Hits,
+    search: LastChance,
     /// The first fault outside the model, and whether it is about the op.
     fault: Option<(HistoryLine, bool)>,
     /// The latest event, if it is a decision or a reply in the violation's group.
@@ -71,12 +73,12 @@ impl ViolationReplay {
             self.is_collected = self.replay.advance(found.violation.tick);
             self.replay
                 .read(&mut |sim, event| found.observe(sim, event));
-            if self.is_collected {
-                found.search.start(&found.violation);
+            if self.is_collected && !is_stall(&found.violation) {
+                found.search = LastChance::new(found.hits.take_candidates(&found.violation));
             }
             return None;
         }
-        let is_done = found.search.advance(&self.replay.sim, &found.violation);
+        let is_done = found.search.advance(&self.run, &found.violation);
         is_done.then(|| found.history(&self.replay.sim))
     }
 
@@ -172,7 +174,8 @@ impl Explanation {
             op: op.map(|op| OpHistory::new(sim.run(), group, op, true)),
             overview: Overview::default(),
             divergence: (invariant == Invariant::EqualState).then(|| Divergence::new(group)),
-            search: DepartureSearch::default(),
+            hits: Hits::default(),
+            search: LastChance::default(),
             fault: None,
             trigger: None,
             end: None,
@@ -197,7 +200,7 @@ impl Explanation {
         let is_about_op = self.op.as_mut().is_some_and(|op| op.observe(sim, event));
         self.overview.observe(sim, event, &self.violation);
         if !self.is_expected {
-            self.search
+            self.hits
                 .observe(event, is_about_op && !self.violation.property.is_liveness());
         }
         let is_ours = event.kind.group() == Some(self.violation.group);
@@ -245,18 +248,18 @@ impl Explanation {
 
     fn history(&self, sim: &Simulation) -> History {
         let violation = &self.violation;
-        let is_replayed = !departure::is_stall(violation);
+        let is_replayed = !is_stall(violation);
         let mut added = match is_replayed {
-            true => self.search.last_chance(sim, violation),
-            false => self.search.last_hits(sim, violation),
+            true => self.search.lines(sim, violation),
+            false => self.hits.last_hits(sim, violation),
         };
         // A fault is left unmarked only if a replay avoided the violation in spite of it.
         if !is_replayed || added.is_empty() {
             added.extend(self.fault.iter().map(|(line, _)| line.clone()));
         }
-        let is_stall = violation.property.is_liveness();
+        let is_liveness = violation.property.is_liveness();
         let departure = added.iter().flat_map(|line| &line.events).min().copied();
-        let mut history = if is_stall {
+        let mut history = if is_liveness {
             self.stall_history(sim)
         } else {
             let of_op = self
@@ -289,7 +292,7 @@ impl Explanation {
             departure: None,
             is_violation: false,
         };
-        let stuck = history.op.filter(|_| is_stall);
+        let stuck = history.op.filter(|_| is_liveness);
         let copies = stuck.map(|op| stuck_op::describe_copies(sim, violation.group, op));
         let state = copies.or(difference.map(|it| it.text));
         history.lines.extend(state.map(last_line));
@@ -298,7 +301,7 @@ impl Explanation {
             .lines
             .last()
             .map_or((tick, step), |it| (it.tick, it.step));
-        history.lines.push(if self.is_expected && is_stall {
+        history.lines.push(if self.is_expected && is_liveness {
             last_line("Expected stall".to_owned())
         } else if self.is_expected {
             HistoryLine {
