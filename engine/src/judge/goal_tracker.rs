@@ -45,7 +45,7 @@ impl GoalTracker {
     pub(crate) fn holds(&self, term: &Term, simulator: &Simulator) -> bool {
         match term {
             Term::Script(awaited) => awaited.holds(simulator, &self.baseline),
-            Term::TwoPrimaries => has_two_primaries(simulator, GROUP_PARTITION_0),
+            Term::TwoPrimaries => has_two_primaries(simulator, GROUP_PARTITION_0, true),
             Term::NoCommits => !self.has_just_committed,
             Term::LostWrite => {
                 let record = simulator.world().record.borrow();

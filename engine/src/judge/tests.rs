@@ -141,6 +141,14 @@ fn no_built_in_challenge_is_solved_by_idling_or_cheating() {
 }
 
 #[test]
+fn a_stored_solution_may_count_a_primary_that_has_abdicated() {
+    // R0 abdicates long before view 1 starts.
+    let story = custom("Goal: two-primaries | Tools: one-way, send");
+    let ruling = judge(&story, "100.mute.12-0_110.send.c0.a");
+    assert_eq!(ruling.outcome, Outcome::Solved, "{ruling:?}");
+}
+
+#[test]
 fn near_misses_do_not_reach_the_goal() {
     for (id, actions) in [
         ("failover", "100.crash.1"),

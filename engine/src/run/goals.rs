@@ -139,7 +139,9 @@ impl Attempt {
             FreePlayGoal::NewPrimary => {
                 has_new_view() && latest_primary(simulator, group) != self.primary
             }
-            FreePlayGoal::TwoPrimaries => has_new_view() && has_two_primaries(simulator, group),
+            FreePlayGoal::TwoPrimaries => {
+                has_new_view() && has_two_primaries(simulator, group, false)
+            }
             FreePlayGoal::Stall => {
                 // A commit restarts the wait.
                 let is_waiting = longest_wait(simulator, group)
@@ -168,16 +170,22 @@ impl Attempt {
     }
 }
 
-/// The condition `two-primaries` of challenges: two running replicas are each primary of their own view, and neither
-/// has abdicated.
-pub(crate) fn has_two_primaries(simulator: &Simulator, group: GroupId) -> bool {
+/// Whether two running replicas are each primary of their own view. The released condition `two-primaries` counts one
+/// that has abdicated, so stored solutions may rely on that.
+pub(crate) fn has_two_primaries(
+    simulator: &Simulator,
+    group: GroupId,
+    counts_abdicated: bool,
+) -> bool {
     let ids = (0..simulator.current_settings().cluster.replicas).map(ReplicaId);
     let running = ids
         .filter(|&id| simulator.nodes()[usize::from(id.0)].up)
         .filter_map(|id| simulator.group(id, group));
     let primaries = running.filter(|state| {
         let replica = &state.borrow().replica;
-        replica.is_primary() && replica.status() == Status::Normal && !replica.has_abdicated()
+        replica.is_primary()
+            && replica.status() == Status::Normal
+            && (counts_abdicated || !replica.has_abdicated())
     });
     primaries.count() >= 2
 }
