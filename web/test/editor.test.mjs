@@ -255,6 +255,7 @@ test("captions that gave an unchecked reason in stored drafts are still recognis
   for (const sentence of [
     "R0 needs no quorum to commit, because rule M01 is disabled.",
     "R1 needs no quorum to commit, because of the written commit rule.",
+    "The timeout heartbeat-wait=56 is too short for a round trip of 0.5 seconds.",
     "Clients are evicting each other: C3 lost its session, because the table holds only 2.",
   ]) {
     assert.ok(isGeneratedWording(sentence), sentence);

@@ -1,4 +1,4 @@
-//! The sentences that open a diagnosis: the faults that may be in the way, and recovering replicas.
+//! The sentences that open a diagnosis: the active faults, and recovering replicas.
 
 use std::fmt::Display;
 

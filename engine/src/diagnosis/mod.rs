@@ -82,7 +82,7 @@ pub struct Diagnosis {
     pub waited_ticks: u64,
     /// Whether that wait is unusually long.
     pub is_stalled: bool,
-    /// Sentences that name the faults that may be in the way. Empty, or ends in a space.
+    /// Sentences that name active faults, which need not be the cause. Empty, or ends in a space.
     pub context: String,
     /// Sentences that say what the group is doing or waiting for.
     pub text: String,

@@ -7,7 +7,7 @@
 //!
 //! Candidates are tried in this order: random packet loss, clogs and holds, by setting their rates to zero; each fault
 //! of the outage's time; all of those together, shrunk to a minimal set; then earlier faults. A lasting fault may bring
-//! an outage only now and then, so the last trials count every outage since it began. Reseeding changes packet
+//! an outage only now and then, so the last trials count every outage since the faults last changed. Reseeding changes packet
 //! delays, disk latencies, task order and backoff, while the load and the random faults keep their draws.
 
 use serde::Serialize;
@@ -23,6 +23,7 @@ use crate::collections::sort_by_key;
 use crate::ids::{GroupId, Tick};
 use crate::run::Simulation;
 use crate::scenario::Verb;
+use crate::scenario::duration::duration_text;
 use crate::scenario::fault::Impact;
 use crate::sim::faults::incidents::Incident;
 use crate::trace::course::Step;
@@ -177,11 +178,47 @@ impl<'a> Search<'a> {
             all.extend(earlier);
             self.try_together(all)?;
         }
-        if self.causes.is_empty() && start_of(&current) < self.before() {
-            self.measured_from = start_of(&current);
-            self.try_together(current)?;
+        match self.causes.is_empty() {
+            true => self.try_lasting(current),
+            false => Ok(()),
+        }
+    }
+
+    /// Counts every outage since the faults last changed, and tries each fault whose end would then have avoided them.
+    fn try_lasting(&mut self, suspects: Vec<Suspect<'a>>) -> Tried<()> {
+        let settled = self.settled_at();
+        if settled.0 + self.threshold >= self.before().0 {
+            return Ok(());
+        }
+        self.measured_from = Tick(settled.0 + self.threshold);
+        for suspect in suspects {
+            let Suspect::Incident(incident) = suspect else {
+                continue;
+            };
+            let ended = [Suspect::Remainder(incident, settled)];
+            if self.causes.len() < CAUSES_MAX
+                && incident.from < settled
+                && self.replay(&ended, settled, 0)? == Some(0)
+            {
+                self.try_together(vec![suspect])?;
+            }
         }
         Ok(())
+    }
+
+    /// Just after the last start or end of a fault before the outage, and after any other outage that came with it.
+    fn settled_at(&self) -> Tick {
+        let incidents = self.sim.simulator().fault_log().incidents.iter();
+        let changes = incidents.flat_map(|it| [Some(it.from), it.until]).flatten();
+        let changed = changes
+            .filter(|&it| it < self.outage.from)
+            .max()
+            .unwrap_or_default();
+        let outages = shared_outages(self.sim).into_iter();
+        let ends = outages
+            .filter(|it| it.from.0 <= changed.0 + self.threshold)
+            .map(|it| it.until);
+        Tick(ends.fold(changed, Tick::max).0 + 1)
     }
 
     /// Shortly before the outage.
@@ -258,16 +295,17 @@ impl<'a> Search<'a> {
         } else {
             "all of these"
         };
-        let when = match self.measured_from < self.outage.from {
-            true => "since that began",
-            false => "here",
-        };
-        let result = match left {
-            0 => format!("C{client} has no outage {when}{place}"),
-            _ => format!(
-                "C{client}’s outage {when}{place} lasts only {}",
+        let result = match (left, self.outage.from.0 - self.measured_from.0) {
+            (0, 0) => format!("C{client} has no outage here{place}"),
+            (0, earlier) => format!(
+                "C{client} has no outage here{place}, or in the {} before",
+                duration_text(earlier)
+            ),
+            (_, 0) => format!(
+                "C{client}’s outage here{place} lasts only {}",
                 tenths(left.into())
             ),
+            _ => return Ok(()),
         };
         let mut removal = Removal::of(self.sim, self.script, &suspects, start_of(&suspects));
         removal.label = joint_label(&suspects, &|it| self.name(it, &suspects));

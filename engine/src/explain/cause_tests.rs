@@ -694,11 +694,41 @@ fn another_clients_fault_is_no_part_of_a_cause() {
 
 #[test]
 fn a_lasting_fault_is_the_cause_of_an_outage_that_it_brings_only_now_and_then() {
-    let url = "seed=5018&clients=2&load=0.1&act=1.slow.0.100";
-    for bystander in ["", "_2.skew.1.500"] {
-        let card = cards(&format!("{url}{bystander}"), 7_301).pop().unwrap();
-        assert_eq!(causes(&card), ["R0 slow disk"], "{}", card.text());
-    }
+    let (urls, expected): (Vec<_>, Vec<_>) = [
+        (("seed=5018&act=1.slow.0.100", 7_301), "R0 slow disk"),
+        (
+            ("seed=5018&act=1.slow.0.100_2.skew.1.500", 7_301),
+            "R0 slow disk",
+        ),
+        // The earlier faults had outages of their own.
+        (
+            (
+                "seed=5018&act=1.slow.0.100_500.cut.c0-012_500.cut.c1-012_1500.heal",
+                7_301,
+            ),
+            "R0 slow disk",
+        ),
+        (
+            ("seed=4&replicas=5&act=300.crash.0_2000.slow.1.100", 12_000),
+            "R1 slow disk",
+        ),
+        (
+            (
+                "seed=3&replicas=5&act=1.slow.0.100_1.slow.1.100_300.crash.0",
+                9_000,
+            ),
+            "R1 slow disk",
+        ),
+    ]
+    .into_iter()
+    .unzip();
+    let found = urls.into_iter().map(|(url, ticks)| {
+        let card = cards(&format!("clients=2&load=0.1&{url}"), ticks)
+            .pop()
+            .unwrap();
+        causes(&card).join(" or ")
+    });
+    assert_eq!(Vec::from_iter(found), expected);
 }
 
 /// The replicas that the one fact before the first view change names as voters.

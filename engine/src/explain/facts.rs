@@ -41,8 +41,8 @@ pub(super) fn facts_text(facts: &[Fact]) -> String {
 }
 
 /// The course of a wait, with every fault that began or ended in the `ticks` of its outage, the last included. An
-/// earlier fault is told if it is `proved`, or was on a primary of the wait, on a member while there was no quorum, or on
-/// a link that the client used.
+/// earlier fault is told if it is `proved`, took out a primary of the wait, blocked a member while there was no quorum,
+/// or was on a link that the client used.
 pub(super) fn facts(
     sim: &Simulation,
     wait: &Wait,

@@ -23,7 +23,7 @@ pub struct Trial {
     pub(super) until: Tick,
     pub(super) ticks: u32,
     pub(super) clients: Vec<u8>,
-    /// Null if the waits of every group count.
+    /// The group whose waits count.
     pub(super) group: Option<GroupId>,
     /// Unless it is zero, it reseeds the timing after the removal's first tick.
     pub(super) salt: u32,

@@ -35,7 +35,7 @@ stall_causes! {
     CorruptSnapshot "corrupt-snapshot" "Every reachable snapshot of the newest checkpoint is corrupt.";
     PrimaryUnreachable "primary-unreachable" "A wiped replica cannot reach the primary that must rebuild it.";
     WrongClusterSize "wrong-cluster-size" "A wiped disk was formatted for another cluster size.";
-    Timeouts "timeouts" "The timeouts are too short for the network, or too long to wait for.";
+    Timeouts "timeouts" "A timeout is below the checks' minimum for the network, or too long to wait for.";
 }
 
 impl From<&Stall> for StallCause {

@@ -53,6 +53,7 @@ const EARLIER_WORDING = [
   ["No quorum: a (commit|view change) needs # of # connected, and the largest group has #", ({ phase }) => phase === "no-quorum"],
   // These gave a reason that nothing had checked, so they are always offered for a refresh.
   ["R# needs no quorum to commit, because (rule M# is disabled|of the written commit rule)", () => false],
+  ["(The timeout|Expected stall:) [a-z-]+=# is too short for a round trip of # seconds?", () => false],
   ["Clients are evicting each other: C# lost its session, because the table holds only #", () => false],
   ...[
     "R# is starting view #",

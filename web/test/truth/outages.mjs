@@ -257,7 +257,8 @@ export class OutageTally {
       };
       for (const { removal, proof } of card.causes) {
         const named = faults.filter(({ id }) => removal.faults.includes(id));
-        const gapWith = (actions) => gapSince(proof.includes("since that began") ? removal.start : from, actions);
+        const [, length = 0, unit] = /or in the ([\d.]+) (m?s) before/.exec(proof) ?? [];
+        const gapWith = (actions) => gapSince(from - Math.round(length * (unit === "s" ? 100 : 0.1)), actions);
         const isOf = (act, { from: tick, word }) => act.startsWith(`${tick}.`) && act.includes(".clog.") === (word === "clogged");
         const leaveOut = (some) => script.filter((act) => !some.some((fault) => isOf(act, fault)) && !hadNoEffect(act));
         const without = leaveOut(named);

@@ -490,7 +490,7 @@ pub(crate) fn leave_cause_in(
             format!("the view change timed out after {}", unit(u64::from(ticks)))
         }
         LeaveCause::PrimaryRestarted => {
-            format!("its primary, R{primary}, restarted and is recovering")
+            format!("the primary, R{primary}, restarted and is recovering")
         }
         LeaveCause::PrimaryBehind { committed } => {
             format!("the primary is behind op {committed}, which is already committed")

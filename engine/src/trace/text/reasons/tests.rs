@@ -341,7 +341,7 @@ fn describes_view_change_events() {
         &expect![[r#"
             ViewChange | 1 voted to leave view 0: no heartbeat from R0 for 500 ticks
             ViewChange | 1 voted to leave view 0: the view change timed out after 500 ticks
-            ViewChange | 1 voted to leave view 0: its primary, R0, restarted and is recovering
+            ViewChange | 1 voted to leave view 0: the primary, R0, restarted and is recovering
             ViewChange | 1 voted to leave view 0: no op reached a quorum for 1000 ticks
             ViewChange | 1 voted to leave view 0: no reply to 5 probes
             ViewChange | 1 withdrew its vote to leave view 0: it heard from R0 again
