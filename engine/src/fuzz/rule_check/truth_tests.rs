@@ -177,7 +177,6 @@ fn compare_failures(random_rules: u64) {
             *compared.entry(compare(&found, rule.rule)).or_insert(0) += 1;
         }
     }
-    println!("{compared:?}");
     assert!(
         compared.len() >= 6 && compared.values().sum::<u64>() > random_rules * 9 / 10,
         "{compared:?}"

@@ -220,7 +220,6 @@ fn play_on_after_stalls(seeds: Range<u64>) -> BTreeMap<&'static str, u32> {
 
 fn assert_each_cause_was_tested(seeds: Range<u64>, times: u32) {
     let counts = play_on_after_stalls(seeds);
-    println!("{counts:?}");
     for name in [
         "converged",
         "too-few-voters",
