@@ -134,18 +134,13 @@ fn some_links_are(states: &[&str]) -> String {
     format!("Some links are {}. ", states.join(" or "))
 }
 
-pub(super) fn short_timeout(timeout: &dyn Display, is_stalled: bool) -> String {
-    let label = if is_stalled {
-        "Expected stall:"
-    } else {
-        "The timeout"
-    };
-    format!("{label} {timeout}. ")
+pub(super) fn short_timeout(timeout: &dyn Display) -> String {
+    format!("The timeout {timeout}. ")
 }
 
 pub(super) fn examples() -> Vec<String> {
     let timeout = "heartbeat=1 is below the checks' minimum of 2 for a round trip of 1 second";
-    let mut all = Vec::from([true, false].map(|it| short_timeout(&timeout, it)));
+    let mut all = vec![short_timeout(&timeout)];
     let [one, two] = [1, 2].map(ReplicaSet::first);
     let of_process = states(|it| !it.is_on_disk() && !it.is_on_link());
     all.extend(of_process.chain(RECOVERY_STATES).map(|it| are(one, it)));

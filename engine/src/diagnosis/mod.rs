@@ -219,7 +219,7 @@ pub(crate) fn diagnose_with(
     let mut context = context::describe(&members, &named);
     let timeout = record.oracles.short_timeout(group);
     if let Some(timeout) = timeout.filter(|_| serving.is_none() && phase != GroupPhase::NoQuorum) {
-        context += &context::short_timeout(&timeout, is_stalled);
+        context += &context::short_timeout(&timeout);
     }
     // The released causes also say whether there is a quorum.
     let cause = blocker.map(|it| match (it.row().cause, &serving) {
