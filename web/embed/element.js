@@ -68,9 +68,9 @@ function addSharedFrame(page) {
   document.head.append(sharedFrames[src]);
 }
 
-/** A rule goes as hex, because it may contain `&`, `#` or `%`. @param {string} key @param {string} value */
+/** A rule goes as hex unless it is percent-encoded, because it may contain `&`, `#` or `%`. @param {string} key @param {string} value */
 function urlValue(key, value) {
-  if (!key.startsWith("rule-") || /^[a-z\d.]+$/.test(value)) return value || "yes";
+  if (!key.startsWith("rule-") || /^([\w.]|%[\da-f]{2})+$/i.test(value)) return value || "yes";
   const bytes = new TextEncoder().encode(value || " ");
   return `hex.${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
 }

@@ -78,7 +78,9 @@ pub(super) fn parse(text: &str) -> Result<Vec<Variant>, InputError> {
         let (keys, list) = axis.split_once('=').ok_or_else(|| wrong(axis))?;
         let keys: Vec<_> = keys.split('/').map(parse_key).collect::<Result<_, _>>()?;
         let is_rule = matches!(keys[..], [key] if RuleName::from_key(key).is_some());
-        let items = if is_rule {
+        // Rules in the words of a URL are listed like any other values.
+        let is_typed = list.contains(|c: char| !c.is_ascii_alphanumeric() && !"., ".contains(c));
+        let items = if is_rule && is_typed {
             split_rules(list)
         } else {
             split_list(list)
@@ -252,5 +254,18 @@ pub(super) fn label_of(key: &str, value: &str) -> String {
             format!("{key} {}", duration_text(ticks))
         }
         _ => format!("{key} {value}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn rules_in_the_words_of_a_url_are_listed_like_other_values() {
+        for list in [
+            "rule-commit=none acks.eq.replicas",
+            "rule-log=view.times.2,100.times.view.plus.length",
+        ] {
+            assert_eq!(super::parse(list).map(|it| it.len()), Ok(2), "{list}");
+        }
     }
 }

@@ -10,7 +10,7 @@ use crate::oracle::Violation;
 use crate::run::Simulation;
 use crate::sim::record::Record;
 use crate::sim::record::mechanisms::ViewChange;
-use crate::trace::labels::list;
+use crate::trace::labels::{count, list};
 use crate::vsr::entry::Header;
 use crate::vsr::message::DoViewChange;
 use crate::vsr::observed::{MergeResult, Received};
@@ -175,7 +175,8 @@ fn describe_answer(
             )));
             let names = list(&Vec::from_iter(ackers.iter()));
             let situation = format!(
-                "R{replica} is the primary of {replicas} replicas. Op {op} is acked by {names}."
+                "R{replica} is the primary of {}. Op {op} is acked by {names}.",
+                count((*replicas).into(), "replica")
             );
             (
                 situation,

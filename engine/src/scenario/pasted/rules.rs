@@ -13,6 +13,9 @@ use crate::scenario::written::{CHARACTERS_MAX, HEX_PREFIX, parse, resembles_name
 use crate::vsr::written::RuleName;
 use crate::vsr::written::expression::Operator;
 
+/// Words of both rules and prose.
+const CONNECTIVES: [&str; 3] = ["and", "or", "then"];
+
 /// What surrounds a rule.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::scenario) enum Within {
@@ -49,9 +52,9 @@ pub(super) fn with_wide_remainders(text: &str) -> Result<String, InputError> {
         let Ok(literal) = parse(rule, value) else {
             return Some((value.len(), widened));
         };
-        // An encoder leaves no space.
+        // An encoder leaves no space or comma.
         let decoded = parse(rule, &decode_percent(&widened));
-        if !value.trim().contains(' ') && decoded.is_ok_and(|it| it != literal) {
+        if !value.trim().contains([' ', ',']) && decoded.is_ok_and(|it| it != literal) {
             ambiguous = Some(InputError::new(
                 rule.key(),
                 format!(
@@ -74,8 +77,7 @@ fn widen_remainders(value: &str) -> String {
         let digits = part.get(..2).filter(|it| it.parse::<u8>().is_ok());
         let byte = digits.and_then(|it| u8::from_str_radix(it, 16).ok());
         widened += &match byte {
-            // `%2520` is a space that was encoded twice.
-            Some(b'%') if !part.starts_with("2520") => format!("％{}", &part[2..]),
+            Some(b'%') if !is_encoded_twice(&part[2..]) => format!("％{}", &part[2..]),
             Some(byte) if byte.is_ascii_control() || byte.is_ascii_alphanumeric() => {
                 format!("％{part}")
             }
@@ -83,6 +85,12 @@ fn widen_remainders(value: &str) -> String {
         };
     }
     widened
+}
+
+/// Whether the text after a `%25` is the code of a rule's space or sign, as in a redirect URL, and not a divisor.
+fn is_encoded_twice(text: &str) -> bool {
+    let byte = text.get(..2).and_then(|it| u8::from_str_radix(it, 16).ok());
+    byte.is_some_and(|it| b" !&()*+,/<=>|".contains(&it))
 }
 
 /// Gets a rule, its line before the key and the text after the `=`. Returns a length to replace, and its replacement.
@@ -124,7 +132,7 @@ fn typed_rule<'a>(rule: RuleName, before: &str, rest: &'a str, within: Within) -
     let two_lines = two_lines.map_or(value, |(at, _)| &value[..at]);
     let typed = if is_joined_to_pair {
         value
-    } else if !is_url_words(line) && parse(rule, two_lines).is_ok() {
+    } else if line.trim().contains(' ') && parse(rule, two_lines).is_ok() {
         two_lines
     } else if within == Within::Settings || is_listed || parse(rule, line).is_ok() {
         line
@@ -204,7 +212,9 @@ fn without_prose<'a>(rule: RuleName, before: &str, line: &'a str) -> &'a str {
     let mut depth = 0;
     for (at, character) in line.char_indices() {
         let (head, tail) = line.split_at(at);
-        let may_end = head.ends_with(|c: char| c.is_ascii_alphanumeric() || ")]".contains(c));
+        let last_word = head.rsplit(' ').next().unwrap_or_default();
+        let may_end = head.ends_with(|c: char| c.is_ascii_alphanumeric() || ")]".contains(c))
+            && !CONNECTIVES.contains(&last_word);
         let is_in_word = character.is_ascii_alphanumeric()
             || (".(_".contains(character) && tail[1..].starts_with(char::is_alphanumeric));
         if depth == 0 && may_end && !is_in_word && is_prose(rule, before, head, tail) {
@@ -215,10 +225,31 @@ fn without_prose<'a>(rule: RuleName, before: &str, line: &'a str) -> &'a str {
     line
 }
 
+/// A fragment by itself comes from an address bar or an argument, and not from a sentence.
+fn is_bare(before: &str) -> bool {
+    before.trim_start_matches('#').starts_with("v=")
+}
+
+/// Whether the URL certainly ends with the valid rule `head`, whatever words follow.
+fn ends_url(rule: RuleName, before: &str, head: &str, tail: &str) -> bool {
+    let url = before.rsplit(' ').next().unwrap_or_default();
+    let enclosures = [('"', "\""), ('\'', "'"), ('`', "`"), ('<', ">|")];
+    let is_enclosed = enclosures.iter().any(|&(opener, closers)| {
+        url.contains(opener) && tail.starts_with(|c| closers.contains(c))
+    });
+    // Nobody goes on typing after the words that a program wrote, except in an address bar.
+    let is_generated = head.contains('.') && is_url_words(head) && is_standard_value(rule, head);
+    let is_edited = is_bare(before)
+        && tail
+            .trim_start()
+            .starts_with(['+', '-', '*', '%', '<', '>', '=']);
+    let is_cell = tail.starts_with(';');
+    (is_generated && !is_edited) || ((is_enclosed || is_cell) && parse(rule, head).is_ok())
+}
+
 /// Whether `tail` is text after a URL that ends with the rule `head`.
 fn is_prose(rule: RuleName, before: &str, head: &str, tail: &str) -> bool {
     const CLOSERS: &str = ")]}\"'`”’…";
-    const CONNECTIVES: [&str; 3] = ["and", "or", "then"];
     // These are operators too, unless they close emphasis, an autolink or a table's cell.
     let is_closer = |c| match c {
         '*' | '_' | '|' => before.contains(c),
@@ -229,7 +260,7 @@ fn is_prose(rule: RuleName, before: &str, head: &str, tail: &str) -> bool {
     let is_markup = ["</", "<br", "\">", ":~:"]
         .iter()
         .any(|it| tail.starts_with(it));
-    if is_markup || closes('(', ')') || closes('[', ']') {
+    if is_markup || ends_url(rule, before, head, tail) || closes('(', ')') || closes('[', ']') {
         return true;
     }
     let is_operator = |c| "+*/%<=>&|".contains(c) && !is_closer(c);
@@ -237,20 +268,28 @@ fn is_prose(rule: RuleName, before: &str, head: &str, tail: &str) -> bool {
     if rest.starts_with(is_operator) {
         return false;
     }
-    // Nobody goes on typing after the words that a program wrote.
-    let is_generated = head.contains('.') && is_url_words(head) && is_standard_value(rule, head);
     let marks = &tail[..tail.len() - rest.len()];
     let is_closed = marks.contains(is_closer);
     if rest.is_empty() && (is_closed || !marks.ends_with(['-', '('])) {
         return true;
     }
-    // A fragment by itself comes from an address bar or an argument, and not from a sentence.
-    let is_bare = before.trim_start_matches('#').starts_with("v=");
-    if is_generated != is_bare {
-        return is_generated;
+    if is_bare(before) {
+        return false;
     }
     let mut words = rest.split_whitespace().peekable();
     let has_connective = words.next_if(|it| CONNECTIVES.contains(it)).is_some();
+    // What may continue this kind of rule is no prose, unless the rule was closed.
+    let connectives: &[&str] = if rule == RuleName::Log {
+        &["then"]
+    } else {
+        &["and", "or"]
+    };
+    let may_continue = rest.split_whitespace().enumerate().any(|(index, word)| {
+        ["+", "*"].contains(&word) || (index == 0 && connectives.contains(&word))
+    });
+    if may_continue && !is_closed {
+        return false;
+    }
     let Some(first) = words.next().map(str::to_ascii_lowercase) else {
         return false;
     };

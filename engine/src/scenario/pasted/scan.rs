@@ -273,7 +273,7 @@ fn dropped_pairs(after: &str) -> Option<&str> {
     // A quote ends an attribute, or a URL within another.
     let end = after.find(['=', '\n', NESTED_URL_END])?;
     let (gap, key) = after[..end].rsplit_once('&')?;
-    let is_attached = !gap.is_empty() && !gap.ends_with([' ', '`', '\'', '(']);
+    let is_attached = gap.ends_with(|c: char| c.is_ascii_alphanumeric() || c == ')');
     let is_pair = after[end..].starts_with('=') && run_key(key).is_some_and(|key| key != "v");
     (is_attached && is_pair).then(|| after[..end].trim_start())
 }

@@ -41,8 +41,9 @@ impl WriteStep {
     }
 }
 
-/// Whether the text has an operator or starts like a name, unlike that of "Write: log, from memory".
+/// Whether the text starts like a name and is no phrase, unlike that of "Write: log, from op 3 onwards".
 fn is_meant_as_rule(rule: RuleName, text: &str) -> bool {
     let text = text.trim_start_matches(['(', '[']).to_ascii_lowercase();
-    text.contains(['+', '*', '%', '<', '>', '=']) || resembles_name(rule, &text)
+    let is_phrase = text.contains(' ') && !text.contains(['+', '*', '%', '<', '>', '=', ')']);
+    resembles_name(rule, &text) && !is_phrase
 }

@@ -102,6 +102,16 @@ pub(super) fn tokens(rule: RuleName, text: &str) -> Result<Vec<Spanned>, RuleErr
             Some(fixed) => fixed,
             None => operand(rule, rest, start)?,
         };
+        if matches!(token, Token::Operand(Term::Number(_)))
+            && is_digit_group(&rest[length..], &found)
+        {
+            let comma = start + length;
+            return Err(RuleError::new(
+                comma..comma + 1,
+                "a comma within a number",
+                "only digits, such as 1000, or a space after the comma for two values",
+            ));
+        }
         found.push((token, start..start + length));
         let is_word = rest[..length].ends_with(is_word_character);
         rest = &rest[length..];
@@ -115,7 +125,11 @@ fn skip_blank(rule: RuleName, mut text: &str) -> &str {
     loop {
         text = text.trim_start_matches(|c: char| c.is_whitespace() || "`'\"‘’“”".contains(c));
         let after_slashes = text.strip_prefix("//");
-        if text.starts_with('#') || after_slashes.is_some_and(|it| !is_divisor(rule, it)) {
+        // `#log` is a length in Lua.
+        let is_hash = text
+            .strip_prefix('#')
+            .is_some_and(|it| !it.starts_with(is_word_character));
+        if is_hash || after_slashes.is_some_and(|it| !is_divisor(rule, it)) {
             text = text.trim_start_matches(|c| c != '\n');
         } else if let Some((_, after)) = text.strip_prefix("/*").and_then(|it| it.split_once("*/"))
         {
@@ -129,17 +143,21 @@ fn skip_blank(rule: RuleName, mut text: &str) -> &str {
 /// Whether the text after a `//` starts like a value, as in Python, and not like a comment.
 fn is_divisor(rule: RuleName, text: &str) -> bool {
     let text = text.trim_start_matches(' ');
-    match name(rule, text, 0) {
+    if resembles_name(rule, text) {
         // As in `// acks from a majority`.
-        Ok((_, length)) => {
-            let next = text[length..].trim_start_matches(' ');
-            !next.starts_with(char::is_alphabetic) || fixed_token(next).is_some()
+        let length = name(rule, text, 0).map_or_else(|it| it.range.end, |it| it.1);
+        let next = text[length..].trim_start_matches(' ');
+        return !next.starts_with(char::is_alphabetic) || fixed_token(next).is_some();
+    }
+    match fixed_token(text) {
+        Some((Token::Operator(Operator::Min | Operator::Max), length)) => {
+            matches!(
+                fixed_token(text[length..].trim_start()),
+                Some((Token::Open, _))
+            )
         }
-        Err(_) => {
-            let is_call = |word| text.starts_with(word);
-            text.starts_with(|c: char| c.is_ascii_digit() || "(-".contains(c))
-                || ["min(", "max(", "floor(", "math."].into_iter().any(is_call)
-        }
+        Some((token, _)) => matches!(token, Token::Open | Token::Operator(Operator::Subtract)),
+        None => text.starts_with(|c: char| c.is_ascii_digit()) || text.starts_with("math."),
     }
 }
 
@@ -256,14 +274,6 @@ fn number(text: &str, start: usize) -> Result<(Term, usize), RuleError> {
             "a whole number: write a half as x / 2",
         ));
     }
-    if is_digit_group(rest) {
-        let comma = start + length;
-        return Err(RuleError::new(
-            comma..comma + 1,
-            "a comma within a number",
-            "only digits, such as 1000, or a space after the comma for two values",
-        ));
-    }
     let number = text[..length].replace('_', "").parse::<u64>().ok();
     match number.and_then(|it| i64::try_from(it).ok()) {
         Some(number) => Ok((Term::Number(number), length)),
@@ -276,14 +286,24 @@ fn number(text: &str, start: usize) -> Result<(Term, usize), RuleError> {
 }
 
 /// Whether the text after a number continues it, as in `1,024`. It would be read as a tuple.
-fn is_digit_group(text: &str) -> bool {
+fn is_digit_group(text: &str, before: &[Spanned]) -> bool {
     let Some(after_comma) = text.strip_prefix(',') else {
         return false;
     };
     let digits = |text: &str| text.bytes().take_while(u8::is_ascii_digit).count();
     // A phone's keyboard adds a space after a comma.
     let spaced = after_comma.trim_start();
-    digits(after_comma) >= 3 || (digits(spaced) >= 2 && spaced.starts_with('0'))
+    // `min(3,100)` needs its comma.
+    let is_first_argument = matches!(
+        before,
+        [
+            ..,
+            (Token::Operator(Operator::Min | Operator::Max), _),
+            (Token::Open, _)
+        ]
+    );
+    (digits(after_comma) == 3 && !is_first_argument)
+        || (digits(spaced) >= 2 && spaced.starts_with('0'))
 }
 
 /// The name that `text` spells with other separators, such as `log view` or `last-op-view`, and its length there.

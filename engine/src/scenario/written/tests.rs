@@ -275,6 +275,22 @@ fn common_spellings_are_accepted() {
             "let isNew = last < request;",
             "last < request",
         ),
+        ("commit", "acks > replicas // ⌊2⌋", "acks > replicas / 2"),
+        (
+            "commit",
+            "acks > replicas // min (2,3)",
+            "acks > replicas / min(2, 3)",
+        ),
+        (
+            "commit",
+            "acks >= min(3,100) // max safety",
+            "acks >= min(3, 100)",
+        ),
+        (
+            "log",
+            "view,min(len,5000,1000*len)",
+            "(log.view, min(min(log.length, 5000), 1000 * log.length))",
+        ),
         ("new-request", "is_new = true", "true"),
         ("new-request", "last = 0", "last == 0"),
         (
@@ -360,6 +376,14 @@ fn errors_mark_their_place_and_suggest_a_name() {
             "# for a comment",
             None,
         ),
+        (
+            "commit",
+            "acks > 6 // «relpicas»",
+            "Did you mean",
+            Some("replicas"),
+        ),
+        ("log", "view, «#»log", "a name", None),
+        ("log", "min(1«,»024, len)", "only digits", None),
         ("commit", "«ack» = 2", "Did you mean", Some("acks")),
         (
             "commit",
@@ -556,6 +580,11 @@ fn prose_and_markup_after_a_rule_are_not_part_of_it() {
             "| URL | fails |",
             "<a href=\"URL\">1</a>",
             "URL\n2 writes are lost",
+            "<URL|run>",
+            "<a href='URL'>run</a>",
+            "workload-fuzz replay 'URL' | head",
+            "workload-fuzz replay \"URL\" > out.txt",
+            "alice;URL;passed",
         ] {
             let text =
                 pattern.replace("URL", &format!("https://example.com/#v=1&rule-log={typed}"));
@@ -569,6 +598,48 @@ fn prose_and_markup_after_a_rule_are_not_part_of_it() {
 }
 
 #[test]
+fn text_that_release_0_1_10_read_gives_the_same_rule() {
+    let generated = "https://example.com/#v=1&rule-log=view.then.length";
+    let after = [
+        " -> loses a write",
+        " <- this one",
+        " | pass",
+        "/",
+        "&&at=1",
+    ];
+    let texts = after.map(|it| format!("{generated}{it}"));
+    for (text, rule) in texts
+        .iter()
+        .map(|it| (it.as_str(), "(log.view, log.length)"))
+        .chain([
+            (
+                "v=1&rule-log=view.then.length fails",
+                "(log.view, log.length)",
+            ),
+            ("v=1&rule-log=view%252Clength", "(log.view, log.length)"),
+            (
+                "v=1&rule-log=(view,length%256)",
+                "(log.view, log.length % 256)",
+            ),
+            ("v=1&rule-commit=acks%253E%253D2", "acks >= 2"),
+            ("v=1&rule-commit=acks>=2\n+1", "acks >= 2"),
+        ])
+    {
+        let found = find_link(text).map(|it| it.run.written_rules().remove(0).text);
+        assert_eq!(found.as_deref(), Ok(rule), "{text}");
+    }
+    assert!(find_link("https://example.com/#v=1&seed=5 then add **&seed=7**").is_ok());
+    for line in [
+        "log, from op 3 to op 5",
+        "log, from view 1 onwards",
+        "commit, from R0 -> R1",
+    ] {
+        let story = format!("# T\n\n## One\n\n    1.warm.1\n\nWrite: {line}\n");
+        assert_eq!(ParsedStory::read(&story).unwrap().problems, [], "{line}");
+    }
+}
+
+#[test]
 fn a_url_never_loses_its_later_keys() {
     let wrapped = find_link("v=1&rule-log=view * 1000\n+ length&seed=7").unwrap();
     assert!(wrapped.link.ends_with("plus.length&seed=7"), "{wrapped:?}");
@@ -576,6 +647,12 @@ fn a_url_never_loses_its_later_keys() {
         ("v=1&load=0.1 * 2&seed=7", "interrupts it before * 2&seed"),
         ("v=1&rule-commit=acks > 1 and is majority", "“is”"),
         ("v=1&rule-log=view.then.length - comit", "“comit”"),
+        (
+            "https://x.org/#v=1&rule-commit=acks > 1 and quorum reached",
+            "“quorum”",
+        ),
+        ("https://x.org/#v=1&rule-log=view x 1000 + length", "“x”"),
+        ("https://x.org/#v=1&rule-log=view then last op", "“last"),
         ("v=1&replicas=5(five)&seed=7", "interrupts it"),
         ("v=1&rule-log=length%256&seed=7", "percent-encoding"),
         ("v%3D1%26rule-log%3Dview%20*%20lenght%26seed%3D7", "lenght"),
