@@ -154,7 +154,7 @@ fn ci_stall_is_expected_when_wipes_destroy_the_metadata_that_created_a_group() {
         excused += u32::from(
             verdict
                 .text
-                .contains("has not opened this topic partition, because"),
+                .contains("has not opened this topic partition; "),
         );
     }
     assert!(excused > 0);
