@@ -28,6 +28,13 @@ pub(super) struct Hit {
 }
 
 impl Hit {
+    fn actor(&self) -> String {
+        match self.mutation.is_of_clients() {
+            true => "A client".to_owned(),
+            false => format!("R{}", self.replica),
+        }
+    }
+
     /// The marked line, and the decision that followed unless the op's history has it.
     pub(super) fn lines(
         &self,
@@ -36,10 +43,7 @@ impl Hit {
         evidence: String,
     ) -> Vec<HistoryLine> {
         let rule = self.mutation;
-        let by = match rule.is_of_clients() {
-            true => "A client".to_owned(),
-            false => format!("R{}", self.replica),
-        };
+        let by = self.actor();
         let instead = rule.behaviour_when_disabled();
         let other_group = self.event.kind.group().filter(|&it| it != group);
         let place = other_group.map(|it| format!(" in {}", group_name(sim.simulator(), it)));
@@ -139,11 +143,12 @@ impl Hits {
         sort_by_key(&mut hits, |it| it.event.number);
         let lines = hits.into_iter().flat_map(|last| {
             let is_alike = |it: &&Hit| (it.mutation, it.replica) == (last.mutation, last.replica);
+            let by = last.actor();
             let evidence = match stuck().filter(is_alike).count() {
-                1 => "It did so only this once before the violation.".to_owned(),
-                times => {
-                    format!("It did so {times} times before the violation, and this was the last.")
-                }
+                1 => format!("{by} skipped it only this once before the violation."),
+                times => format!(
+                    "{by} skipped it {times} times before the violation, and this was the last."
+                ),
             };
             last.lines(
                 sim,
