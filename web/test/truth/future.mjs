@@ -84,8 +84,11 @@ export function holdFaults(frame) {
 }
 
 /** @param {Frame} frame @returns {string[]} every undoing verb for every replica; the engine skips those that do not apply */
-export function healEverything({ replicas }) {
-  return ["heal", ...replicas.flatMap(({ id }) => [`resume.${id}`, `fill.${id}.off`, `hang.${id}.off`, `slow.${id}.1`, `restart.${id}`])];
+export function healEverything({ replicas, active_faults: faults }) {
+  // Only a restart ends a wrong cluster size, and it would harm any other running replica.
+  const isMisconfigured = (/** @type {number} */ id) => faults.some(({ label }) => label === `R${id} wrong cluster size`);
+  const crashes = replicas.filter(({ id }) => isMisconfigured(id)).map(({ id }) => `crash.${id}`);
+  return ["heal", ...crashes, ...replicas.flatMap(({ id }) => [`resume.${id}`, `fill.${id}.off`, `hang.${id}.off`, `slow.${id}.1`, `restart.${id}`])];
 }
 
 /** @param {Run} run @param {string[]} acts actions that replace the rest of the script, applied at the next tick */

@@ -127,11 +127,8 @@ export class Tally {
 function checkBands(run, { tick, active_faults: active }, judge) {
   // A clog counts as over in its last tick.
   const bands = run.fault_history(tick).filter(({ kind, from, until }) => from <= tick && (until === null || until > tick + Number(kind === "clog")));
-  const [then, now] = [active, bands].map((spans) =>
-    rawNames(spans.filter(({ kind }) => kind !== "clog"))
-      .sort()
-      .join(),
-  );
+  // Two network partitions can both name a link.
+  const [then, now] = [active, bands].map((spans) => [...new Set(rawNames(spans.filter(({ kind }) => kind !== "clog")))].sort().join());
   judge("bands cover the faults of their time", then === now && rawNames(bands).every((fault) => rawNames(active).includes(fault)), `${then} against ${now}`);
 }
 
