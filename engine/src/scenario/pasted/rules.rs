@@ -52,7 +52,7 @@ pub(super) fn with_wide_remainders(text: &str) -> Result<String, InputError> {
         let Ok(literal) = parse(rule, value) else {
             return Some((value.len(), widened));
         };
-        // An encoder leaves no space or comma.
+        // An encoder leaves no space, and most leave no comma.
         let decoded = parse(rule, &decode_percent(&widened));
         if !value.trim().contains([' ', ',']) && decoded.is_ok_and(|it| it != literal) {
             ambiguous = Some(InputError::new(
@@ -233,18 +233,26 @@ fn is_bare(before: &str) -> bool {
 /// Whether the URL certainly ends with the valid rule `head`, whatever words follow.
 fn ends_url(rule: RuleName, before: &str, head: &str, tail: &str) -> bool {
     let url = before.rsplit(' ').next().unwrap_or_default();
-    let enclosures = [('"', "\""), ('\'', "'"), ('`', "`"), ('<', ">|")];
+    let enclosures = [("\"", "\""), ("'", "'"), ("`", "`"), ("<http", ">|")];
     let is_enclosed = enclosures.iter().any(|&(opener, closers)| {
-        url.contains(opener) && tail.starts_with(|c| closers.contains(c))
+        url.contains(opener) && tail.starts_with(|c| closers.contains(c)) && !tail.starts_with("||")
     });
-    // Nobody goes on typing after the words that a program wrote, except in an address bar.
+    let is_cell = url.contains(';') && tail.starts_with(';');
+    if is_enclosed || is_cell {
+        return parse(rule, head).is_ok();
+    }
+    // Words that a program wrote end the URL, unless somebody went on typing a rule.
     let is_generated = head.contains('.') && is_url_words(head) && is_standard_value(rule, head);
-    let is_edited = is_bare(before)
-        && tail
-            .trim_start()
-            .starts_with(['+', '-', '*', '%', '<', '>', '=']);
-    let is_cell = tail.starts_with(';');
-    (is_generated && !is_edited) || ((is_enclosed || is_cell) && parse(rule, head).is_ok())
+    let tail = tail.trim_start();
+    let after_signs = tail.strip_prefix(['+', '*', '/', '%', ',', '|', '&']);
+    let after_word = tail
+        .split_once(' ')
+        .filter(|it| CONNECTIVES.contains(&it.0));
+    let operand = after_signs.or(after_word.map(|it| it.1));
+    let is_continued =
+        operand.is_some_and(|it| resembles_name(rule, it.trim_start_matches([' ', '|', '&', '('])));
+    let is_edited = is_bare(before) && tail.starts_with(['+', '-', '*', '%', '<', '>', '=']);
+    is_generated && !is_continued && !is_edited
 }
 
 /// Whether `tail` is text after a URL that ends with the rule `head`.

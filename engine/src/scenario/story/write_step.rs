@@ -41,9 +41,9 @@ impl WriteStep {
     }
 }
 
-/// Whether the text starts like a name and is no phrase, unlike that of "Write: log, from op 3 onwards".
+/// Whether the text has a name or a mistyped one, and is no phrase, unlike that of "Write: log, from op 3 onwards".
 fn is_meant_as_rule(rule: RuleName, text: &str) -> bool {
-    let text = text.trim_start_matches(['(', '[']).to_ascii_lowercase();
-    let is_phrase = text.contains(' ') && !text.contains(['+', '*', '%', '<', '>', '=', ')']);
-    resembles_name(rule, &text) && !is_phrase
+    let text = text.to_ascii_lowercase();
+    let mut operands = text.split(|c| "+*%<>=,()[]".contains(c)).map(str::trim);
+    operands.any(|it| !it.contains(' ') && resembles_name(rule, it))
 }

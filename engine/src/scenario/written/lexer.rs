@@ -293,17 +293,28 @@ fn is_digit_group(text: &str, before: &[Spanned]) -> bool {
     let digits = |text: &str| text.bytes().take_while(u8::is_ascii_digit).count();
     // A phone's keyboard adds a space after a comma.
     let spaced = after_comma.trim_start();
-    // `min(3,100)` needs its comma.
-    let is_first_argument = matches!(
-        before,
-        [
-            ..,
-            (Token::Operator(Operator::Min | Operator::Max), _),
-            (Token::Open, _)
-        ]
-    );
-    (digits(after_comma) == 3 && !is_first_argument)
+    (digits(after_comma) == 3 && !is_in_first_argument(before))
         || (digits(spaced) >= 2 && spaced.starts_with('0'))
+}
+
+/// Whether the tokens end within the first argument of `min` or `max`, so that a comma must follow.
+fn is_in_first_argument(tokens: &[Spanned]) -> bool {
+    let mut depth = 0;
+    for (index, (token, _)) in tokens.iter().enumerate().rev() {
+        match token {
+            Token::Close => depth += 1,
+            Token::Open if depth > 0 => depth -= 1,
+            Token::Open => {
+                return matches!(
+                    tokens[..index],
+                    [.., (Token::Operator(Operator::Min | Operator::Max), _)]
+                );
+            }
+            Token::Comma if depth == 0 => return false,
+            _ => {}
+        }
+    }
+    false
 }
 
 /// The name that `text` spells with other separators, such as `log view` or `last-op-view`, and its length there.

@@ -622,6 +622,10 @@ fn text_that_release_0_1_10_read_gives_the_same_rule() {
                 "(log.view, log.length % 256)",
             ),
             ("v=1&rule-commit=acks%253E%253D2", "acks >= 2"),
+            (
+                "v=1&rule-commit=acks>=min(replicas/2+1,100)",
+                "acks >= min(replicas / 2 + 1, 100)",
+            ),
             ("v=1&rule-commit=acks>=2\n+1", "acks >= 2"),
         ])
     {
@@ -640,6 +644,23 @@ fn text_that_release_0_1_10_read_gives_the_same_rule() {
 }
 
 #[test]
+fn a_rule_is_not_cut_at_its_own_signs() {
+    let url = "https://x.org/#v=1&rule-commit=acks==replicas||acks==2";
+    for text in [format!("<{url}>"), format!("<code>{url}</code>")] {
+        let rule = find_link(&text).unwrap().run.written_rules().remove(0);
+        assert_eq!(rule.text, "acks == replicas || acks == 2", "{text}");
+    }
+    for line in ["commit, from 2 * akcs > replicas", "log, from view, lenght"] {
+        let story = format!("# T\n\n## One\n\n    1.warm.1\n\nWrite: {line}\n");
+        assert_eq!(
+            ParsedStory::read(&story).unwrap().problems.len(),
+            1,
+            "{line}"
+        );
+    }
+}
+
+#[test]
 fn a_url_never_loses_its_later_keys() {
     let wrapped = find_link("v=1&rule-log=view * 1000\n+ length&seed=7").unwrap();
     assert!(wrapped.link.ends_with("plus.length&seed=7"), "{wrapped:?}");
@@ -653,6 +674,14 @@ fn a_url_never_loses_its_later_keys() {
         ),
         ("https://x.org/#v=1&rule-log=view x 1000 + length", "“x”"),
         ("https://x.org/#v=1&rule-log=view then last op", "“last"),
+        (
+            "https://x.org/#v=1&rule-log=view.times.1000 + lenght",
+            "“lenght”",
+        ),
+        ("v=1&rule-log=view.times.1000, lenght", "“lenght”"),
+        ("v=1&rule-commit=acks.ge.2 and relpicas > 1", "“relpicas”"),
+        ("v=1&rule-commit=acks.ge.2 || relpicas == 1", "“relpicas”"),
+        ("v=1&rule-log=view;length", "';'"),
         ("v=1&replicas=5(five)&seed=7", "interrupts it"),
         ("v=1&rule-log=length%256&seed=7", "percent-encoding"),
         ("v%3D1%26rule-log%3Dview%20*%20lenght%26seed%3D7", "lenght"),
