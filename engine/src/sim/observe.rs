@@ -80,8 +80,8 @@ impl ObservedCluster for Observer<'_> {
     }
 
     fn is_sealed(&self, group: GroupId, replica: ReplicaId) -> bool {
-        let group = self.cluster.group(replica, group);
-        group.is_some_and(|group| group.borrow().replica.is_sealed())
+        let host = &self.cluster.node(replica).host;
+        host.with_group(group, |it| it.group().borrow().replica.is_sealed()) == Some(true)
     }
 
     fn is_reconfigured(&self) -> bool {

@@ -13,7 +13,7 @@ use super::ops::{self, PartitionSummary, RequestBuilder};
 use super::outcome::Outcome;
 use crate::ids::{CLIENTS_MAX, ClientId, GROUP_METADATA, GroupId, StreamId, Tick};
 use crate::machine::metadata::{Command, PARTITIONS_AT_ONCE_MAX};
-use crate::prng::{Purpose, Rng};
+use crate::prng::{Purpose, Rng, TickTrials};
 use crate::scenario::Plane;
 use crate::vsr::io::Durability;
 
@@ -44,6 +44,8 @@ pub struct GeneratedRequest {
 #[derive(Clone, Debug)]
 pub struct Generator {
     seed: u64,
+    /// By client, the part of [`Self::should_send`]'s draw that is the same in every tick.
+    send_trials: [TickTrials; CLIENTS_MAX as usize],
     load: Load,
     uses_metadata: bool,
     /// The client that gets no background requests or logins.
@@ -72,12 +74,17 @@ const SEND_KEY: u64 = 1 << 32;
 /// Bit set in the PRNG key that decides whether a consumer offset request is replicated.
 const REPLICATE_KEY: u64 = 2 << 32;
 
+fn send_trials(seed: u64) -> [TickTrials; CLIENTS_MAX as usize] {
+    std::array::from_fn(|client| TickTrials::new(seed, Purpose::Workload, SEND_KEY | client as u64))
+}
+
 impl Generator {
     /// `seed` is the run's workload seed.
     #[must_use]
     pub fn new(seed: u64, load: Load) -> Self {
         Self {
             seed,
+            send_trials: send_trials(seed),
             load,
             uses_metadata: load.plane.uses_metadata(),
             exempt_client: None,
@@ -96,7 +103,7 @@ impl Generator {
     }
 
     pub fn set_seed(&mut self, seed: u64) {
-        self.seed = seed;
+        (self.seed, self.send_trials) = (seed, send_trials(seed));
     }
 
     #[must_use]
@@ -116,15 +123,13 @@ impl Generator {
 
     /// Whether the client should send a background request in this tick.
     #[must_use]
+    #[inline]
     pub fn should_send(&self, tick: Tick, client: ClientId) -> bool {
         match self.load.per_million {
             0 => false,
             _ if self.is_exempt(client) => false,
             1_000_000.. => true,
-            chance => {
-                let key = [SEND_KEY | u64::from(client.0), tick.0];
-                Rng::keyed_if_fires(self.seed, Purpose::Workload, key, chance).is_some()
-            }
+            chance => self.send_trials[usize::from(client.0)].fires(tick.0, chance),
         }
     }
 

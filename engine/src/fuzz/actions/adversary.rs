@@ -5,7 +5,7 @@ use super::fault_mix::{COMMITS_AND_VIEWS, ENTRIES, Fault, FaultMix, Step, VOTES}
 use super::random::undo;
 use super::sampler::Sampler;
 use super::{general, operator};
-use crate::digest::checksum_words;
+use crate::digest::RunHash;
 use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, ReplicaId, View};
 use crate::process_set::ProcessSet;
 use crate::scenario::{
@@ -131,6 +131,9 @@ impl Adversary {
         if !self.is_frozen() {
             self.scheduled
                 .extend(self.timed_undos.extract_if(.., |(tick, _)| *tick <= now));
+        }
+        if self.scheduled.is_empty() {
+            return Some(Vec::new());
         }
         let due = self.scheduled.extract_if(.., |(tick, _)| *tick <= now);
         let actions = due.map(|(_, action)| action);
@@ -683,7 +686,12 @@ impl Adversary {
         let running = running.as_ref().map(|it| it.borrow());
         let state = running.as_ref().map(|it| &it.replica);
         let view = || replica_in_highest_view(simulator, group).1;
-        let on_disk = || simulator.wal_prepares(target, group).into_iter();
+        let on_disk = || {
+            simulator
+                .storage(target, group)
+                .at_boot()
+                .prepares_by_slot()
+        };
         match step {
             Step::ViewEntered => u64::from(view().0),
             Step::ViewStarted => simulator.views_started(group),
@@ -692,7 +700,7 @@ impl Adversary {
             Step::LongDelay => simulator.tick().0 / LONG_DELAY_TICKS,
             Step::Timeout | Step::Deadline => 0,
             Step::FirstOf(steps) => {
-                checksum_words(&steps.map(|&it| self.step_counter(it, simulator))).0
+                change_digest(steps.map(|&it| self.step_counter(it, simulator)))
             }
             Step::Handover => operator::progress(simulator),
             Step::Recovering => state.map_or(0, recovery_state),
@@ -720,7 +728,14 @@ pub(super) fn recovery_state(replica: &Replica) -> u64 {
         replica.is_trusted().into(),
         replica.restored_checkpoint().0,
     ];
-    checksum_words(&words).0
+    change_digest(words)
+}
+
+/// A hash that is cheap enough to compare after every tick.
+pub(super) fn change_digest(words: impl IntoIterator<Item = u64>) -> u64 {
+    let mut hash = RunHash::default();
+    words.into_iter().for_each(|word| hash.fold(word));
+    hash.value()
 }
 
 fn any_of(replicas: ReplicaSet, sampler: &mut Sampler) -> ReplicaId {

@@ -1,8 +1,8 @@
 //! An operator who believes the product: they ask for changes without waiting for earlier ones, and destroy every machine
 //! that is declared safe to switch off.
 
+use super::adversary::change_digest;
 use super::sampler::Sampler;
-use crate::digest::mix;
 use crate::ids::{GROUP_METADATA, Process, REPLICAS_MAX, ReplicaId};
 use crate::scenario::{Action, Links, ObservedCluster, Run, Setting, Verb, WalPart};
 use crate::sim::Simulator;
@@ -63,7 +63,7 @@ pub(super) fn progress(simulator: &Simulator) -> u64 {
             .any(|it| simulator.is_sealed(group, it));
         2 * u64::from(simulator.configuration(group).configuration()) + u64::from(is_sealed)
     });
-    steps.fold(simulator.needed_machines().bits().into(), mix)
+    change_digest(steps.chain([simulator.needed_machines().bits().into()]))
 }
 
 pub(super) fn draw_request(

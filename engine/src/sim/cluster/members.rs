@@ -135,15 +135,8 @@ impl Cluster {
             return vec![self.voters_in(View(0))];
         }
         let mut views = Vec::new();
+        self.visit_own_configurations(group, &mut |view| views.push(view));
         let record = self.record();
-        if let Some(known) = record.oracles.configurations(group) {
-            let settled = known
-                .chain
-                .iter()
-                .rposition(|it| self.has_settled(group, it.view));
-            views.extend(known.chain[settled.unwrap_or(0)..].iter().map(|it| it.view));
-            views.extend(known.proposed.iter().map(|it| it.first));
-        }
         let metadata = record.oracles.configurations(GROUP_METADATA).into_iter();
         views.extend(metadata.flat_map(|it| &it.proposed).map(|it| it.first));
         views.extend([group, GROUP_METADATA].map(|it| record.oracles.configuration(it).view));
@@ -157,6 +150,20 @@ impl Cluster {
         needed
     }
 
+    /// Visits the [needed](Self::needed_in) configurations that a group's own log names.
+    fn visit_own_configurations(&self, group: GroupId, visit: &mut dyn FnMut(View)) {
+        let record = self.record();
+        let Some(known) = record.oracles.configurations(group) else {
+            return;
+        };
+        let mut later = known.chain[1..].iter();
+        let settled = later.rposition(|it| self.has_settled(group, it.view));
+        for configuration in &known.chain[settled.map_or(0, |it| it + 1)..] {
+            visit(configuration.view);
+        }
+        known.proposed.iter().for_each(|it| visit(it.first));
+    }
+
     /// The [needed](Self::needed_in) configurations, except those that the group has yet to commit to.
     pub(crate) fn committed_in(&self, group: GroupId) -> Vec<Voters> {
         let (mut needed, current) = (self.needed_in(group), self.voters(group).view);
@@ -166,9 +173,11 @@ impl Cluster {
 
     /// Whether a configuration can do without the members of earlier ones. It stays so if a member is wiped later.
     fn has_settled(&self, group: GroupId, view: View) -> bool {
+        if self.settled.get(&group).is_some_and(|&it| it >= view) {
+            return true;
+        }
         let voters = self.voters_in(view);
-        self.settled.get(&group).is_some_and(|&it| it >= view)
-            || self.entered(group, voters).len() >= voters.core_size()
+        self.entered(group, voters).len() >= voters.core_size()
     }
 
     /// Records the configurations that have settled in this tick.
@@ -195,8 +204,19 @@ impl Cluster {
 
     /// The machines that must not be switched off.
     pub(crate) fn needed_machines(&self) -> ReplicaSet {
-        let needed = self.needed_configurations().into_iter();
-        needed.fold(ReplicaSet::NONE, |all, it| all.union(it.members))
+        let count = self.run.cluster.replicas;
+        if !self.has_membership() {
+            return View(0).members(count);
+        }
+        let mut needed = ReplicaSet::NONE;
+        let mut add = |view: View| needed = needed.union(view.members(count));
+        // The metadata group is one of the groups, so this covers what the others need of it.
+        for &group in &self.groups {
+            self.visit_own_configurations(group, &mut add);
+            add(self.configuration(group).view);
+        }
+        self.wanted_view().into_iter().for_each(add);
+        needed
     }
 
     /// Whether every group has the members that were asked for, and the others can be switched off.

@@ -108,7 +108,7 @@ impl Node {
 
     /// Returns `None` if the replica is down or has not booted the group.
     pub(in crate::sim) fn group(&self, group: GroupId) -> Option<Rc<RefCell<Group>>> {
-        Some(Rc::clone(self.host.get(group)?.group()))
+        self.host.with_group(group, |it| Rc::clone(it.group()))
     }
 }
 

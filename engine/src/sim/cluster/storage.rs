@@ -5,7 +5,7 @@ use std::rc::Rc;
 use super::node::Node;
 use crate::collections::sort_by_key;
 use crate::ids::{Checksum, GroupId, Op, ReplicaId, View};
-use crate::journal::{self, Block, Sector, Zone, open_superblock};
+use crate::journal::{self, Block, COPIES, Sector, Zone, open_superblock};
 use crate::oracle::{DurableSlot, DurableState, Slot};
 use crate::sim::disk::Disk;
 use crate::sim::disk::page_cache::Layer;
@@ -86,17 +86,19 @@ impl Storage<'_> {
 
     /// The readable prepares that are in their own WAL slots, in op order.
     pub(crate) fn prepares(self) -> Vec<Rc<Prepare>> {
-        let slots = self.wal_slots;
-        let found = self.scan(Zone::Prepares);
-        let mut prepares: Vec<Rc<Prepare>> = found
-            .filter_map(|(address, sector)| Some((address, sector.block()?.prepare()?)))
-            .filter(|(address, prepare)| {
-                journal::block_index(*address) == journal::slot(prepare.header.op, slots)
-            })
-            .map(|(_, prepare)| prepare)
-            .collect();
+        let mut prepares: Vec<Rc<Prepare>> = self.prepares_by_slot().collect();
         sort_by_key(&mut prepares, |prepare| prepare.header.op);
         prepares
+    }
+
+    /// Like [`Self::prepares`], in the order of their slots.
+    pub(crate) fn prepares_by_slot(self) -> impl Iterator<Item = Rc<Prepare>> {
+        self.scan(Zone::Prepares)
+            .filter_map(move |(address, sector)| {
+                let prepare = sector.block()?.prepare()?;
+                let slot = journal::slot(prepare.header.op, self.wal_slots);
+                (journal::block_index(address) == slot).then_some(prepare)
+            })
     }
 
     /// Whether an entry's prepare is readable in its slot.
@@ -110,10 +112,10 @@ impl Storage<'_> {
 
     /// The superblock that the replica would boot from.
     pub(crate) fn superblock(self) -> Option<Rc<Superblock>> {
-        let found = self.scan(Zone::Superblock);
-        let copies: Vec<_> = found
-            .map(|(_, sector)| sector.and_then(Block::superblock))
-            .collect();
+        let copies: [_; COPIES as usize] = std::array::from_fn(|index| {
+            let address = journal::zone(self.group, Zone::Superblock).start + index as u64;
+            self.read(address).and_then(Block::superblock)
+        });
         open_superblock(&copies).ok()
     }
 

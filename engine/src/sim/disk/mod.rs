@@ -447,18 +447,20 @@ impl<B: Clone> State<B> {
     }
 
     fn sector(&self, layer: Layer, address: u64) -> Sector<B> {
-        let written = self
-            .volatile
-            .iter()
-            .filter(|entry| entry.address == address && layer.shows(entry))
-            .map(|entry| &entry.block)
-            .max_by_key(|block| block.write);
-        let durable = self.durable.get(address).map(|stored| stored.block.write);
-        match written {
-            Some(block) if durable.is_none_or(|write| write <= block.write) => {
-                Sector::Block(block.content.clone())
+        let mut newest = None;
+        for entry in &self.volatile {
+            let is_newer = || newest.is_none_or(|it: &Block<B>| it.write <= entry.block.write);
+            if entry.address == address && layer.shows(entry) && is_newer() {
+                newest = Some(&entry.block);
             }
-            Some(_) | None => self.durable_sector(address),
+        }
+        let is_current = |block: &&Block<B>| {
+            let durable = self.durable.get(address);
+            durable.is_none_or(|it| it.block.write <= block.write)
+        };
+        match newest.filter(is_current) {
+            Some(block) => Sector::Block(block.content.clone()),
+            None => self.durable_sector(address),
         }
     }
 

@@ -8,7 +8,7 @@ use crate::collections::VecMap;
 const PAGE_LEN: u64 = 64;
 
 pub(in crate::sim) struct SparseArray<T> {
-    /// Pages by page number. Empty pages are removed.
+    /// Pages by page number. Each ends at its highest address so far, and empty ones are removed.
     pages: VecMap<u64, Vec<Option<T>>>,
 }
 
@@ -21,20 +21,23 @@ impl<T> Default for SparseArray<T> {
 
 impl<T> SparseArray<T> {
     pub(in crate::sim) fn get(&self, address: u64) -> Option<&T> {
-        self.pages.get(&(address / PAGE_LEN))?[offset_in_page(address)].as_ref()
+        let page = self.pages.get(&(address / PAGE_LEN))?;
+        page.get(offset_in_page(address))?.as_ref()
     }
 
     /// Returns the slot for `address`, allocating its page if needed.
     pub(in crate::sim) fn slot_mut(&mut self, address: u64) -> &mut Option<T> {
-        let page = self.pages.entry(address / PAGE_LEN);
-        let page = page.or_insert_with(|| (0..PAGE_LEN).map(|_| None).collect());
+        let page = self.pages.entry(address / PAGE_LEN).or_default();
+        while page.len() <= offset_in_page(address) {
+            page.push(None);
+        }
         &mut page[offset_in_page(address)]
     }
 
     pub(in crate::sim) fn remove(&mut self, address: u64) -> Option<T> {
         let number = address / PAGE_LEN;
         let page = self.pages.get_mut(&number)?;
-        let value = page[offset_in_page(address)].take();
+        let value = page.get_mut(offset_in_page(address))?.take();
         if page.iter().all(Option::is_none) {
             self.pages.remove(&number);
         }

@@ -104,15 +104,22 @@ pub(super) fn may_draw(cluster: &Cluster, active: &[TemporaryFaults]) -> bool {
     let has_io_faults = faults.rot_per_million > 0 || faults.misdirect_per_million > 0;
     let is_drawn = |(purpose, per_million): (Purpose, u32)| {
         let draw = TickTrials::new(cluster.seeds.disk, purpose, cluster.tick.0);
-        let mut replicas = 0..u64::from(cluster.run.cluster.replicas);
-        per_million > 0 && replicas.any(|replica| draw.fires(replica, per_million))
+        // Only the disk of a replica that is down is wiped or corrupted.
+        let needs_down = matches!(
+            purpose,
+            Purpose::Wipe | Purpose::SnapshotRot | Purpose::SuperblockRot
+        );
+        let mut replicas = (0..)
+            .zip(&cluster.nodes)
+            .filter(|it| !(needs_down && it.1.up));
+        replicas.any(|(replica, _)| draw.fires(replica, per_million))
     };
     end_ticks.any(|end| end <= cluster.tick)
         || has_io_faults
             && cluster
                 .replica_ids()
                 .any(|it| cluster.disk(it).has_proposed_faults())
-        || rates(faults).into_iter().any(is_drawn)
+        || rates(faults).iter().any(|&it| it.1 > 0 && is_drawn(it))
 }
 
 /// Draws this tick's faults for every disk.
