@@ -265,6 +265,25 @@ impl Draw {
     }
 }
 
+/// [`Draw::chance`] for many draws, at one comparison each.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Chance {
+    /// The lowest high half of a draw that fails.
+    limit: u64,
+}
+
+impl Chance {
+    pub(crate) fn new(per_million: u32) -> Self {
+        let limit = (u64::from(per_million) << 32).div_ceil(MILLION.into());
+        Self { limit }
+    }
+
+    #[inline]
+    pub(crate) fn is_met_by(self, draw: Draw) -> bool {
+        draw.0 >> 32 < self.limit
+    }
+}
+
 /// A fast test of whether a random fault fires in one tick, which it rarely does. It agrees with
 /// `Rng::keyed_if_fires` for the key `[tick, key]`.
 #[derive(Clone, Copy, Debug)]
@@ -287,6 +306,7 @@ impl TickTrials {
 impl Rng {
     /// Creates the stream for `purpose` and `key` from a child seed.
     #[must_use]
+    #[inline]
     pub fn keyed(child_seed: u64, purpose: Purpose, key: [u64; 2]) -> Self {
         Self {
             generator: seeded(stream_seed(child_seed, purpose, key)),
@@ -329,10 +349,12 @@ impl Rng {
         })
     }
 
+    #[inline]
     pub fn next_u64(&mut self) -> u64 {
         self.generator.next_u64()
     }
 
+    #[inline]
     pub fn draw(&mut self) -> Draw {
         Draw(self.next_u64())
     }
@@ -386,6 +408,7 @@ fn split_mix(seed: u64, index: u64) -> u64 {
 
 /// A faster equivalent of `seed_from_u64` that fills the state word by word. Most streams are used
 /// for a single draw, so seeding dominates their cost.
+#[inline]
 fn seeded(seed: u64) -> Xoshiro256PlusPlus {
     let mut bytes = [0; 32];
     let (pieces, _) = bytes.as_chunks_mut::<8>();
@@ -420,6 +443,23 @@ mod tests {
         }
         assert!((2_300..2_700).contains(&fired_count), "{fired_count}");
         assert!(Rng::keyed_if_fires(3, Purpose::IgnoreFsync, [0, 7], 0).is_none());
+    }
+
+    #[test]
+    fn a_prepared_chance_agrees_with_the_draw_at_its_limit() {
+        for per_million in [0, 1, 7, 15_625, 333_333, 999_999, MILLION, u32::MAX] {
+            let chance = Chance::new(per_million);
+            let near = chance.limit.saturating_sub(2)..chance.limit + 2;
+            for high in near.chain([0, u32::MAX.into()]).filter(|&it| it < 1 << 32) {
+                for draw in [Draw(high << 32), Draw(high << 32 | u64::from(u32::MAX))] {
+                    assert_eq!(
+                        chance.is_met_by(draw),
+                        draw.chance(per_million),
+                        "{per_million}"
+                    );
+                }
+            }
+        }
     }
 
     #[test]

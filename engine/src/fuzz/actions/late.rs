@@ -117,15 +117,12 @@ impl LateMessages {
 
     fn keep_new_packets(&mut self, simulator: &Simulator, sampler: &mut Sampler) -> Vec<Verb> {
         let mut verbs = Vec::new();
-        for it in simulator.network().packets() {
+        for it in simulator.network().packets_sent_at(simulator.tick().0) {
             let (packet, frame) = (it.packet, &it.packet.payload.frame);
             let kind = frame.message.kind();
             // A new process can only mistake its predecessor's first replies for its own.
             let is_inherited = kind == MessageKind::Reply && self.is_respawned(it.to);
-            if packet.send_tick != simulator.tick().0
-                || packet.is_copy
-                || !(self.kinds.contains(kind) || is_inherited)
-            {
+            if packet.is_copy || !(self.kinds.contains(kind) || is_inherited) {
                 continue;
             }
             let (percent, most) = if is_inherited { (90, 4) } else { share(kind) };

@@ -1,5 +1,7 @@
 //! One directed link: its packets in flight, and three independent layers of faults.
 
+use crate::sim::network::BRIEF_CLOG_TICKS;
+use crate::sim::network::blocked::{BlockedPackets, Holds};
 use crate::sim::network::packet::{Packet, Payload};
 use crate::sim::network::sets::ScopedKinds;
 use crate::trace::PacketOutcome;
@@ -34,12 +36,9 @@ pub(crate) struct Link<P> {
     pub(crate) ordered_until: u64,
     /// Packets in transit, sorted by number.
     in_transit: Vec<Packet<P>>,
-    /// Due packets blocked by a clog or hold, in the order they were blocked.
-    blocked: Vec<Packet<P>>,
+    blocked: BlockedPackets<P>,
     /// The earliest due tick in `in_transit`, cached so that an idle link costs one comparison.
     due_tick: u64,
-    /// The message types of the blocked packets, cached so that an idle link needs no scan.
-    blocked_kinds: KindSet,
 }
 
 /// Link faults set by actions.
@@ -88,9 +87,8 @@ impl<P> Default for Link<P> {
             originals: 0,
             ordered_until: 0,
             in_transit: Vec::new(),
-            blocked: Vec::new(),
+            blocked: BlockedPackets::default(),
             due_tick: u64::MAX,
-            blocked_kinds: KindSet::default(),
         }
     }
 }
@@ -99,6 +97,7 @@ impl<P: Payload> Link<P> {
     /// Adds a packet. A full link drops and returns one: the newest that repeats a queued message, or
     /// else the one at the index `victim` picks. Otherwise heartbeats and retransmissions would
     /// displace the messages that end them, and the link would stay congested.
+    #[inline]
     pub(crate) fn push(
         &mut self,
         packet: Packet<P>,
@@ -134,17 +133,18 @@ impl<P: Payload> Link<P> {
     }
 
     /// Whether the link has nothing to deliver at `now`.
+    #[inline]
     pub(crate) fn is_quiet(&self, now: u64) -> bool {
         self.due_tick > now && (self.are_all_blocked_held() || self.is_clogged(now))
     }
 
-    /// Whether a hold covers every blocked packet's type. Avoids scanning the many held packets.
+    #[inline]
     fn are_all_blocked_held(&self) -> bool {
-        let held = self.types.held.in_all_groups().union(self.random.held);
-        self.blocked_kinds.without(held).is_empty()
+        self.blocked.are_all_held(self.holds())
     }
 
     /// Returns the earliest tick at which the link may deliver again, once drained at `now`.
+    #[inline]
     pub(crate) fn next_ready(&self, now: u64) -> u64 {
         let blocked = match self.are_all_blocked_held() {
             true => u64::MAX,
@@ -154,6 +154,7 @@ impl<P: Payload> Link<P> {
     }
 
     /// Removes the next packet that is deliverable at `now`.
+    #[inline(always)]
     pub(crate) fn take_ready(&mut self, now: u64) -> Option<Taken<P>> {
         if self.is_quiet(now) {
             return None;
@@ -167,26 +168,40 @@ impl<P: Payload> Link<P> {
                 overflow: Some(PacketOutcome::Evicted),
             });
         }
-        let due = |packet: &Packet<P>| packet.due_tick <= now;
-        let in_transit = first_eligible(&self.in_transit, due);
-        let blocked = if clogged || self.are_all_blocked_held() {
-            None
-        } else {
-            first_eligible(&self.blocked, |packet| !self.holds(packet))
+        let in_transit = self.first_due(now);
+        let released = match clogged || self.are_all_blocked_held() {
+            true => None,
+            false => self.blocked.first_free(Holds {
+                scripted: &self.types.held,
+                random: self.random.held,
+            }),
         };
-        let packet = match (in_transit, blocked) {
-            (Some((order, index)), other) if other.is_none_or(|(later, _)| order < later) => {
+        let released_rank = released.map(|index| self.blocked()[index].delivery_rank());
+        let packet = match in_transit {
+            Some((rank, index)) if released_rank.is_none_or(|later| rank < later) => {
                 let packet = self.in_transit.remove(index);
                 self.update_due_tick();
                 packet
             }
-            (_, Some((_, index))) => self.take_blocked(index),
-            (_, None) => return None,
+            _ => self.blocked.remove(released?),
         };
         Some(Taken {
             packet,
             overflow: None,
         })
+    }
+
+    /// The rank and index of the packet in transit that is delivered first at `now`.
+    #[inline]
+    fn first_due(&self, now: u64) -> Option<((u64, u64), usize)> {
+        let mut first = None;
+        for (index, packet) in self.in_transit.iter().enumerate() {
+            let rank = packet.delivery_rank();
+            if packet.due_tick <= now && first.is_none_or(|(least, _)| rank < least) {
+                first = Some((rank, index));
+            }
+        }
+        first
     }
 
     /// Moves due packets that are clogged or held to the blocked list. Returns one that overflows
@@ -198,17 +213,16 @@ impl<P: Payload> Link<P> {
         let mut index = 0;
         let mut overflow = None;
         while let Some(packet) = self.in_transit.get(index) {
-            let passes = packet.express || !(clogged || self.holds(packet));
+            let passes = packet.express || !(clogged || self.holds().cover(packet));
             if packet.due_tick > now || passes {
                 index += 1;
                 continue;
             }
             let packet = self.in_transit.remove(index);
-            if self.blocked.len() >= BLOCKED_MAX {
+            if self.blocked().len() >= BLOCKED_MAX {
                 overflow = Some(packet);
                 break;
             }
-            self.blocked_kinds.insert(packet.payload.kind());
             self.blocked.push(packet);
         }
         self.update_due_tick();
@@ -221,20 +235,32 @@ impl<P: Payload> Link<P> {
             Some(PacketOutcome::Cut)
         } else if self.random.partitioned {
             Some(PacketOutcome::Partitioned)
-        } else if matches_packet(&self.types.filtered, packet) {
+        } else if self.types.filtered.matches(packet) {
             Some(PacketOutcome::Filtered)
         } else {
             None
         }
     }
 
-    fn holds(&self, packet: &Packet<P>) -> bool {
-        matches_packet(&self.types.held, packet) || self.random.held.contains(packet.payload.kind())
+    fn holds(&self) -> Holds<'_> {
+        Holds {
+            scripted: &self.types.held,
+            random: self.random.held,
+        }
     }
 
     /// Whether any message type is held, by an action or at random.
     pub(crate) fn holds_any(&self) -> bool {
         !self.types.held.is_empty() || !self.random.held.is_empty()
+    }
+
+    /// Whether a lasting fault stops any type of message: a cut, partition, filter, scripted hold or long clog.
+    #[inline(always)]
+    pub(super) fn blocks_any(&self, now: u64) -> bool {
+        let types = &self.types;
+        !self.is_open(now + BRIEF_CLOG_TICKS)
+            || !types.filtered.is_empty()
+            || !types.held.is_empty()
     }
 
     /// Whether the link is neither cut, partitioned nor clogged.
@@ -252,7 +278,7 @@ impl<P: Payload> Link<P> {
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.in_transit.is_empty() && self.blocked.is_empty()
+        self.in_transit.is_empty() && self.blocked().is_empty()
     }
 
     pub(crate) fn in_transit(&self) -> &[Packet<P>] {
@@ -260,12 +286,12 @@ impl<P: Payload> Link<P> {
     }
 
     pub(crate) fn blocked(&self) -> &[Packet<P>] {
-        &self.blocked
+        self.blocked.as_slice()
     }
 
     pub(crate) fn find(&mut self, number: u64) -> Option<&mut Packet<P>> {
         let in_transit = self.in_transit.iter_mut();
-        let mut all = in_transit.chain(&mut self.blocked);
+        let mut all = in_transit.chain(self.blocked.iter_mut());
         all.find(|packet| packet.number == number)
     }
 
@@ -277,8 +303,8 @@ impl<P: Payload> Link<P> {
             self.update_due_tick();
             return Some(packet);
         }
-        let index = self.blocked.iter().position(named)?;
-        Some(self.take_blocked(index))
+        let index = self.blocked().iter().position(named)?;
+        Some(self.blocked.remove(index))
     }
 
     /// Reinserts a removed packet for delivery at `now`, bypassing clogs, holds and random faults.
@@ -298,40 +324,8 @@ impl<P: Payload> Link<P> {
         self.update_due_tick();
     }
 
-    fn take_blocked(&mut self, index: usize) -> Packet<P> {
-        let packet = self.blocked.remove(index);
-        let kind = packet.payload.kind();
-        if self.blocked.iter().all(|it| it.payload.kind() != kind) {
-            self.blocked_kinds = self.blocked_kinds.without(KindSet::from_iter([kind]));
-        }
-        packet
-    }
-
     fn update_due_tick(&mut self) {
         let due = self.in_transit.iter().map(|packet| packet.due_tick);
         self.due_tick = due.min().unwrap_or(u64::MAX);
     }
-}
-
-#[inline]
-fn matches_packet<P: Payload>(kinds: &ScopedKinds, packet: &Packet<P>) -> bool {
-    let payload = &packet.payload;
-    !kinds.is_empty() && kinds.contains(payload.kind(), payload.group(), payload.op())
-}
-
-/// Returns the sort key and index of the first eligible packet in the random delivery order.
-#[inline]
-fn first_eligible<P>(
-    packets: &[Packet<P>],
-    may_go: impl Fn(&Packet<P>) -> bool,
-) -> Option<((u64, u64), usize)> {
-    let mut first: Option<((u64, u64), usize)> = None;
-    for (index, packet) in packets.iter().enumerate() {
-        let key = (packet.order, packet.number);
-        // The key is cheaper to test, and rules out most of a long queue.
-        if first.is_none_or(|(least, _)| key < least) && may_go(packet) {
-            first = Some((key, index));
-        }
-    }
-    first
 }

@@ -4,6 +4,7 @@
 //! Each tick, the caller applies actions (`verbs`), drains [`Network::next_due`], passes outgoing
 //! packets to [`Network::submit`], and calls [`Network::tick_faults`].
 
+mod blocked;
 pub mod link;
 pub mod packet;
 pub mod partition;
@@ -14,7 +15,7 @@ pub mod verbs;
 use crate::deployment::{Region, RegionDelays};
 use crate::digest::mix;
 use crate::ids::{ClientId, GroupId, Process, ReplicaId};
-use crate::prng::{Draw, Purpose, Rng};
+use crate::prng::{Chance, Draw, Purpose, Rng};
 use crate::process_set::{PROCESSES_MAX, ProcessSet};
 use crate::scenario::network::{NetworkOptions, PartitionMode};
 use crate::scenario::{Links, Verb};
@@ -189,6 +190,7 @@ impl<P: Payload> Network<P> {
     }
 
     /// Sends a packet. `cause` is the number of the event that triggered the send.
+    #[inline]
     pub fn submit(
         &mut self,
         now: u64,
@@ -286,6 +288,7 @@ impl<P: Payload> Network<P> {
 
     /// Returns the next packet to leave a link in tick `now`, or `None` when the tick has no more.
     /// Links are visited in a fixed order, and the packets of one link in random order.
+    #[inline(always)]
     pub fn next_due(&mut self, now: u64) -> Option<Arrival<P>> {
         if now < self.next_ready {
             return None;
@@ -314,6 +317,7 @@ impl<P: Payload> Network<P> {
         None
     }
 
+    #[inline]
     fn decide_delivery(&mut self, now: u64, index: usize, mut packet: Packet<P>) -> Arrival<P> {
         let link = &self.links[index];
         let loss = link.manual.loss_per_million;
@@ -358,17 +362,16 @@ impl<P: Payload> Network<P> {
     /// Removes and returns the random clogs that expire with this tick.
     pub fn end_clogs(&mut self, now: u64) -> Vec<NetworkFault> {
         let Self { clogs, links, .. } = self;
-        if clogs.is_empty() {
-            return Vec::new();
-        }
-        let ended = clogs.extract_if(.., |&mut index| {
-            links[index].random.clogged_until <= now + 1
+        let (next, mut faults) = (now + 1, Vec::new());
+        clogs.retain(|&index| {
+            let has_ended = links[index].random.clogged_until <= next;
+            if has_ended {
+                let (from, to) = endpoints(index);
+                faults.push(NetworkFault::ClogEnded { from, to });
+            }
+            !has_ended
         });
-        let faults = ended.map(|index| {
-            let (from, to) = endpoints(index);
-            NetworkFault::ClogEnded { from, to }
-        });
-        faults.collect()
+        faults
     }
 
     /// Generates this tick's random faults without applying them, so the caller can filter them.
@@ -381,10 +384,12 @@ impl<P: Payload> Network<P> {
             // All links share one PRNG stream per tick, and each draws from it whether clogged or
             // not. A stream per link would dominate the cost of an idle link.
             let mut rng = Rng::keyed(self.seed, Purpose::Clog, [now, 0]);
-            for &link in &self.link_indices {
-                if rng.chance(self.options.clog_per_million) {
-                    faults.extend(self.begin_clog(now, link));
-                }
+            let (chance, mut links) = (
+                Chance::new(self.options.clog_per_million),
+                self.link_indices.iter(),
+            );
+            while let Some(&link) = links.find(|_| chance.is_met_by(rng.draw())) {
+                faults.extend(self.begin_clog(now, link));
             }
         }
         faults.extend(self.draw_hold(now));
@@ -514,6 +519,24 @@ impl<P: Payload> Network<P> {
         })
     }
 
+    /// The [packets](Self::packets) that were sent in tick `now`, which has just ended.
+    pub(crate) fn packets_sent_at(&self, now: u64) -> impl Iterator<Item = PacketView<'_, P>> {
+        self.busy.iter().flat_map(move |index| {
+            let packets = self.links[index].in_transit();
+            let older = packets.iter().rposition(|it| it.send_tick < now);
+            let new = &packets[older.map_or(0, |last| last + 1)..];
+            new.iter().map(move |packet| {
+                let ((from, to), place) = (endpoints(index), PacketState::InTransit);
+                PacketView {
+                    from,
+                    to,
+                    place,
+                    packet,
+                }
+            })
+        })
+    }
+
     #[must_use]
     pub fn packet_count(&self) -> usize {
         let links = self.link_indices.iter().map(|&index| &self.links[index]);
@@ -562,20 +585,21 @@ impl<P: Payload> Network<P> {
 
     /// The mean delay of a packet sent now, with the most jitter and the largest spike, or `None` if a
     /// lasting fault stops some messages.
+    #[inline]
     pub(crate) fn mean_delay(&self, now: u64, from: Process, to: Process) -> Option<u32> {
         let index = link_index(from, to);
         let (link, options) = (&self.links[index], &self.options);
         let loss = link.manual.loss_per_million;
-        let is_open = link.is_open(now + BRIEF_CLOG_TICKS)
-            && link.types.filtered.is_empty()
-            && !link.holds_any()
-            && loss.unwrap_or(options.loss_per_million) < 1_000_000;
+        let loses_all = loss.unwrap_or(options.loss_per_million) >= 1_000_000;
+        if link.blocks_any(now) || !link.random.held.is_empty() || loses_all {
+            return None;
+        }
         let drawn =
             options.delay_mean_ticks.max(options.delay_min_ticks) + self.region_delay_max(index);
         let delay = link.manual.exact_delay_ticks;
         let delay = delay.unwrap_or(drawn.saturating_add(link.manual.extra_delay_ticks));
         let clog = u32::try_from(link.clogged_until().saturating_sub(now)).ok()?;
-        is_open.then(|| delay.saturating_add(clog + u32::from(self.region_latency[index])))
+        Some(delay.saturating_add(clog + u32::from(self.region_latency[index])))
     }
 
     /// Whether any link filters or holds messages by their type or group.
@@ -617,6 +641,12 @@ impl<P: Payload> Network<P> {
             || link.is_clogged(now + BRIEF_CLOG_TICKS)
             || link.types.filtered.contains(kind, group, None)
             || link.types.held.contains(kind, group, None)
+    }
+
+    /// Whether [`blocks`](Self::blocks) is false for every type and group.
+    #[inline]
+    pub(crate) fn blocks_nothing(&self, now: u64, from: Process, to: Process) -> bool {
+        !self.links[link_index(from, to)].blocks_any(now)
     }
 
     /// Whether a clog that has already begun still lasts at `tick`.

@@ -46,6 +46,11 @@ pub struct Packet<P> {
 }
 
 impl<P> Packet<P> {
+    /// Of the packets that leave a link in one tick, the one with the lowest rank goes first.
+    pub(super) fn delivery_rank(&self) -> (u64, u64) {
+        (self.order, self.number)
+    }
+
     /// When the sender sent this packet, or the original of a duplicate.
     pub(crate) fn first_send_tick(&self) -> u64 {
         self.send_tick - u64::from(self.age_ticks)

@@ -38,6 +38,7 @@ impl<P> Network<P> {
     }
 
     /// The most that jitter and spikes add to a packet on the link.
+    #[inline]
     pub(super) fn region_delay_max(&self, index: usize) -> u32 {
         self.regions_crossed[index].map_or(0, |_| self.region_delays.ticks_max())
     }

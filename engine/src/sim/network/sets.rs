@@ -1,6 +1,7 @@
 //! Sets used by link faults: message types filtered by group and op, and links by index.
 
 use crate::ids::{GroupId, Op};
+use crate::sim::network::packet::{Packet, Payload};
 use crate::vsr::kind::{KindSet, MessageKind};
 
 /// A set of message types, each applying to all groups, one group, or one op.
@@ -28,6 +29,12 @@ impl ScopedKinds {
             || self.by_op.iter().any(is_of_op)
     }
 
+    #[inline]
+    pub(super) fn matches<P: Payload>(&self, packet: &Packet<P>) -> bool {
+        let payload = &packet.payload;
+        !self.is_empty() && self.contains(payload.kind(), payload.group(), payload.op())
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         self.all_groups.is_empty() && self.by_group.is_empty() && self.by_op.is_empty()
     }
@@ -35,10 +42,6 @@ impl ScopedKinds {
     fn in_group_only(&self, group: GroupId) -> KindSet {
         let known = self.by_group.iter().find(|&&(known, _)| known == group);
         known.map(|&(_, kinds)| kinds).unwrap_or_default()
-    }
-
-    pub(crate) fn in_all_groups(&self) -> KindSet {
-        self.all_groups
     }
 
     /// Returns the types that apply to at least one group or op.
@@ -153,7 +156,7 @@ mod tests {
         set.add(one(MessageKind::Reply), None);
         assert!(set.contains(MessageKind::Reply, first, None));
         assert_eq!(set.in_any_group().to_string(), "Prepare-Reply-Commit");
-        assert_eq!(set.in_all_groups().to_string(), "Reply");
+        assert_eq!(set.all_groups.to_string(), "Reply");
         set.set(KindSet::default(), Some(meta));
         assert!(!set.contains(MessageKind::Commit, meta, None) && !set.is_empty());
         set.set(one(MessageKind::Commit), Some(meta));

@@ -540,3 +540,48 @@ fn backups_rarely_need_repair_on_ordered_links() {
         0
     );
 }
+
+#[test]
+fn released_packets_stay_on_the_link_and_obey_new_holds_until_they_are_delivered() {
+    let mut net = ordered_network(1);
+    let prepares = KindSet::from_iter([MessageKind::Prepare]);
+    let hold = |net: &mut Network<TestPayload>, op: Option<u64>| {
+        let scope = (None, op.map(crate::ids::Op));
+        net.hold(r(0), r(1), prepares, scope).unwrap();
+    };
+    let numbers = |records: Vec<ArrivalRecord>| Vec::from_iter(records.iter().map(|it| it.2));
+    hold(&mut net, None);
+    for op in 1..=6 {
+        net.submit(0, r(0), r(1), prepare(op), 0);
+    }
+    assert_eq!(drain(&mut net, 100), []);
+    net.release(r(0), r(1)).unwrap();
+    hold(&mut net, Some(2));
+    assert_eq!(net.next_due(101).map(|it| it.packet.number), Some(1));
+    assert_eq!(net.packets().count(), 5);
+    net.drop_packet(r(0), r(1), 3).unwrap();
+    hold(&mut net, Some(5));
+    assert_eq!(numbers(drain(&mut net, 101)), [4, 6]);
+    assert_eq!(net.next_ready, u64::MAX, "held packets need no polling");
+    net.release(r(0), r(1)).unwrap();
+    assert_eq!(numbers(drain(&mut net, 102)), [2, 5]);
+}
+
+#[test]
+fn the_packets_of_one_tick_are_listed_in_the_order_of_all_packets() {
+    let mut net = network(3, NetworkOptions::none());
+    let name = |it: PacketView<TestPayload>| (it.from, it.to, it.packet.number);
+    for now in 0..20 {
+        drain(&mut net, now);
+        for (from, to) in [(r(2), r(0)), (c(0), r(1)), (r(0), r(1)), (r(2), r(0))] {
+            net.submit(now, from, to, prepare(now), 0);
+        }
+        let expected = Vec::from_iter(
+            net.packets()
+                .filter(|it| it.packet.send_tick == now)
+                .map(name),
+        );
+        assert_eq!(expected.len(), 4);
+        assert_eq!(Vec::from_iter(net.packets_sent_at(now).map(name)), expected);
+    }
+}
