@@ -1,5 +1,7 @@
 //! Test helpers that simulate a run from its URL and inspect the verdict and events.
 
+use crate::fuzz::FuzzRun;
+use crate::fuzz::rotation::SweepStrategy;
 use crate::ids::{GroupId, ReplicaId, Tick};
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::{Run, decode};
@@ -189,4 +191,14 @@ pub(crate) fn rejection_reasons(sim: &Simulation) -> Vec<String> {
         EventKind::Skipped(skipped) => Some(skipped.because.to_string()),
         _ => None,
     })
+}
+
+/// A seed's run in `sweep --all`, played to its end without recording. Its script has the fuzzer's actions.
+pub(crate) fn swept(seed: u64) -> FuzzRun {
+    let plan = SweepStrategy::for_seed(seed).plan(seed, None);
+    let recorder = Recorder::new(Recording::Nothing, 0);
+    let mut run = FuzzRun::begin(plan.run.clone(), plan.phases(), recorder).unwrap();
+    run.follow(&plan);
+    while !run.advance() {}
+    run
 }

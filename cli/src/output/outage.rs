@@ -4,7 +4,9 @@ use std::time::{Duration, Instant};
 
 use engine::Tick;
 use engine::command::replay_command;
-use engine::frame::{OutageCard, PROOF_EVENTS, Role, Strip, prove_worst_within, roles_near, strip};
+use engine::frame::{
+    OutageCard, PROOF_EVENTS, Role, Strip, StripRole, prove_worst_within, roles_near, strip,
+};
 use engine::fuzz::compare::duration_text;
 use engine::run::Simulation;
 use engine::scenario::decode;
@@ -144,7 +146,10 @@ pub(crate) fn lanes(sim: &Simulation) -> String {
         );
     }
     let mut rows = vec![("clients".to_owned(), clients)];
-    rows.extend((0..it.replicas).map(|id| (format!("R{id}"), replica_lane(sim, &it, id))));
+    let middle = |column| Tick((2 * column + 1) * it.now.0 / u64::from(2 * COLUMNS));
+    let roles =
+        Vec::from_iter((0..u64::from(COLUMNS)).map(|column| roles_near(sim, middle(column))));
+    rows.extend((0..it.replicas).map(|id| (format!("R{id}"), replica_lane(&it, &roles, id))));
     if !it.brief_faults.is_empty() {
         let mut brief = Lane::new(&it);
         for &(tick, _) in &it.brief_faults {
@@ -178,14 +183,11 @@ const KEY: [(char, &str); 12] = [
     (':', "brief faults"),
 ];
 
-fn replica_lane(sim: &Simulation, strip: &Strip, id: u8) -> Lane {
+/// `roles` has those of every replica, by column.
+fn replica_lane(strip: &Strip, roles: &[Vec<StripRole>], id: u8) -> Lane {
     let mut lane = Lane::new(strip);
-    for (column, cell) in (0..).zip(&mut lane.cells) {
-        let middle = Tick((2 * column + 1) * strip.now.0 / u64::from(2 * COLUMNS));
-        let Some(role) = roles_near(sim, middle)
-            .into_iter()
-            .find(|it| it.replica.0 == id)
-        else {
+    for (roles, cell) in roles.iter().zip(&mut lane.cells) {
+        let Some(role) = roles.iter().find(|it| it.replica.0 == id) else {
             continue;
         };
         *cell = match role.role {

@@ -89,8 +89,12 @@ pub(crate) fn report(spans: &[Span], reported: &mut Vec<FaultSpan>) {
         if spans[..index].iter().any(|it| are_alike(it, first)) {
             continue;
         }
-        let mut alike = spans.to_vec();
-        alike.retain(|it| are_alike(it, first));
+        let alike = Vec::from_iter(
+            spans[index..]
+                .iter()
+                .filter(|it| are_alike(it, first))
+                .copied(),
+        );
         let extents = match first.fault.kind {
             kind if kind.is_frequent() => {
                 Vec::from_iter(extents(&alike, &|_| true).into_iter().take(1))

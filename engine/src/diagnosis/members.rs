@@ -4,7 +4,7 @@ use std::cell::{Ref, RefCell};
 use std::rc::Rc;
 
 use crate::ids::{GROUP_METADATA, GroupId, Process, REPLICAS_MAX, ReplicaId, Tick, View};
-use crate::scenario::fault::Ability;
+use crate::scenario::fault::{Ability, FaultSet};
 use crate::shard::Group;
 use crate::sim::Simulator;
 use crate::sim::client::connection::Connection;
@@ -30,6 +30,8 @@ pub(crate) struct Members<'a> {
     /// The replication quorum with every rule enabled.
     pub(crate) configured: u8,
     states: [Option<Rc<RefCell<Group>>>; REPLICAS_MAX as usize],
+    /// By machine, also for spares.
+    faults: [FaultSet; REPLICAS_MAX as usize],
 }
 
 #[inline(never)]
@@ -40,16 +42,21 @@ pub(crate) fn select(among: ReplicaSet, is_selected: &dyn Fn(ReplicaId) -> bool)
 impl<'a> Members<'a> {
     pub(crate) fn new(simulator: &'a Simulator, group: GroupId) -> Self {
         let voters = simulator.voters(group);
+        let mut faults = [FaultSet::default(); REPLICAS_MAX as usize];
+        for id in 0..simulator.current_settings().cluster.replicas {
+            faults[usize::from(id)] = simulator.faults_of(ReplicaId(id));
+        }
         let mut this = Self {
+            faults,
             simulator,
             group,
             all: voters.members,
             running: select(voters.members, &|id| {
-                simulator.faults_of(id).allows(Ability::Run)
+                faults[usize::from(id.0)].allows(Ability::Run)
             }),
             behind: ReplicaSet::NONE,
             newest_view: voters.view,
-            quorums: simulator.effective_quorums(group),
+            quorums: simulator.effective_quorums_of(voters),
             configured: voters.quorums.replication,
             states: Default::default(),
         };
@@ -106,7 +113,7 @@ impl<'a> Members<'a> {
     }
 
     pub(crate) fn can(&self, replica: ReplicaId, ability: Ability) -> bool {
-        self.simulator.faults_of(replica).allows(ability)
+        self.faults[usize::from(replica.0)].allows(ability)
     }
 
     /// Whether this type of message gets from one replica to another.
@@ -122,8 +129,8 @@ impl<'a> Members<'a> {
     /// Whether the network is carrying such a message that it will deliver.
     pub(super) fn is_in_flight(&self, from: Process, to: Process, kind: MessageKind) -> bool {
         let mut packets = self.simulator.network().packets_on(from, to);
-        self.is_open(from, to, kind)
-            && packets.any(|it| it.payload.kind() == kind && it.payload.group() == self.group)
+        packets.any(|it| it.payload.kind() == kind && it.payload.group() == self.group)
+            && self.is_open(from, to, kind)
     }
 
     /// The members from which such a message is in flight.

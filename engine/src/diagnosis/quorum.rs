@@ -59,9 +59,9 @@ impl Members<'_> {
 
     /// The last op that a replica can ack, if its disk sets a limit.
     fn disk_limit(&self, replica: &Replica) -> Option<Op> {
-        let faults = self.simulator.faults_of(replica.config().replica);
-        let can_fsync = faults.allows(Ability::Fsync);
-        (!can_fsync || !faults.allows(Ability::Allocate))
+        let id = replica.config().replica;
+        let can_fsync = self.can(id, Ability::Fsync);
+        (!can_fsync || !self.can(id, Ability::Allocate))
             .then(|| replica.last_ackable(can_fsync, self.next_op(replica).1))
     }
 
@@ -150,13 +150,16 @@ impl Members<'_> {
 
     /// The voters that can get a DoViewChange to this member.
     fn voters_for(&self, voters: ReplicaSet, id: ReplicaId) -> ReplicaSet {
-        let persisted = self.those(&|it| {
-            it.is_durable() && it.status() == Status::ViewChange && self.primary_of(it.view()) == id
-        });
-        let able = select(voters, &|it| {
-            self.can_change_view(it) || persisted.contains(it)
-        });
-        self.senders(able, id, DoViewChange)
+        let has_persisted = |voter| {
+            self.replica(voter).is_some_and(|it| {
+                it.is_durable()
+                    && it.status() == Status::ViewChange
+                    && self.primary_of(it.view()) == id
+            })
+        };
+        select(voters, &|it| {
+            self.reaches(it, id, DoViewChange) && (self.can_change_view(it) || has_persisted(it))
+        })
     }
 
     /// Whether a member is a primary, or could collect enough logs to become one.

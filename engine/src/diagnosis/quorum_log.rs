@@ -1,9 +1,12 @@
 //! Remembers when the diagnosis of each group was "No quorum", so that the facts of an outage can quote it.
 
 use super::members::{Members, longest_wait};
-use crate::ids::{GroupId, Tick};
+use crate::ids::{GroupId, Process, ReplicaId, Tick};
+use crate::scenario::fault::Ability::{Allocate, Fsync, Join, Run};
 use crate::sim::Simulator;
 use crate::sim::network::BRIEF_CLOG_TICKS;
+use crate::vsr::ReplicaSet;
+use crate::vsr::io::Status;
 
 /// A group is diagnosed for this long after each fault, while messages are still in flight, and once a request has
 /// waited longer.
@@ -21,6 +24,9 @@ pub(crate) struct QuorumLog {
     /// Oldest first.
     losses: Vec<QuorumLoss>,
     events_seen: u64,
+    is_stopped: bool,
+    /// The last change of the faults, and the [`able_machines`] since then.
+    able: Option<(Tick, ReplicaSet)>,
 }
 
 impl QuorumLog {
@@ -33,15 +39,24 @@ impl QuorumLog {
         losses
     }
 
+    /// Saves the cost of the log in a replay that will not read it.
+    pub(crate) fn stop(&mut self) {
+        self.is_stopped = true;
+    }
+
     /// Call it after each tick. It ignores those without events, so skipping idle ticks makes no difference.
     #[inline]
     pub(crate) fn observe(&mut self, simulator: &Simulator) {
         let faults = simulator.fault_log();
-        if !faults.is_kept() || faults.changed_at.0 == 0 && faults.frequent_since.is_none() {
+        let has_had_faults = faults.changed_at.0 > 0 || faults.frequent_since.is_some();
+        if !faults.is_kept() || !has_had_faults || self.is_stopped {
             return;
         }
         let events = simulator.record().recorder().next_number();
         if std::mem::replace(&mut self.events_seen, events) < events {
+            if self.able.is_none_or(|it| it.0 != faults.changed_at) {
+                self.able = Some((faults.changed_at, able_machines(simulator)));
+            }
             for &group in simulator.group_ids() {
                 self.observe_group(simulator, group);
             }
@@ -57,7 +72,9 @@ impl QuorumLog {
         if !was_lost && !is_recent(changed_at) && is_serving() {
             return;
         }
-        let is_lost = Members::new(simulator, group).lacks_quorum();
+        let able = self.able.unwrap_or_default().1;
+        let is_lost = !has_healthy_quorum(simulator, group, able)
+            && Members::new(simulator, group).lacks_quorum();
         match last {
             _ if is_lost == was_lost => {}
             Some(loss) if was_lost => loss.until = (!is_clog_ending(simulator)).then_some(now),
@@ -74,6 +91,63 @@ impl QuorumLog {
     }
 }
 
+/// The machines that have no fault that could keep them from acking or voting.
+fn able_machines(simulator: &Simulator) -> ReplicaSet {
+    let machines = ReplicaSet::first(simulator.current_settings().cluster.replicas);
+    let is_able = |&id: &ReplicaId| {
+        let faults = simulator.faults_of(id);
+        [Run, Join, Fsync, Allocate]
+            .iter()
+            .all(|&it| faults.allows(it))
+    };
+    machines.iter().filter(is_able).collect()
+}
+
+/// Whether an `able` member has open links to enough others to commit, and to become primary unless it already is. That
+/// rules out "No quorum", at a fraction of the cost of a diagnosis.
+fn has_healthy_quorum(simulator: &Simulator, group: GroupId, able: ReplicaSet) -> bool {
+    let (network, now) = (simulator.network(), simulator.tick().0);
+    let voters = simulator.voters(group);
+    let quorums = simulator.effective_quorums_of(voters);
+    let states = simulator.member_views(group);
+    let is_healthy = |&id: &ReplicaId| {
+        let state = &states[usize::from(id.0)];
+        state.up && state.status != Status::Rebuilding && state.view >= voters.view
+    };
+    let healthy: ReplicaSet = able
+        .intersection(voters.members)
+        .iter()
+        .filter(is_healthy)
+        .collect();
+    let is_open =
+        |from, to| network.blocks_nothing(now, Process::Replica(from), Process::Replica(to));
+    for id in healthy.iter() {
+        let state = &states[usize::from(id.0)];
+        let is_primary = state
+            .view
+            .primary(simulator.current_settings().cluster.replicas)
+            == id;
+        let needed = match state.status {
+            Status::Normal if is_primary && state.log_view == state.view => quorums.replication,
+            // Its merge may need more logs than a quorum.
+            Status::ViewChange if is_primary => continue,
+            _ => quorums.for_progress(),
+        };
+        let is_linked =
+            |&other: &ReplicaId| other == id || is_open(id, other) && is_open(other, id);
+        if healthy.len() >= needed
+            && healthy
+                .iter()
+                .filter(is_linked)
+                .nth(usize::from(needed).saturating_sub(1))
+                .is_some()
+        {
+            return true;
+        }
+    }
+    false
+}
+
 /// The diagnosis counts on a link shortly before its clog ends, but the quorum is not connected until then.
 fn is_clog_ending(simulator: &Simulator) -> bool {
     let now = simulator.tick().0;
@@ -83,4 +157,49 @@ fn is_clog_ending(simulator: &Simulator) -> bool {
         .iter()
         .filter_map(|it| it.until);
     ends.any(|end| now < end.0 && end.0 <= now + BRIEF_CLOG_TICKS)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::testing::{simulation_from_run, swept};
+
+    fn compare_with_diagnosis(seeds: std::ops::Range<u64>) {
+        let (mut healthy, mut lost) = (0, 0);
+        for seed in seeds {
+            let swept = swept(seed);
+            let mut sim = simulation_from_run(swept.simulation().run().clone());
+            while sim.now() < swept.simulation().now().min(Tick(1_500)) {
+                sim.tick();
+                let (simulator, now) = (sim.simulator(), sim.now());
+                let able = able_machines(simulator);
+                let kept = sim
+                    .quorum_log
+                    .able
+                    .filter(|it| it.0 == simulator.fault_log().changed_at);
+                assert!(
+                    kept.is_none_or(|it| it.1 == able),
+                    "seed {seed}, tick {now}"
+                );
+                for &group in simulator.group_ids() {
+                    let is_healthy = has_healthy_quorum(simulator, group, able);
+                    let is_lost = Members::new(simulator, group).lacks_quorum();
+                    assert!(!(is_healthy && is_lost), "seed {seed}, tick {now}");
+                    (healthy, lost) = (healthy + u32::from(is_healthy), lost + u32::from(is_lost));
+                }
+            }
+        }
+        assert!(healthy > 10_000 && lost > 1_000, "{healthy}, {lost}");
+    }
+
+    #[test]
+    fn a_healthy_quorum_is_never_diagnosed_as_no_quorum() {
+        compare_with_diagnosis(0..25);
+    }
+
+    #[test]
+    #[ignore = "soak"]
+    fn soak_a_healthy_quorum_is_never_diagnosed_as_no_quorum() {
+        compare_with_diagnosis(25..1_500);
+    }
 }

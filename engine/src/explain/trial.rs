@@ -75,6 +75,7 @@ impl TrialRun {
     /// Simulates a few ticks. The result is the most time that a client spends in one group's outages within the window, or else all of
     /// `ticks` if that is not much less, or if nobody gets a reply.
     pub fn advance(&mut self, sim: &mut Simulation) -> Option<u32> {
+        sim.quorum_log.stop();
         let Range { start, end } = self.window;
         let stop = if sim.now() < start { start } else { end };
         let stop = self.reseed.map_or(stop, |(tick, _)| tick.min(stop));

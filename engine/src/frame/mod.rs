@@ -43,7 +43,7 @@ pub use crate::explain::{
     proof::{PROOF_EVENTS, prove_worst, prove_worst_within},
     removal::{Removal, without_fault},
     slowdown::service_during,
-    strip::{Strip, StripFault, roles_near, strip},
+    strip::{Strip, StripFault, StripRole, roles_near, strip},
     trial::{Trial, TrialRun},
 };
 pub use authoring::{Vocabulary, story_settings, vocabulary};

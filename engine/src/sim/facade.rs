@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick, View};
 use crate::machine::Machine;
-use crate::oracle::{ActiveFaults, Configuration, Deadlines};
+use crate::oracle::{ActiveFaults, Configuration, Deadlines, MemberView};
 use crate::scenario::{
     self, Action, ClientFacts, GroupName, ObservedCluster, ReplicaFacts, Run, Story, TimedAction,
     Verb,
@@ -105,9 +105,19 @@ impl Simulator {
         self.cluster.voters(group)
     }
 
+    /// The state of every machine in one of [the groups](Self::group_ids), at the end of the last tick.
+    pub(crate) fn member_views(&self, group: GroupId) -> &[MemberView] {
+        let mut groups = (self.cluster.members).chunks(self.cluster.nodes.len());
+        groups.find(|it| it[0].group == group).unwrap_or_default()
+    }
+
     /// The quorum sizes that a group's replicas use, which disabled rules can shrink.
     pub(crate) fn effective_quorums(&self, group: GroupId) -> Quorums {
-        let (run, voters) = (&self.cluster.run, self.voters(group));
+        self.effective_quorums_of(self.voters(group))
+    }
+
+    pub(crate) fn effective_quorums_of(&self, voters: Voters) -> Quorums {
+        let run = &self.cluster.run;
         match run.mutations.contains(Mutation::KeepQuorumSizes) {
             true => run.effective_quorums(),
             false => run.mutations.weaken(voters.quorums, voters.members.len()),
@@ -199,10 +209,8 @@ impl Simulator {
     /// Whether a replica's WAL has a readable prepare that its redundant header does not match.
     pub(crate) fn has_mismatched_slot(&self, replica: ReplicaId, group: GroupId) -> bool {
         let storage = self.cluster.storage(replica, group);
-        let prepares = storage.prepares();
-        !prepares
-            .iter()
-            .all(|it| storage.is_slot_healthy(it.header.op))
+        let mut prepares = storage.prepares_by_slot();
+        !prepares.all(|it| storage.is_slot_healthy(it.header.op))
     }
 
     /// The superblock that a replica would boot a group from.
