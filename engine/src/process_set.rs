@@ -1,6 +1,6 @@
 //! Sets of replicas and clients.
 
-use std::fmt;
+use std::fmt::{self, Write as _};
 
 use crate::ids::{CLIENTS_MAX, Process, REPLICAS_MAX};
 
@@ -65,7 +65,18 @@ impl FromIterator<Process> for ProcessSet {
 /// Formats the set in script syntax, such as `01c0`.
 impl fmt::Display for ProcessSet {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.iter().try_for_each(|process| process.fmt(f))
+        // The run hash formats every random fault, and an id is a single digit.
+        for process in self.iter() {
+            let id = match process {
+                Process::Replica(replica) => replica.0,
+                Process::Client(client) => {
+                    f.write_char('c')?;
+                    client.0
+                }
+            };
+            f.write_char(char::from(b'0' + id))?;
+        }
+        Ok(())
     }
 }
 

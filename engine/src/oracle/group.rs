@@ -133,6 +133,7 @@ impl Group {
         }
     }
 
+    #[inline]
     pub(super) fn on_sent(
         &mut self,
         replica: ReplicaId,
@@ -180,6 +181,7 @@ impl Group {
     }
 
     /// Called when a packet is delivered or dropped.
+    #[inline]
     pub(super) fn on_packet(&mut self, packet: &Transit, frame: &Frame, now: Tick) {
         if let Process::Replica(to) = packet.to {
             let receiver = self.seen.get(usize::from(to.0)).and_then(Option::as_ref);
@@ -256,6 +258,7 @@ impl Group {
         known.copied().unwrap_or_default()
     }
 
+    #[inline]
     pub(super) fn on_protocol_event(
         &mut self,
         replica: ReplicaId,
@@ -631,7 +634,7 @@ impl Group {
             let news = || {
                 let delay = self
                     .availability
-                    .nearest_connected_client(members, view.weather)?;
+                    .nearest_connected_client(members, cluster)?;
                 let news = members.iter().map(|it| repair.news_for(it.replica));
                 Some((news.sum(), delay))
             };

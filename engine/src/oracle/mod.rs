@@ -127,8 +127,6 @@ pub struct Oracles {
     causes: Causes,
     /// The latest event, if it is of a kind that the auditor checks.
     audited_event: Option<AuditedEvent>,
-    /// Index of the most recently used group, which saves a lookup.
-    last_group: usize,
     /// Number of calls to `end_of_tick`.
     ticks_checked: usize,
     /// Whether only heartbeats have happened since a periodic check found nothing waiting.
@@ -171,7 +169,6 @@ impl Oracles {
             owners: vec![RequestOwners::default()],
             causes: Causes::new(sizes),
             audited_event: None,
-            last_group: 0,
             ticks_checked: 0,
             is_idle: false,
             past_ops_compared: 0,
@@ -202,21 +199,14 @@ impl Oracles {
     }
 
     /// Checks one event. Must be called for every event of the run, in order.
+    #[inline]
     pub fn observe(&mut self, event: &Event) {
         self.is_idle &= is_idle_event(&event.kind);
         self.record_context(&event.kind);
         match &event.kind {
             EventKind::Sent {
-                frame,
-                due,
-                copy: false,
-                ..
-            } => {
-                if let Process::Replica(replica) = frame.from {
-                    let (group, mut report) = self.group_and_report(event.tick, frame.group);
-                    group.on_sent(replica, frame, *due, &mut report);
-                }
-            }
+                frame, due, copy, ..
+            } => self.observe_sent(event.tick, frame, *due, *copy),
             EventKind::SessionLost { client, group } => {
                 let (group, mut report) = self.group_and_report(event.tick, *group);
                 group.stable_sessions.on_session_lost(*client, &mut report);
@@ -280,13 +270,22 @@ impl Oracles {
                     }
                 }
             }
-            EventKind::Sent { .. }
-            | EventKind::Ended { .. }
-            | EventKind::Skipped(_)
-            | EventKind::Violated(_) => {}
+            EventKind::Ended { .. } | EventKind::Skipped(_) | EventKind::Violated(_) => {}
         }
     }
 
+    /// Checks an [`EventKind::Sent`].
+    pub(crate) fn observe_sent(&mut self, now: Tick, frame: &Frame, due: Tick, is_copy: bool) {
+        if let Message::Prepare { prepare, .. } = &frame.message {
+            self.owners_of(frame.group).record(prepare);
+        }
+        if let (Process::Replica(replica), false) = (frame.from, is_copy) {
+            let (group, mut report) = self.group_and_report(now, frame.group);
+            group.on_sent(replica, frame, due, &mut report);
+        }
+    }
+
+    #[inline]
     pub(crate) fn check_step(&mut self, step: &ReplicaStep) {
         let config = step.replica.config();
         let index = self.group_index(config.group);
@@ -320,6 +319,7 @@ impl Oracles {
     }
 
     /// Tells the liveness checkers what became of a packet, and when it was sent and left the network.
+    #[inline]
     pub(crate) fn observe_packet(
         &mut self,
         frame: &Frame,
@@ -341,14 +341,10 @@ impl Oracles {
     }
 
     /// Records the requests and disabled rules that violation summaries refer to.
+    #[inline]
     fn record_context(&mut self, event: &EventKind) {
         self.audited_event = AuditedEvent::from_event(event);
         match event {
-            EventKind::Sent { frame, .. } => {
-                if let Message::Prepare { prepare, .. } = &frame.message {
-                    self.owners_of(frame.group).record(prepare);
-                }
-            }
             EventKind::Noted { group, note, .. } => match note {
                 ProtocolEvent::Executed { prepare, .. } => self.owners_of(*group).record(prepare),
                 ProtocolEvent::Mutated { mutation } => self.causes.record_triggered(*mutation),
@@ -880,28 +876,28 @@ impl Oracles {
         self.violation_log.suspensions.list()
     }
 
+    #[inline]
     fn find_group(&self, id: GroupId) -> Result<usize, usize> {
-        self.groups.binary_search_by_key(&id, |group| group.id)
+        // Most runs have two or three groups.
+        match self.groups.iter().position(|group| group.id >= id) {
+            Some(index) if self.groups[index].id == id => Ok(index),
+            later => Err(later.unwrap_or(self.groups.len())),
+        }
     }
 
-    /// Returns the index of a group, adding the group on first use. Caches the last result.
+    /// Returns the index of a group, adding the group on first use.
     #[inline]
     fn group_index(&mut self, id: GroupId) -> usize {
-        let last = self.groups.get(self.last_group);
-        if last.is_none_or(|group| group.id != id) {
-            self.last_group = self.find_or_insert_group(id);
-        }
-        self.last_group
+        self.find_group(id)
+            .unwrap_or_else(|index| self.insert_group(index, id))
     }
 
-    #[inline(never)]
-    fn find_or_insert_group(&mut self, id: GroupId) -> usize {
-        self.find_group(id).unwrap_or_else(|index| {
-            let group = Group::new(id, &self.config, self.sizes, self.configuration(id).view);
-            self.groups.insert(index, group);
-            self.owners.insert(index, RequestOwners::default());
-            index
-        })
+    #[cold]
+    fn insert_group(&mut self, index: usize, id: GroupId) -> usize {
+        let group = Group::new(id, &self.config, self.sizes, self.configuration(id).view);
+        self.groups.insert(index, group);
+        self.owners.insert(index, RequestOwners::default());
+        index
     }
 
     fn owners_of(&mut self, id: GroupId) -> &mut RequestOwners {
@@ -928,8 +924,12 @@ fn is_idle_event(event: &EventKind) -> bool {
     match event {
         EventKind::Sent { .. } | EventKind::Ended { .. } => true,
         EventKind::Noted { note, .. } => {
-            let timer = Timer::Heartbeat;
-            *note == ProtocolEvent::TimerFired { timer }
+            matches!(
+                note,
+                ProtocolEvent::TimerFired {
+                    timer: Timer::Heartbeat
+                }
+            )
         }
         _ => false,
     }

@@ -31,6 +31,7 @@ impl Surveys {
         &self.0[usize::from(primary.0)]
     }
 
+    #[inline]
     pub(super) fn on_sent(&mut self, from: ReplicaId, message: &Message, machines: u8) {
         match *message {
             Message::Ping {

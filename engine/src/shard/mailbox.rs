@@ -92,6 +92,7 @@ struct FrameQueue {
 }
 
 impl FrameQueue {
+    #[inline]
     fn push(&self, frame: Frame, frames_max: usize) -> bool {
         let mut frames = self.frames.borrow_mut();
         if frames.len() >= frames_max {
@@ -102,6 +103,7 @@ impl FrameQueue {
         true
     }
 
+    #[inline]
     fn pop(&self) -> Option<Frame> {
         self.frames.borrow_mut().pop_front()
     }
@@ -130,6 +132,7 @@ impl Mailbox {
     }
 
     /// Queues a message from the network. Drops it and returns false if the inbox is full.
+    #[inline]
     pub fn push_frame(&self, frame: Frame) -> bool {
         let fits = self.frames.push(frame, self.capacity.inbox_frames);
         if fits {
@@ -177,6 +180,7 @@ impl Mailbox {
     }
 
     #[must_use]
+    #[inline]
     pub fn is_empty(&self) -> bool {
         self.inbox_len() + self.channel_len() == 0
     }

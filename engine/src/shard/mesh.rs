@@ -129,6 +129,7 @@ impl Mesh {
     }
 
     /// Returns the current queue depths and their peaks since the last call, and resets the peaks.
+    #[inline]
     pub fn take_queue_depths(&self) -> QueueDepths {
         let mut depths = QueueDepths::default();
         for mailbox in &self.mailboxes {

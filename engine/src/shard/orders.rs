@@ -35,6 +35,7 @@ impl<B: MessageBus> Boot<B> {
         self.give(|orders| orders.step_downs = orders.step_downs.wrapping_add(1));
     }
 
+    #[inline]
     pub(super) fn publish_configuration(&self, view: View) {
         if view.configuration() > 1 {
             self.give(|orders| orders.decided = view.base());

@@ -135,6 +135,7 @@ impl<B: MessageBus> Shard<B> {
 
     /// Handles a message, or forwards it if another shard owns its group. Forwarding does not count
     /// as a step, because the owner reports one when it handles the message.
+    #[inline]
     fn on_frame(&mut self, frame: Frame) {
         let owner = self.mesh.owner(frame.group);
         if owner != self.id {
@@ -237,6 +238,7 @@ impl<B: MessageBus> Shard<B> {
     }
 
     /// Opens this shard's newly created groups and removes its deleted ones, per the catalogue.
+    #[inline]
     fn apply_catalogue(&mut self) {
         if self.id == METADATA_SHARD {
             self.sync_with_metadata();
@@ -472,6 +474,7 @@ struct NextWork<'a, S> {
 impl<S: Future<Output = ()> + Unpin> Future for NextWork<'_, S> {
     type Output = Work;
 
+    #[inline]
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Work> {
         if self.alarm.poll_expired(context) {
             return Poll::Ready(Work::Timers);

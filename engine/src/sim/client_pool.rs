@@ -119,7 +119,9 @@ impl ClientPool {
                     client.try_invalid_login(now, proof, effects)
                 }
             }
-            self.apply_effects(cluster, id);
+            if !self.effects.is_empty() {
+                self.apply_effects(cluster, id);
+            }
         }
     }
 

@@ -339,10 +339,8 @@ impl Simulator {
     #[inline]
     fn drain_outboxes(&mut self) {
         self.cluster.record_mut().end_steps();
-        if self.cluster.world.has_outgoing() {
-            for replica in self.cluster.replica_ids() {
-                self.cluster.drain_outbox(replica);
-            }
+        for replica in self.cluster.world.senders.get().iter() {
+            self.cluster.drain_outbox(replica);
         }
         if self.clients.outbox.is_empty() {
             return;

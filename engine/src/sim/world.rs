@@ -42,7 +42,7 @@ pub struct World {
     disks: Vec<Disk<Block>>,
     outboxes: Vec<RefCell<Vec<Outgoing>>>,
     /// The replicas whose outbox is not empty.
-    senders: Cell<ReplicaSet>,
+    pub(super) senders: Cell<ReplicaSet>,
     steps: Cell<u64>,
     /// The replicas that handled an input or emitted a protocol event since `take_dirty` was called.
     dirty: Cell<ReplicaSet>,
@@ -88,6 +88,7 @@ impl World {
     }
 
     /// Takes the frames in a replica's outbox, in the order they were sent.
+    #[inline]
     pub fn take_outgoing(&self, replica: ReplicaId) -> Vec<Outgoing> {
         // Leave an empty outbox in place, so that it keeps its allocation.
         if !self.senders.get().contains(replica) {
@@ -105,6 +106,7 @@ impl World {
     }
 
     /// Puts messages that could not be sent yet back into a replica's outbox.
+    #[inline]
     pub fn restore_outgoing(&self, replica: ReplicaId, waiting: Vec<Outgoing>) {
         if !waiting.is_empty() {
             self.senders.update(|it| it.with(replica));
@@ -118,6 +120,7 @@ impl World {
     }
 
     /// Counts a step, which is a point within a tick at which a user can pause the run.
+    #[inline]
     pub fn count_step(&self) {
         self.steps.set(self.steps.get() + 1);
         self.record.borrow_mut().next_step();
@@ -306,6 +309,7 @@ impl MessageBus for SimBus {
         self.hopped();
     }
 
+    #[inline]
     fn step(&self, step: Step) {
         if let Step::Disk { group, number } = step {
             let mut record = self.world.record.borrow_mut();

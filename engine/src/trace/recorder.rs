@@ -121,6 +121,16 @@ impl Recorder {
         event
     }
 
+    /// Uses up the number of an event that would not be kept, and returns it.
+    pub(crate) fn skip_event(&mut self) -> u64 {
+        self.next += 1;
+        self.next - 1
+    }
+
+    pub(crate) fn may_keep_packets(&self) -> bool {
+        self.recording == Recording::Everything || self.filter.is_some()
+    }
+
     /// Stores an event if the recording mode includes it, evicting the oldest if the buffer is
     /// full.
     #[inline(always)]

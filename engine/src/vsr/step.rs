@@ -29,6 +29,7 @@ pub(crate) struct State {
 }
 
 impl State {
+    #[inline(always)]
     fn of(replica: &Replica) -> Self {
         let pending = replica.snapshots.pending().max_by_key(|it| it.op());
         Self {
@@ -46,7 +47,10 @@ impl State {
                 true => replica.rebuild.offers().collect(),
                 false => Vec::new(),
             },
-            queue: replica.phase.queued_requests.iter().cloned().collect(),
+            queue: match replica.phase.queued_requests.is_empty() {
+                true => Vec::new(),
+                false => replica.phase.queued_requests.iter().cloned().collect(),
+            },
         }
     }
 }
@@ -64,6 +68,7 @@ pub struct ReplicaStep<'a> {
 
 impl<'a> ReplicaStep<'a> {
     /// Passes an input to a replica, and records the step.
+    #[inline]
     pub(crate) fn take(
         replica: &'a mut Replica,
         input: Input,

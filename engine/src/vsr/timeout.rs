@@ -2,6 +2,8 @@
 
 use serde::Serialize;
 
+use crate::process_set::set_bit_indices;
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
@@ -116,8 +118,8 @@ impl Timers {
     }
 
     fn running(&self) -> impl Iterator<Item = (Timer, Deadline)> + '_ {
-        let running = TIMERS.into_iter().filter(|&it| self.is_running(it));
-        running.map(|it| (it, self.deadlines[it as usize]))
+        let indices = set_bit_indices(self.running.into()).map(usize::from);
+        indices.map(|index| (TIMERS[index], self.deadlines[index]))
     }
 
     /// A lower bound on the next deadline. It can be early after a timer is stopped or restarted.

@@ -8,7 +8,8 @@ use std::cell::OnceCell;
 use super::deadlines::{Deadlines, ShortTimeout};
 use super::suspension::Reason;
 use super::window::Window;
-use crate::ids::{GroupId, Process, REPLICAS_MAX, ReplicaId, Tick};
+use crate::ids::{CLIENTS_MAX, ClientId, GroupId, Process, REPLICAS_MAX, ReplicaId, Tick};
+use crate::oracle::view::MemberView;
 use crate::vsr::ReplicaSet;
 
 /// The run's timeouts and network conditions, from which liveness deadlines are derived.
@@ -116,6 +117,8 @@ pub(in crate::oracle) struct Connectivity {
     connected: [ReplicaSet; REPLICAS_MAX as usize],
     /// The mean delay between each two connected replicas, and zero between others.
     delays: [[u32; REPLICAS_MAX as usize]; REPLICAS_MAX as usize],
+    /// By client, its [`two_way_delay`] to each replica, once a group has asked for it.
+    client_delays: [OnceCell<[Option<u32>; REPLICAS_MAX as usize]>; CLIENTS_MAX as usize],
     random_delay: u32,
     /// The timeout that keeps two healthy replicas from counting as connected, if there is one.
     pub(in crate::oracle) short_timeout: Option<ShortTimeout>,
@@ -131,6 +134,7 @@ impl Connectivity {
             healthy: replicas.clone().filter(|&it| faults.is_hale(it)).collect(),
             connected: [ReplicaSet::NONE; REPLICAS_MAX as usize],
             delays: Default::default(),
+            client_delays: Default::default(),
             random_delay: faults.random_delay(),
             short_timeout: None,
         };
@@ -160,6 +164,32 @@ impl Connectivity {
     /// Returns the replicas connected to `replica` in both directions, including itself.
     pub(in crate::oracle) fn connected_to(&self, replica: ReplicaId) -> ReplicaSet {
         self.connected[usize::from(replica.0)]
+    }
+
+    /// The running replicas that a client reaches in both directions, and the mean delay to the farthest.
+    pub(in crate::oracle) fn reach_of(
+        &self,
+        client: ClientId,
+        members: &[MemberView],
+        faults: &dyn ActiveFaults,
+    ) -> (ReplicaSet, u32) {
+        let delays = self.client_delays[usize::from(client.0)].get_or_init(|| {
+            let mut delays = [None; REPLICAS_MAX as usize];
+            for (id, delay) in (0..self.replica_count).zip(&mut delays) {
+                *delay = two_way_delay(
+                    faults,
+                    (Process::Client(client), Process::Replica(ReplicaId(id))),
+                );
+            }
+            delays
+        });
+        let (mut reached, mut longest) = (ReplicaSet::NONE, 0);
+        for member in members.iter().filter(|it| it.up) {
+            if let Some(delay) = delays[usize::from(member.replica.0)] {
+                (reached, longest) = (reached.with(member.replica), longest.max(delay));
+            }
+        }
+        (reached, longest)
     }
 
     /// The longest mean delay between one of `replicas` and a connected one of `peers`.

@@ -156,12 +156,12 @@ impl Availability {
     pub(in crate::oracle) fn nearest_connected_client(
         &self,
         members: &[MemberView],
-        faults: &dyn ActiveFaults,
+        (view, connectivity): (&ClusterView, &Connectivity),
     ) -> Option<u32> {
-        let usual = faults.pace().delay_mean_ticks;
+        let usual = connectivity.timing.delay_mean_ticks;
         let clients = (0..).map(ClientId).zip(&self.clients);
         let delays = clients.filter(|it| it.1.is_some()).filter_map(|(id, _)| {
-            let (reached, delay) = reach_of(id, members, faults);
+            let (reached, delay) = connectivity.reach_of(id, members, view.weather);
             let reaches_all = members
                 .iter()
                 .all(|it| !it.up || reached.contains(it.replica));
@@ -198,7 +198,7 @@ impl Availability {
             self.restart(now, false);
         }
         self.track_progress(members, repair, now);
-        let is_owed = self.track_clients(members, view);
+        let is_owed = self.track_clients(members, (view, connectivity));
         self.forget_forced_views(members, connectivity);
         self.forget_views_of_unheard_clients(members, is_owed);
         self.check_views(members, (view, connectivity), report);
@@ -261,13 +261,17 @@ impl Availability {
     }
 
     /// Updates what each waiting client reaches. Returns whether any reaches both quorums of the core.
-    fn track_clients(&mut self, members: &[MemberView], view: &ClusterView) -> bool {
+    fn track_clients(
+        &mut self,
+        members: &[MemberView],
+        (view, connectivity): (&ClusterView, &Connectivity),
+    ) -> bool {
         let (sizes, configuration) = (self.sizes, self.configuration);
         let core_min = (sizes.quorums(configuration)).for_core(sizes.members(configuration).len());
         let mut is_any_owed = false;
         for (client, wait) in (0..).map(ClientId).zip(&mut self.clients) {
             let Some(wait) = wait else { continue };
-            wait.reach = reach_of(client, members, view.weather);
+            wait.reach = connectivity.reach_of(client, members, view.weather);
             let is_owed = wait.reach.0.intersection(self.core).len() >= core_min;
             wait.owed_since = is_owed.then(|| wait.owed_since.unwrap_or(view.tick));
             wait.needs_votes.0 &= is_owed;
@@ -520,22 +524,6 @@ fn is_expected_stall(core: ReplicaSet, view: &ClusterView, report: &Report) -> b
     view.weather
         .proven_stall(report.group, &Vec::from_iter(core.iter()))
         .is_some()
-}
-
-/// The running replicas that a client reaches in both directions, and the mean delay to the farthest.
-fn reach_of(
-    client: ClientId,
-    members: &[MemberView],
-    faults: &dyn ActiveFaults,
-) -> (ReplicaSet, u32) {
-    let (mut reached, mut longest) = (ReplicaSet::NONE, 0);
-    for member in members.iter().filter(|it| it.up) {
-        let ends = (Process::Client(client), Process::Replica(member.replica));
-        if let Some(delay) = two_way_delay(faults, ends) {
-            (reached, longest) = (reached.with(member.replica), longest.max(delay));
-        }
-    }
-    (reached, longest)
 }
 
 /// The longest mean delay with which a client's retries reach `backups`. They need no response, except to a login.

@@ -250,6 +250,7 @@ impl StablePrimary {
     }
 
     /// Called when a packet for a replica, which has executed up to `executed`, leaves the network.
+    #[inline]
     pub(in crate::oracle) fn on_packet(
         &mut self,
         packet: &Transit,
@@ -406,6 +407,7 @@ impl StablePrimary {
 
     /// Updates the replicas' reasons periodically and at each vote, and checks each view change in
     /// the same tick.
+    #[inline]
     pub(in crate::oracle) fn check_periodically(
         &mut self,
         members: &[MemberView],

@@ -130,6 +130,7 @@ impl Prerequisites {
         self.unchecked.push((replica, Step::Acked(op, checksum)));
     }
 
+    #[inline]
     pub(super) fn on_sent(&mut self, replica: ReplicaId, frame: &Frame, committed: &CanonicalLog) {
         let (Some(history), Process::Replica(to)) =
             (self.replicas.get_mut(usize::from(replica.0)), frame.to)
@@ -187,6 +188,7 @@ impl Prerequisites {
         Step::AnsweredRebuild(to, answers)
     }
 
+    #[inline]
     pub(super) fn on_protocol_event(&mut self, replica: ReplicaId, event: &ProtocolEvent) {
         let step = match *event {
             ProtocolEvent::State(SnapshotEvent::SnapshotWritten { op, .. }) => {

@@ -54,6 +54,7 @@ impl ReportedLogs {
     }
 
     /// Says what is wrong with the log in a message, if anything.
+    #[inline]
     pub(super) fn check(
         &self,
         replica: ReplicaId,

@@ -56,6 +56,7 @@ impl Handovers {
         self.unchecked.push((replica, Step::Prepared(first)));
     }
 
+    #[inline]
     pub(in crate::oracle) fn on_protocol_event(
         &self,
         replica: ReplicaId,
@@ -86,6 +87,7 @@ impl Handovers {
         }
     }
 
+    #[inline]
     pub(in crate::oracle) fn on_sent(
         &mut self,
         replica: ReplicaId,

@@ -19,6 +19,7 @@ impl RetiredMachines {
     }
 
     /// Returns a retired machine to which a topic partition's primary would hand over, as soon as enough machines respond.
+    #[inline]
     pub(in crate::oracle) fn pursued_by(
         self,
         step: &ReplicaStep,

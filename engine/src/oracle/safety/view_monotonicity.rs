@@ -107,6 +107,7 @@ impl MonotonicViews {
     }
 
     /// Checks that a binding message is not from an older view or a replica awaiting its rebuild.
+    #[inline]
     pub(in crate::oracle) fn on_sent(
         &mut self,
         replica: ReplicaId,

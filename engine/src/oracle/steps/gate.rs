@@ -9,6 +9,7 @@ use crate::vsr::io::{Effect, Status};
 use crate::vsr::message::{Frame, Message as M};
 use crate::vsr::step::ReplicaStep;
 
+#[inline]
 pub(super) fn check(step: &ReplicaStep) -> Checked {
     if !step
         .peer_frame()

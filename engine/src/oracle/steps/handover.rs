@@ -9,6 +9,7 @@ use crate::vsr::message::Message as M;
 use crate::vsr::step::ReplicaStep;
 
 /// A primary whose handover may have committed rebuilds no wiped replica.
+#[inline]
 pub(super) fn check_offer(step: &ReplicaStep) -> Checked {
     let offers = |it: &M| {
         matches!(
@@ -37,6 +38,7 @@ pub(super) struct Grants(u8, Incarnation);
 
 impl Grants {
     /// Each configuration grants higher incarnations than the earlier ones, whose rebuilds it need not know of.
+    #[inline]
     pub(super) fn check(&mut self, step: &ReplicaStep) -> Checked {
         let (configuration, incarnation) =
             (step.after.view.configuration(), step.after.incarnation);

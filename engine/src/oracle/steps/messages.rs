@@ -10,6 +10,7 @@ use crate::vsr::io::{Effect, Status};
 use crate::vsr::message::{DoViewChange, Message as M, Vote};
 use crate::vsr::step::ReplicaStep;
 
+#[inline]
 pub(super) fn check(step: &ReplicaStep) -> Checked {
     let is_to_itself =
         |it: &Effect| matches!(it, Effect::SendReplica { to, .. } if *to == step.id());
@@ -23,6 +24,7 @@ pub(super) fn check(step: &ReplicaStep) -> Checked {
     current.try_for_each(|(_, message)| check_message(step, message))
 }
 
+#[inline]
 fn check_message(step: &ReplicaStep, message: &M) -> Checked {
     let (state, durable) = (&step.after, step.replica.durable());
     let (is_primary, is_normal) = (step.leads(state.view), state.status == Status::Normal);
@@ -109,6 +111,7 @@ fn check_message(step: &ReplicaStep, message: &M) -> Checked {
     }
 }
 
+#[inline(never)]
 fn check_vote(step: &ReplicaStep, vote: &DoViewChange) -> Checked {
     let (state, log) = (&step.after, step.replica.log());
     let is_wiped = state.status == Status::Rebuilding;

@@ -62,6 +62,7 @@ pub(super) struct Steps {
 
 impl Steps {
     /// Returns the invariant that a step violates, and what the replica did.
+    #[inline]
     pub(super) fn judge(
         &mut self,
         step: &ReplicaStep,
@@ -84,6 +85,7 @@ impl Steps {
         ))
     }
 
+    #[inline]
     fn check(&mut self, step: &ReplicaStep, sizes: Sizes, has_every_rule: bool) -> Checked {
         handover::check_offer(step)?;
         self.grants.check(step)?;

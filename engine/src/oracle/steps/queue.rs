@@ -7,6 +7,7 @@ use crate::vsr::io::Status;
 use crate::vsr::message::{Operation, Request};
 use crate::vsr::step::ReplicaStep;
 
+#[inline]
 pub(super) fn check(step: &ReplicaStep) -> Checked {
     let (before, after) = (&step.before.queue, &step.after.queue);
     let is_serving = step.after.status == Status::Normal && step.leads(step.after.view);

@@ -58,6 +58,7 @@ impl SinceWipe {
         }
     }
 
+    #[inline]
     pub(super) fn check(&mut self, step: &ReplicaStep, sizes: Sizes) -> Checked {
         if step.before.status != Status::Rebuilding {
             if step.is_member() && !step.replica.durable().rebuilding {

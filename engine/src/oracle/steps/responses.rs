@@ -7,6 +7,7 @@ use crate::vsr::io::{Effect, Status};
 use crate::vsr::message::Message as M;
 use crate::vsr::step::ReplicaStep;
 
+#[inline]
 pub(super) fn check(step: &ReplicaStep) -> Checked {
     let Some((from, frame)) = step
         .peer_frame()

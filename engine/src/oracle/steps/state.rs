@@ -12,6 +12,7 @@ use crate::vsr::io::Status;
 use crate::vsr::message::{Header, Message};
 use crate::vsr::step::ReplicaStep;
 
+#[inline]
 pub(super) fn check(step: &ReplicaStep, sizes: Sizes) -> Checked {
     let (before, after) = (&step.before, &step.after);
     if before.view.configuration() != after.view.configuration() {
@@ -19,7 +20,7 @@ pub(super) fn check(step: &ReplicaStep, sizes: Sizes) -> Checked {
     }
     let mut records = before.min_incarnations.iter().zip(&after.min_incarnations);
     require(
-        records.all(|(old, new)| old <= new),
+        before.min_incarnations == after.min_incarnations || records.all(|(old, new)| old <= new),
         MonotonicViews,
         "forgot the incarnation of a wiped peer",
     )?;

@@ -17,6 +17,7 @@ const OFFERS_KEPT: usize = 32;
 pub(super) struct Offers(VecDeque<(Checksum, View)>);
 
 impl Offers {
+    #[inline]
     pub(super) fn check(&mut self, step: &ReplicaStep) -> Checked {
         if let Some(frame) = &step.frame
             && let Message::StateTransferTarget(offer) = &frame.message
@@ -56,6 +57,7 @@ impl Offers {
     }
 }
 
+#[inline]
 pub(super) fn check_write(step: &ReplicaStep, effect: &Effect) -> Checked {
     let checkpoint = &step.replica.durable().checkpoint;
     let (holds, otherwise) = match effect {

@@ -240,6 +240,7 @@ impl Connection {
     }
 
     /// Registers a session if there is none, or retries a timed-out request.
+    #[inline]
     pub fn tick(&mut self, now: Tick, out: &mut Vec<ConnectionEffect>) {
         if self.state() == ConnectionState::Idle {
             self.register(now, out);

@@ -76,6 +76,7 @@ impl ActiveFaults for Cluster {
 
 impl Cluster {
     /// The faults of a replica's process, disk and clock.
+    #[inline]
     pub(crate) fn faults_of(&self, replica: ReplicaId) -> FaultSet {
         let (node, mut faults) = (self.node(replica), self.disk(replica).faults());
         let down = if node.is_killed() {

@@ -70,17 +70,21 @@ impl Cluster {
         let mut changed = std::mem::take(&mut self.changed);
         changed.clear();
         let groups = members.chunks_mut(usize::from(self.run.cluster.replicas));
-        changed.extend(groups.map(|members| {
-            let dirty = dirty.iter();
-            dirty
-                .filter(|it| self.refresh_member(&mut members[usize::from(it.0)]))
-                .collect::<ReplicaSet>()
-        }));
+        for members in groups {
+            let mut changed_here = ReplicaSet::NONE;
+            for replica in dirty.iter() {
+                if self.refresh_member(&mut members[usize::from(replica.0)]) {
+                    changed_here.insert(replica);
+                }
+            }
+            changed.push(changed_here);
+        }
         (self.members, self.changed) = (members, changed);
     }
 
     /// Updates the checkers' copy of one replica's state in one group, and returns whether it
     /// changed. Queue depths are per replica, so they are reported with the metadata group.
+    #[inline]
     fn refresh_member(&self, member: &mut MemberView) -> bool {
         let node = self.node(member.replica);
         let id = member.group;
@@ -187,6 +191,7 @@ impl Cluster {
 }
 
 /// Copies the state of a running replica in one group, for checkers, conditions and the page.
+#[inline]
 pub(crate) fn running_member(replica: ReplicaId, group: &Group) -> MemberView {
     let state = &group.replica;
     MemberView {

@@ -34,6 +34,7 @@ impl Cluster {
     }
 
     /// Delivers a packet to a replica's inbox, or returns it if it is for a client.
+    #[inline]
     pub(crate) fn deliver(&mut self, arrival: Arrival<WireFrame>) -> Option<(ClientId, Rc<Frame>)> {
         let Arrival {
             from,
@@ -64,6 +65,7 @@ impl Cluster {
         }
     }
 
+    #[inline]
     fn push_to_inbox(
         &self,
         replica: ReplicaId,
@@ -113,6 +115,7 @@ impl Cluster {
         self.record_eviction(link, &report);
     }
 
+    #[inline]
     fn record_eviction(&self, link: Link, report: &SubmitReport<WireFrame>) {
         if let Some(evicted) = &report.evicted {
             self.record_ended(link, evicted, PacketOutcome::Evicted);
@@ -123,10 +126,14 @@ impl Cluster {
     pub(crate) fn record_ended(&self, link: Link, packet: &Packet<WireFrame>, fate: PacketOutcome) {
         let (frame, sent) = (&packet.payload.frame, Tick(packet.send_tick));
         let first_sent = Tick(packet.first_send_tick());
-        self.record_mut()
+        let record = &mut *self.record_mut();
+        record
             .oracles
             .observe_packet(frame, (sent, self.tick), fate, first_sent);
-        self.world.push(EventKind::Ended {
+        if record.skips_packet_events() {
+            return record.skip_ended(packet.payload.kind(), fate);
+        }
+        record.push(EventKind::Ended {
             from: link.0,
             to: link.1,
             packet: packet.number,
@@ -136,6 +143,7 @@ impl Cluster {
         });
     }
 
+    #[inline]
     fn record_sent(
         &self,
         frame: Rc<Frame>,
@@ -143,7 +151,12 @@ impl Cluster {
         cause: u64,
         copy: bool,
     ) {
-        self.world.push(EventKind::Sent {
+        let record = &mut *self.record_mut();
+        let is_between_replicas = frame.from.replica().and(frame.to.replica()).is_some();
+        if is_between_replicas && record.skips_packet_events() {
+            return record.skip_sent(&frame, Tick(sent.due_tick), copy);
+        }
+        record.push(EventKind::Sent {
             frame,
             packet: sent.number,
             due: Tick(sent.due_tick),

@@ -26,8 +26,8 @@ use crate::trace::RejectedAction;
 use crate::trace::activity::Activity;
 use crate::trace::course::Courses;
 use crate::trace::outage::{OutageTracker, Wait};
-use crate::trace::{EventKind, Recorder};
-use crate::vsr::message::MessageKind;
+use crate::trace::{Event, EventKind, PacketOutcome, Recorder};
+use crate::vsr::message::{Frame, MessageKind};
 use crate::vsr::mutation::Mutation;
 use crate::workload::{Auditors, Histories};
 
@@ -217,27 +217,59 @@ impl Record {
         self.fold_event(&kind);
         self.tracker.observe(&kind);
         let event = self.recorder.number_event(kind);
-        let number = event.number;
-        self.last_event = number;
         self.oracles.observe(&event);
         self.audit_event(&event.kind);
         if let Some(histories) = &mut self.histories {
             histories.observe(&event);
         }
-        if let Some(mechanisms) = &mut self.mechanisms {
-            mechanisms.observe_event(&event);
-            self.tracker.follow(&event);
-        }
-        if let Some(outages) = &mut self.outages {
-            if let Some(wait) = outages.observe(&event) {
-                self.courses.end(&wait, outages.is_outage(&wait));
-            }
-            self.courses.observe(&event);
-            self.activity.observe(&event);
+        let number = event.number;
+        self.last_event = number;
+        if self.is_explained() {
+            self.note_for_explanations(&event);
         }
         self.recorder.keep(event);
         self.record_violations();
         number
+    }
+
+    /// Whether nothing keeps the events of packets, as when fuzzing. They are most of all events, and those between
+    /// replicas then need only a number, the counters and the invariant checkers.
+    pub(super) fn skips_packet_events(&self) -> bool {
+        !self.is_explained() && !self.recorder.may_keep_packets()
+    }
+
+    /// Like [`Self::push`] for a [skipped](Self::skips_packet_events) [`EventKind::Sent`].
+    #[inline]
+    pub(super) fn skip_sent(&mut self, frame: &Frame, due: Tick, is_copy: bool) {
+        self.last_event = self.recorder.skip_event();
+        self.oracles.observe_sent(self.tick, frame, due, is_copy);
+        self.record_violations();
+    }
+
+    /// Like [`Self::push`] for a [skipped](Self::skips_packet_events) [`EventKind::Ended`].
+    #[inline]
+    pub(super) fn skip_ended(&mut self, kind: MessageKind, fate: PacketOutcome) {
+        self.count_packet(kind, fate);
+        self.last_event = self.recorder.skip_event();
+    }
+
+    fn is_explained(&self) -> bool {
+        self.mechanisms.is_some() || self.outages.is_some()
+    }
+
+    #[inline(never)]
+    fn note_for_explanations(&mut self, event: &Event) {
+        if let Some(mechanisms) = &mut self.mechanisms {
+            mechanisms.observe_event(event);
+            self.tracker.follow(event);
+        }
+        if let Some(outages) = &mut self.outages {
+            if let Some(wait) = outages.observe(event) {
+                self.courses.end(&wait, outages.is_outage(&wait));
+            }
+            self.courses.observe(event);
+            self.activity.observe(event);
+        }
     }
 
     /// Records an event for each new violation, including those that no event triggered.

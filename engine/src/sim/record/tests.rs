@@ -4,7 +4,8 @@ use super::*;
 use crate::ids::{GROUP_PARTITION_0, Op};
 use crate::machine::Genesis;
 use crate::oracle::{Bounds, ClusterConfig, Invariant, Violation};
-use crate::trace::EventClass;
+use crate::run::Simulation;
+use crate::trace::{EventClass, Recording};
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::quorum::Quorums;
@@ -92,4 +93,29 @@ fn violation_found_outside_an_event_is_recorded_once_at_end_of_tick() {
     record.record_violations();
     record.record_violations();
     assert_eq!(record.recorder().next_number(), 1);
+}
+
+#[test]
+fn skipping_the_events_of_packets_changes_no_check_counter_or_number() {
+    for seed in 0..12 {
+        let swept = crate::testing::swept(seed);
+        let run = swept.simulation().run();
+        let [skipped, kept] = [Recording::Nothing, Recording::Everything].map(|recording| {
+            let mut sim = Simulation::new(run.clone(), Recorder::new(recording, 100)).unwrap();
+            sim.advance_to(swept.simulation().cursor());
+            assert_eq!(
+                sim.record().skips_packet_events(),
+                recording == Recording::Nothing
+            );
+            let numbered = sim.record().recorder().next_number();
+            (
+                sim.checks(),
+                sim.totals(),
+                numbered,
+                crate::testing::hashes(&sim),
+            )
+        });
+        assert!(skipped.1.delivered > 0);
+        assert_eq!(skipped, kept, "seed {seed}");
+    }
 }

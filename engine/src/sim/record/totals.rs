@@ -7,6 +7,7 @@ use crate::sim::stall_cause::StallCounts;
 use crate::trace::{Actor, EventKind, PacketOutcome};
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use crate::vsr::kind::MessageKind;
 use crate::vsr::login::LoginRefusal;
 use crate::vsr::message::Rejection;
 
@@ -140,23 +141,7 @@ impl Record {
             | EventKind::Stopped { .. }
             | EventKind::Violated(_) => {}
             EventKind::SessionLost { .. } => self.counters.sessions_lost += 1,
-            EventKind::Ended { fate, kind, .. } => match fate {
-                PacketOutcome::Delivered => {
-                    self.counters.delivered += 1;
-                    self.delivered[*kind as usize] += 1;
-                }
-                PacketOutcome::Lost => {
-                    self.counters.lost += 1;
-                    self.counters.dice_lost += 1;
-                }
-                PacketOutcome::Cut
-                | PacketOutcome::Partitioned
-                | PacketOutcome::Filtered
-                | PacketOutcome::Evicted
-                | PacketOutcome::TargetDown
-                | PacketOutcome::Dropped
-                | PacketOutcome::InboxFull => self.counters.lost += 1,
-            },
+            EventKind::Ended { fate, kind, .. } => self.count_packet(*kind, *fate),
             EventKind::Noted {
                 replica,
                 group,
@@ -193,6 +178,27 @@ impl Record {
                     counters.sessions[usize::from(reply.client.0)] += 1;
                 }
             }
+        }
+    }
+
+    #[inline]
+    pub(super) fn count_packet(&mut self, kind: MessageKind, fate: PacketOutcome) {
+        match fate {
+            PacketOutcome::Delivered => {
+                self.counters.delivered += 1;
+                self.delivered[kind as usize] += 1;
+            }
+            PacketOutcome::Lost => {
+                self.counters.lost += 1;
+                self.counters.dice_lost += 1;
+            }
+            PacketOutcome::Cut
+            | PacketOutcome::Partitioned
+            | PacketOutcome::Filtered
+            | PacketOutcome::Evicted
+            | PacketOutcome::TargetDown
+            | PacketOutcome::Dropped
+            | PacketOutcome::InboxFull => self.counters.lost += 1,
         }
     }
 

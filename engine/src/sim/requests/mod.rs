@@ -136,6 +136,7 @@ impl RequestTracker {
                     suffix: Rc::clone(suffix),
                 });
             }
+            EventKind::Sent { .. } | EventKind::Ended { .. } => {}
             _ if self.requests.is_empty() => {}
             _ => self.update(event),
         }

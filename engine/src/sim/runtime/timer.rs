@@ -169,6 +169,7 @@ impl Clock {
 
     /// Fires the earliest due timer and wakes its task. Ties fire in creation order. Firing one at
     /// a time lets the caller pause between any two.
+    #[inline]
     pub fn fire_next(&self) -> Option<FiredTimer> {
         let now = self.now_micros();
         while self.inner.next_micros.get() <= now {

@@ -83,6 +83,7 @@ impl Histories {
     }
 
     /// Records an event. Events that clients cannot observe are ignored.
+    #[inline]
     pub fn observe(&mut self, event: &Event) {
         // The linearizability checker has a model only for topic partitions.
         if event.kind.group() == Some(GROUP_METADATA) {

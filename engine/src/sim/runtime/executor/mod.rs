@@ -178,12 +178,14 @@ impl Executor {
     }
 
     /// Resets the poll budget, at the start of running tasks until none is ready.
+    #[inline]
     pub fn begin_round(&self) {
         self.inner.state.borrow_mut().polls_of_round = 0;
     }
 
     /// Whether any task is ready to be polled.
     #[must_use]
+    #[inline]
     pub fn has_ready(&self) -> bool {
         let mut state = self.inner.state.borrow_mut();
         state.drain_wakeups(&self.inner.wake_queue);
@@ -194,10 +196,18 @@ impl Executor {
     ///
     /// # Errors
     /// Returns [`Livelock`] if the round's poll budget is spent and a task is still ready.
+    #[inline]
     pub fn poll_one(&self, choices: &mut TaskPicker) -> Result<PollOutcome, Livelock> {
-        let Some((id, owner, mut body)) = self.take_next(choices)? else {
-            return Ok(PollOutcome::Idle);
-        };
+        // Every round ends with a call that finds nothing, and most have no other.
+        match self.has_ready() {
+            true => self.poll_ready(choices),
+            false => Ok(PollOutcome::Idle),
+        }
+    }
+
+    #[inline(never)]
+    fn poll_ready(&self, choices: &mut TaskPicker) -> Result<PollOutcome, Livelock> {
+        let (id, owner, mut body) = self.take_next(choices)?;
         let mut context = Context::from_waker(&body.waker);
         let finished = body.future.as_mut().poll(&mut context).is_ready();
         let mut state = self.inner.state.borrow_mut();
@@ -217,25 +227,21 @@ impl Executor {
         })
     }
 
-    fn take_next(&self, choices: &mut TaskPicker) -> Result<Option<(TaskId, u16, Body)>, Livelock> {
+    fn take_next(&self, choices: &mut TaskPicker) -> Result<(TaskId, u16, Body), Livelock> {
         let mut state = self.inner.state.borrow_mut();
         let state = &mut *state;
-        state.drain_wakeups(&self.inner.wake_queue);
         let Ok(ready) = u32::try_from(state.ready.len()) else {
             return Err(state.livelock());
         };
-        if ready == 0 {
-            return Ok(None);
-        }
         if state.polls_of_round >= POLLS_PER_ROUND_MAX {
             return Err(state.livelock());
         }
         let index = choices.pick(ready, state.polls + 1) as usize;
         // The list is short, and `Vec::remove` needs a memmove, which is a slow call out of wasm.
-        for next in index + 1..state.ready.len() {
-            state.ready.swap(next - 1, next);
+        let mut id = state.ready.pop().expect("a task is ready");
+        for earlier in state.ready[index..].iter_mut().rev() {
+            std::mem::swap(earlier, &mut id);
         }
-        let id = state.ready.pop().expect("a task is ready");
         state.polls_of_round += 1;
         state.polls += 1;
         state.hash.fold(state.polls);
@@ -248,7 +254,7 @@ impl Executor {
         task.signal.queued.store(false, Ordering::Relaxed);
         state.running_owner = Some(task.owner);
         let body = task.body.take().expect("only a running task has no body");
-        Ok(Some((id, task.owner, body)))
+        Ok((id, task.owner, body))
     }
 
     /// Drops every task of `owner` at its current await point.
@@ -453,7 +459,9 @@ impl State {
     #[inline(always)]
     fn make_ready(&mut self, id: TaskId) {
         match owner_of(&self.slots, id) {
-            Some(owner) if self.paused.contains(&owner) => self.parked.push(id),
+            Some(owner) if !self.paused.is_empty() && self.paused.contains(&owner) => {
+                self.parked.push(id)
+            }
             Some(_) => self.ready.push(id),
             None => {}
         }
@@ -490,13 +498,19 @@ impl TaskId {
 }
 
 impl WakeQueue {
+    #[inline]
     fn push(&self, id: TaskId) {
         let count = self.count.load(Ordering::Relaxed);
         match self.slots.get(count) {
             Some(slot) => slot.store(id.to_bits(), Ordering::Relaxed),
-            None => self.lock().push(id),
+            None => self.push_overflow(id),
         }
         self.count.store(count + 1, Ordering::Relaxed);
+    }
+
+    #[cold]
+    fn push_overflow(&self, id: TaskId) {
+        self.lock().push(id);
     }
 
     fn lock(&self) -> MutexGuard<'_, Vec<TaskId>> {
