@@ -235,6 +235,7 @@ impl Group {
         self.repair_progress.on_down_or_booting(replica);
         self.stable_primary.on_down_or_booting(replica, now);
         self.step_downs[usize::from(replica.0)] = None;
+        self.steps.on_down_or_booting(replica);
     }
 
     /// The request applies only to the groups that the replica leads.

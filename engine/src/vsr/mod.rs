@@ -73,7 +73,7 @@ mod testing;
 
 pub use config::ReplicaConfig;
 pub use io::{Effect, Input, StateMachine};
-pub(crate) use membership::{Obstacle, Wish};
+pub(crate) use membership::{Health, Obstacle, Wish};
 pub use recovery::{DamagedSlot, Recovered};
 pub use replica::{Context, Replica};
 pub use replica_set::ReplicaSet;

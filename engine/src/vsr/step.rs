@@ -8,6 +8,7 @@ use crate::vsr::io::{Effect, Input, Status};
 use crate::vsr::message::{DoViewChange, Frame, MinIncarnations, Request};
 use crate::vsr::phase::OwnVote;
 use crate::vsr::replica::Replica;
+use crate::vsr::timeout::Timers;
 
 /// The part of a replica's memory that checkers compare across a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,14 +56,25 @@ impl State {
     }
 }
 
+/// The inputs other than messages that checkers tell apart.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum InputKind {
+    Tick,
+    StepDown,
+    SuperblockSynced,
+    Other,
+}
+
 /// One input, and the replica's state before and after it. Not public API.
 pub struct ReplicaStep<'a> {
     /// The input, if it is a message.
     pub(crate) frame: Option<Frame>,
+    pub(crate) input: InputKind,
+    pub(crate) timers_before: Timers,
     pub(crate) before: State,
     pub(crate) after: State,
     pub(crate) effects: &'a [Effect],
-    /// For its log, superblock and settings after the step.
+    /// For its log, superblock, timers and settings after the step.
     pub(crate) replica: &'a Replica,
 }
 
@@ -74,14 +86,19 @@ impl<'a> ReplicaStep<'a> {
         input: Input,
         ctx: &'a mut super::Context<'_>,
     ) -> Self {
-        let before = State::of(replica);
-        let frame = match &input {
-            Input::Frame(frame) => Some(frame.clone()),
-            _ => None,
+        let (before, timers_before) = (State::of(replica), replica.timers.copy());
+        let (frame, kind) = match &input {
+            Input::Frame(frame) => (Some(frame.clone()), InputKind::Other),
+            Input::Tick => (None, InputKind::Tick),
+            Input::StepDown => (None, InputKind::StepDown),
+            Input::SuperblockSynced { .. } => (None, InputKind::SuperblockSynced),
+            _ => (None, InputKind::Other),
         };
         replica.handle(input, ctx);
         Self {
             frame,
+            input: kind,
+            timers_before,
             before,
             after: State::of(replica),
             effects: ctx.effects,

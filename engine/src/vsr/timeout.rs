@@ -108,8 +108,25 @@ impl Timers {
     }
 
     /// Whether a timer is running, and was started with more than `ticks`.
-    pub(super) fn is_longer(&self, timer: Timer, ticks: u32) -> bool {
+    pub(crate) fn is_longer(&self, timer: Timer, ticks: u32) -> bool {
         self.is_running(timer) && self.deadlines[timer as usize].length > ticks
+    }
+
+    /// The tick at which a timer expires, if it is running.
+    pub(crate) fn deadline(&self, timer: Timer) -> Option<u64> {
+        self.is_running(timer)
+            .then(|| self.deadlines[timer as usize].due)
+    }
+
+    /// The timers that were started, stopped or moved since the `earlier` copy.
+    pub(crate) fn changed_since(&self, earlier: &Self) -> impl Iterator<Item = Timer> {
+        let running = set_bit_indices(u32::from(self.running | earlier.running));
+        let timers = running.map(|it| TIMERS[usize::from(it)]);
+        timers.filter(|&it| self.deadline(it) != earlier.deadline(it))
+    }
+
+    pub(super) fn copy(&self) -> Self {
+        Self { ..*self }
     }
 
     /// The running timers, with bit `n` for the `n`th variant of [`Timer`].

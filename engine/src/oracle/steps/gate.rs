@@ -1,55 +1,112 @@
-//! A stale message changes nothing (protocol section 9). At most, its receiver asks for a newer view, or tells the sender
-//! of its own configuration.
+//! A stale message changes nothing (protocol section 9), and neither does one that its receiver says it has ignored. At
+//! most, the receiver asks for a newer view, tells the sender of its own configuration, or ends its backoff.
 
-use super::{Checked, require};
+use super::{Checked, StepContext, require};
 use crate::ids::{REPLICAS_MAX, ReplicaId};
-use crate::oracle::invariant::Invariant::MonotonicViews;
-use crate::vsr::events::protocol::{EnterCause, ProtocolEvent};
-use crate::vsr::io::{Effect, Status};
+use crate::oracle::invariant::Invariant::{Availability, MonotonicViews};
+use crate::vsr::events::protocol::{EnterCause, Ignored, ProtocolEvent};
+use crate::vsr::io::{Effect, Status, Timer};
 use crate::vsr::message::{Frame, Message as M};
 use crate::vsr::step::ReplicaStep;
 
 #[inline]
-pub(super) fn check(step: &ReplicaStep) -> Checked {
-    if !step
-        .peer_frame()
-        .is_some_and(|(from, it)| is_stale(step, from, it))
-    {
+pub(super) fn check(step: &ReplicaStep, context: StepContext) -> Checked {
+    let (acted, moved_timer) = if context.is_stale {
+        (
+            "acted on a stale message",
+            "let a stale message change a timer",
+        )
+    } else if ignores_whole_message(step) {
+        (
+            "acted on a message that it had ignored",
+            "let an ignored message change a timer",
+        )
+    } else {
         return Ok(());
-    }
-    let is_ignored = step
-        .events()
-        .any(|it| matches!(it, ProtocolEvent::MessageIgnored { .. }));
+    };
+    let is_ignored = step.emits(|it| matches!(it, ProtocolEvent::MessageIgnored { .. }));
+    let serves = |it: &Effect| matches!(it, Effect::ServePrepares { .. });
+    let is_unchanged = step.before == step.after || has_only_unrelated_changes(step, context);
+    let is_inert = is_ignored && is_unchanged && !step.effects.iter().any(serves);
+    require(is_inert, MonotonicViews, acted)?;
+    let mut changed = step.replica.timers().changed_since(&step.timers_before);
+    // The state is as expected, so a new phase is a step-down, which restarts the timers.
+    let are_timers_kept = context.is_new_phase || changed.all(|it| may_change(step, it, context));
+    require(are_timers_kept, Availability, moved_timer)
+}
+
+/// Whether the step began by ignoring its input. The other reasons refuse an entry or an offer, but not the rest of
+/// its message, such as a commit number.
+fn ignores_whole_message(step: &ReplicaStep) -> bool {
+    use Ignored::*;
+    matches!(
+        step.effects.first(),
+        Some(Effect::Note(ProtocolEvent::MessageIgnored {
+            reason: OlderView { .. }
+                | NewerView { .. }
+                | NotFromPrimary
+                | NotPrimary { .. }
+                | WrongStatus { .. }
+                | Foreign
+                | OtherRoster { .. }
+                | StaleAck { .. }
+                | OtherIncarnation { .. }
+                | RecoveringNotPulled
+                | NotDurableYet
+                | AlreadyChosen
+                | StateUnasked
+                | OtherPart { .. }
+                | NoWitness
+                | RebuildUnasked
+                | OtherConfiguration { .. }
+                | NotMember { .. },
+            ..
+        }))
+    )
+}
+
+#[cold]
+fn has_only_unrelated_changes(step: &ReplicaStep, context: StepContext) -> bool {
     // An operator's request is carried out with whichever input comes next.
     let mut expected = step.before.clone();
     for event in step.events() {
         match *event {
             ProtocolEvent::HandoverPrepared { op, .. } => expected.head = op,
+            ProtocolEvent::VoteWithdrawn { .. } if context.has_orders => expected.has_voted = false,
             ProtocolEvent::ViewEntered {
                 view,
                 cause: EnterCause::StepDown,
                 ..
             } => {
                 (expected.view, expected.status) = (view, Status::ViewChange);
+                expected.has_voted = false;
                 expected.queue.clear();
             }
             _ => {}
         }
     }
     // Any entry may complete the hash chain of a committed handover. I1 and I2 check the snapshot that results.
-    if let Some(M::RepairPrepare { .. }) = step.frame.as_ref().map(|it| &it.message) {
-        let snapshot = step.after.pending_snapshot;
-        let is_of_handover = snapshot.is_some_and(|it| it.1.base() > expected.view.base());
-        expected.pending_snapshot = if is_of_handover {
-            snapshot
-        } else {
-            expected.pending_snapshot
-        };
+    let snapshot = step.after.pending_snapshot;
+    if matches!(step.message(), Some(M::RepairPrepare { .. }))
+        && snapshot.is_some_and(|it| it.1.base() > expected.view.base())
+    {
+        expected.pending_snapshot = snapshot;
     }
-    let is_unchanged = expected == step.after;
-    let serves = |it: &Effect| matches!(it, Effect::ServePrepares { .. });
-    let is_inert = is_ignored && is_unchanged && !step.effects.iter().any(serves);
-    require(is_inert, MonotonicViews, "acted on a stale message")
+    expected == step.after
+}
+
+/// Any message from a peer ends the backoff of a vote and a log, and any input advances an operator's request.
+fn may_change(step: &ReplicaStep, timer: Timer, context: StepContext) -> bool {
+    match timer {
+        Timer::StartViewChangeResend => {
+            let cannot_send = step.replica.durable().view != step.after.view;
+            let is_resent = step.sent().any(|it| matches!(it.1, M::StartViewChange));
+            step.before.has_voted && (is_resent || cannot_send || !step.after.has_voted)
+        }
+        Timer::DoViewChangeResend => step.replica.timers().deadline(timer) == Some(step.now() + 1),
+        Timer::Ping | Timer::Abdicate | Timer::PrepareResend => context.has_orders,
+        _ => false,
+    }
 }
 
 pub(super) fn is_stale(step: &ReplicaStep, from: ReplicaId, frame: &Frame) -> bool {

@@ -6,7 +6,10 @@
 //!
 //! The promises:
 //!
-//! - A stale message changes nothing.
+//! - A stale or ignored message changes nothing, not even a timer.
+//! - A timeout runs for its whole length, and only what it waits for postpones it.
+//! - A vote, a view change and a step-down each have their reason.
+//! - A primary hands over or steps down if, and only if, the reports of its survey show a successor that can serve.
 //! - The queue holds one request per client, and they are prepared in order.
 //! - A rebuild's log and responses were sent after the wipe, and its incarnation voids the earlier votes.
 //! - A fetched snapshot is not from a newer view. In a `replicated` group, it was offered in the replica's view. This
@@ -19,18 +22,26 @@
 //! - A new view's log comes from a quorum of valid votes. Its primary holds every entry before it serves, and prepares
 //!   no request twice.
 //! - A message's sender has the role and status that it implies, and is not its receiver.
-//! - A replica appends the next entry, follows a newer view, and serves the log, entry or snapshot that it has.
+//! - A replica appends the next entry, acks it once it is stored, and acks it again for a duplicate Prepare.
+//! - A replica follows a newer view, counts acks and votes, and responds to each request of a peer. A primary drops no
+//!   client's request, and replies for each op that it executes.
 //! - A spare executes nothing in a `replicated` group.
 
+mod acks;
+mod clients;
 mod gate;
 mod handover;
 mod messages;
+mod pings;
 mod queue;
+mod reasons;
 mod rebuild;
 mod responses;
 mod state;
+mod survey;
 #[cfg(test)]
 mod tests;
+mod timeouts;
 mod transfer;
 
 use super::configurations::Sizes;
@@ -40,7 +51,8 @@ use crate::ids::{Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Durability, Effect, Status};
 use crate::vsr::message::{Frame, Message};
-use crate::vsr::step::ReplicaStep;
+use crate::vsr::step::{InputKind, ReplicaStep};
+use crate::vsr::timeout::Timer;
 
 /// A broken promise: its invariant, and what the replica did.
 type Checked = Result<(), (Invariant, &'static str)>;
@@ -58,9 +70,68 @@ pub(super) struct Steps {
     pub(super) rebuilds: [rebuild::SinceWipe; REPLICAS_MAX as usize],
     grants: handover::Grants,
     offers: [transfer::Offers; REPLICAS_MAX as usize],
+    records: [Records; REPLICAS_MAX as usize],
+}
+
+/// What the checks have seen a replica receive and send since it booted.
+#[derive(Debug, Default)]
+struct Records {
+    acks: acks::Acks,
+    heartbeats: timeouts::Heartbeats,
+    reasons: reasons::Reasons,
+    rounds: pings::Rounds,
+    survey: survey::OpenSurvey,
+}
+
+impl Records {
+    /// Every check sees every step, even a wrong one, so that one violation does not cause others.
+    fn check(&mut self, step: &ReplicaStep, context: StepContext, sizes: Sizes) -> Checked {
+        let reasons = self.reasons.check(step, context, sizes);
+        let survey = self.survey.check(step, context, sizes);
+        let timeouts = self.heartbeats.check(step, context);
+        let acks = self.acks.check(step, context);
+        let rounds = self.rounds.check(step);
+        reasons.and(survey).and(timeouts).and(acks).and(rounds)
+    }
+}
+
+/// The facts about a step that several checks need, computed once.
+#[derive(Clone, Copy, Debug)]
+struct StepContext {
+    /// See [`ReplicaStep::is_steady`].
+    is_steady: bool,
+    /// The input is a stale message from a peer.
+    is_stale: bool,
+    /// The replica changed its view or status, or adopted a log.
+    is_new_phase: bool,
+    /// An operator's request to step down was open during the step.
+    is_asked_to_step_down: bool,
+    /// The replica is a primary with such a request, or one for other members. It acts on those after any input.
+    has_orders: bool,
+}
+
+impl StepContext {
+    fn of(step: &ReplicaStep, reasons: &reasons::Reasons) -> Self {
+        let (before, after, wish) = (&step.before, &step.after, step.replica.wish());
+        let adopts_log = matches!(step.message(), Some(Message::StartView(_)))
+            && step.emits(|it| matches!(it, ProtocolEvent::LogAdopted { .. }));
+        let is_asked_to_step_down = reasons.is_asked_to_step_down || step.gets_step_down_request();
+        let has_wish = wish.view.max(wish.requested).configuration() > before.view.configuration();
+        Self {
+            is_steady: step.is_steady(),
+            is_stale: (step.peer_frame()).is_some_and(|(from, it)| gate::is_stale(step, from, it)),
+            is_new_phase: (before.view, before.status) != (after.view, after.status) || adopts_log,
+            is_asked_to_step_down,
+            has_orders: (is_asked_to_step_down || has_wish) && step.leads(before.view),
+        }
+    }
 }
 
 impl Steps {
+    pub(super) fn on_down_or_booting(&mut self, replica: ReplicaId) {
+        self.records[usize::from(replica.0)] = Records::default();
+    }
+
     /// Returns the invariant that a step violates, and what the replica did.
     #[inline]
     pub(super) fn judge(
@@ -75,10 +146,16 @@ impl Steps {
             return None;
         }
         let (invariant, what) = self.check(step, sizes, causes.is_empty()).err()?;
-        let input = step.peer_frame().map_or(String::new(), |(from, it)| {
-            let (kind, view) = (it.message.own_type().name(), it.view);
-            format!(", on R{from}'s {kind} of view {view}")
-        });
+        let input = match (step.peer_frame(), step.message()) {
+            (Some((from, it)), _) => {
+                let (kind, view) = (it.message.own_type().name(), it.view);
+                format!(", on R{from}'s {kind} of view {view}")
+            }
+            (None, Some(Message::Request(it))) => {
+                format!(", on C{}'s request #{}", it.client, it.request)
+            }
+            (None, _) => String::new(),
+        };
         Some((
             invariant,
             format!("{what} (in view {}{input})", step.before.view),
@@ -94,7 +171,9 @@ impl Steps {
         if !has_every_rule {
             return Ok(());
         }
-        gate::check(step)?;
+        let context = StepContext::of(step, &self.records[index].reasons);
+        let recorded = self.records[index].check(step, context, sizes);
+        gate::check(step, context)?;
         queue::check(step)?;
         self.rebuilds[index].check(step, sizes)?;
         step.effects
@@ -102,7 +181,9 @@ impl Steps {
             .try_for_each(|it| transfer::check_write(step, it))?;
         state::check(step, sizes)?;
         messages::check(step)?;
-        responses::check(step)
+        responses::check(step, context)?;
+        clients::check(step, context)?;
+        recorded
     }
 }
 
@@ -136,6 +217,35 @@ impl ReplicaStep<'_> {
         Op(self.checkpoint().0 + u64::from(self.replica.knobs().journal_slots))
     }
 
+    /// The last op that may be acked before the next checkpoint is durable.
+    fn last_op_to_ack(&self) -> Op {
+        let knobs = self.replica.knobs();
+        let next = (self.checkpoint().0 + 1).next_multiple_of(knobs.checkpoint_interval());
+        Op(next + u64::from(knobs.pipeline_max))
+    }
+
+    /// Whether an entry is as durable as the group's acks promise.
+    fn is_stored(&self, op: Op) -> bool {
+        let log = self.replica.log();
+        log.is_synced(op) || self.is_replicated() && log.prepare(op).is_some()
+    }
+
+    fn now(&self) -> u64 {
+        self.replica.timers().now()
+    }
+
+    fn has_expired(&self, timer: Timer) -> bool {
+        let deadline = self.timers_before.deadline(timer);
+        self.input == InputKind::Tick && deadline.is_some_and(|it| it <= self.now())
+    }
+
+    /// Only a primary in normal status takes that request.
+    fn gets_step_down_request(&self) -> bool {
+        self.input == InputKind::StepDown
+            && self.before.status == Status::Normal
+            && self.leads(self.before.view)
+    }
+
     /// Whether the replica is a member in normal status, in a view that is durable and that this step did not change.
     fn is_steady(&self) -> bool {
         let is_normal = (self.before.status, self.after.status) == (Status::Normal, Status::Normal);
@@ -144,6 +254,18 @@ impl ReplicaStep<'_> {
             && self.is_member()
             && [self.before.view, durable.log_view] == [self.after.view; 2]
             && durable.incarnation == self.after.incarnation
+    }
+
+    fn message(&self) -> Option<&Message> {
+        self.frame.as_ref().map(|it| &it.message)
+    }
+
+    /// The input, if the primary of the replica's view sent it in that view.
+    fn message_from_primary(&self) -> Option<&Message> {
+        let ((from, frame), view) = (self.peer_frame()?, self.before.view);
+        let is_valid =
+            frame.view == view && frame.replica_count == self.replica.config().replica_count;
+        (is_valid && from == self.primary_of(view)).then_some(&frame.message)
     }
 
     /// The input and its sender, if it is a message from a replica.
@@ -157,9 +279,8 @@ impl ReplicaStep<'_> {
 
     /// Whether the input names a committed handover whose snapshot is lost.
     fn learns_of_handover(&self) -> bool {
-        let message = self.frame.as_ref().map(|it| &it.message);
         matches!(
-            message,
+            self.message(),
             Some(Message::Pong {
                 handover: Some(_),
                 ..
@@ -172,6 +293,16 @@ impl ReplicaStep<'_> {
             Effect::Note(event) => Some(event),
             _ => None,
         })
+    }
+
+    fn emits(&self, is_wanted: impl Fn(&ProtocolEvent) -> bool) -> bool {
+        self.events().any(is_wanted)
+    }
+
+    fn sends_to(&self, peer: ReplicaId, is_wanted: impl Fn(&Message) -> bool) -> bool {
+        self.effects.iter().any(
+            |it| matches!(it, Effect::SendReplica { to, message, .. } if *to == peer && is_wanted(message)),
+        )
     }
 
     /// The messages that were sent, each with its view.

@@ -7,6 +7,12 @@ use crate::vsr::io::Status;
 use crate::vsr::message::{Operation, Request};
 use crate::vsr::step::ReplicaStep;
 
+/// Orders the requests of one client.
+pub(super) fn order(request: &Request) -> impl Ord + use<> {
+    let is_registration = request.operation == Operation::Register;
+    (request.session, is_registration, request.request)
+}
+
 #[inline]
 pub(super) fn check(step: &ReplicaStep) -> Checked {
     let (before, after) = (&step.before.queue, &step.after.queue);
@@ -40,7 +46,6 @@ pub(super) fn check(step: &ReplicaStep) -> Checked {
             waiting.next();
         }
     }
-    let order = |it: &Request| (it.session, it.operation == Operation::Register, it.request);
     let mut queued = after.iter();
     for old in waiting {
         let is_kept = queued

@@ -80,8 +80,6 @@ fn check_event(step: &ReplicaStep, event: &E, sizes: Sizes) -> Checked {
                 DurableAcks,
                 "acked an entry that is not in its log",
             )?;
-            let is_stored =
-                |it| log.is_synced(it) || step.is_replicated() && log.prepare(it).is_some();
             let listed = step
                 .replica
                 .durable()
@@ -89,14 +87,12 @@ fn check_event(step: &ReplicaStep, event: &E, sizes: Sizes) -> Checked {
                 .max(log.floor())
                 .max(after.commit_min);
             require(
-                (listed.0 + 1..op.0).map(Op).all(is_stored),
+                (listed.0 + 1..op.0).map(Op).all(|it| step.is_stored(it)),
                 DurableAcks,
                 "acked an op before it had stored an earlier one",
             )?;
-            let knobs = step.replica.knobs();
-            let next = (step.checkpoint().0 + 1).next_multiple_of(knobs.checkpoint_interval());
             require(
-                op.0 <= next + u64::from(knobs.pipeline_max),
+                op <= step.last_op_to_ack(),
                 DurableAcks,
                 "acked an op more than a pipeline beyond its next checkpoint",
             )

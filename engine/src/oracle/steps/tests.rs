@@ -1,16 +1,19 @@
 //! Each test forges a wrong step of a real replica, beside the right step that differs least from it.
 
+mod operator;
+mod responses;
+mod timeouts;
+mod votes;
+
 use std::rc::Rc;
 
 use super::*;
-use crate::ids::{Checksum, GROUP_PARTITION_0 as GROUP, Tick};
+use crate::ids::{Checksum, GROUP_PARTITION_0 as GROUP, Incarnation, Tick};
 use crate::run::Simulation;
-use crate::testing::simulate;
-use crate::vsr::events::reason::Ignored;
-use crate::vsr::kind::MessageKind;
-use crate::vsr::message::{DoViewChange, Inventory};
+use crate::testing::{inspect_replica, simulate};
+use crate::vsr::message::{DoViewChange, Inventory, Prepare};
 use crate::vsr::mutation::{Mutation, Mutations};
-use crate::vsr::{Context, Input, ReplicaSet};
+use crate::vsr::{Context, Input, Replica, ReplicaSet};
 
 const WARM: &str = "v=1&load=0&do=0.warm.1";
 
@@ -21,26 +24,104 @@ fn first_violation(sim: &Simulation) -> String {
         .map_or(String::new(), |it| it.text.clone())
 }
 
+/// A replica that is taken out of a run at tick 400. It gets inputs from the test, and its effects are not performed.
+struct Subject {
+    sim: Simulation,
+    replica: ReplicaId,
+    now: u64,
+}
+
+impl Subject {
+    fn new(link: &str, replica: u8) -> Self {
+        let sim = simulate(link, 400);
+        assert_eq!(first_violation(&sim), "");
+        Self {
+            sim,
+            replica: ReplicaId(replica),
+            now: 400,
+        }
+    }
+
+    fn frame(&self, from: u8, view: u32, message: Message) -> Frame {
+        Frame {
+            from: Process::Replica(ReplicaId(from)),
+            to: Process::Replica(self.replica),
+            group: GROUP,
+            view: View(view),
+            incarnation: Incarnation(1),
+            replica_count: 3,
+            message,
+        }
+    }
+
+    /// Reports a step with the changes of `forge`, and its effects if it returns any. Returns the first violation.
+    fn forge(
+        &self,
+        input: Input,
+        forge: impl FnOnce(&mut ReplicaStep) -> Option<Vec<Effect>>,
+    ) -> String {
+        let shared = self.sim.simulator().group(self.replica, GROUP).unwrap();
+        {
+            let group = &mut *shared.borrow_mut();
+            let ctx = &mut Context {
+                now_ticks: self.now,
+                now_micros: 0,
+                machine: &mut group.machine,
+                effects: &mut Vec::new(),
+            };
+            let mut step = ReplicaStep::take(&mut group.replica, input, ctx);
+            let forged = forge(&mut step);
+            let effects = forged.as_deref().unwrap_or(step.effects);
+            let mut record = self.sim.simulator().world().record.borrow_mut();
+            record.oracles.check_step(&ReplicaStep { effects, ..step });
+            record.oracles.report_wrong_steps(Tick(400));
+        }
+        first_violation(&self.sim)
+    }
+
+    /// Reports a step with its true effects.
+    fn alter(&self, input: Input, change: impl FnOnce(&mut ReplicaStep)) -> String {
+        self.forge(input, |step| {
+            change(step);
+            None
+        })
+    }
+
+    fn handle(&self, input: Input) -> String {
+        self.alter(input, |_| {})
+    }
+
+    fn receive(&self, from: u8, view: u32, message: Message) -> String {
+        self.handle(Input::Frame(self.frame(from, view, message)))
+    }
+
+    fn inspect<T>(&self, read: impl FnOnce(&Replica) -> T) -> T {
+        inspect_replica(&self.sim, self.replica, GROUP, read)
+    }
+
+    /// The completion of the superblock write that is in flight.
+    fn superblock_synced(&self) -> Input {
+        let sequence = self.inspect(|it| it.durable().sequence + 1);
+        Input::SuperblockSynced { sequence }
+    }
+
+    fn last_entry(&self) -> Rc<Prepare> {
+        let wal = self.sim.simulator().wal_prepares(self.replica, GROUP);
+        wal.into_iter().max_by_key(|it| it.header.op).unwrap()
+    }
+}
+
+#[track_caller]
+fn assert_says(violation: &str, words: &str) {
+    assert!(
+        violation.contains(words),
+        "expected “{words}”, got “{violation}”"
+    );
+}
+
 /// Reports an idle step of a replica at tick 400, with the changes and effects of `forge`. Returns the violation.
 fn judge(link: &str, replica: u8, forge: impl FnOnce(&mut ReplicaStep) -> Vec<Effect>) -> String {
-    let sim = simulate(link, 400);
-    assert_eq!(first_violation(&sim), "");
-    let shared = sim.simulator().group(ReplicaId(replica), GROUP).unwrap();
-    {
-        let group = &mut *shared.borrow_mut();
-        let ctx = &mut Context {
-            now_ticks: 400,
-            now_micros: 0,
-            machine: &mut group.machine,
-            effects: &mut Vec::new(),
-        };
-        let mut step = ReplicaStep::take(&mut group.replica, Input::Tick, ctx);
-        let effects = &forge(&mut step);
-        let mut record = sim.simulator().world().record.borrow_mut();
-        record.oracles.check_step(&ReplicaStep { effects, ..step });
-        record.oracles.report_wrong_steps(Tick(400));
-    }
-    first_violation(&sim)
+    Subject::new(link, replica).forge(Input::Tick, |step| Some(forge(step)))
 }
 
 #[test]
@@ -198,37 +279,4 @@ fn a_request_that_stops_a_serving_group_is_a_violation_unless_a_fault_follows() 
         first_violation(&simulate(&format!("{link}_1500.hang.2"), 8_000)),
         ""
     );
-}
-
-#[test]
-fn a_stale_message_may_coincide_with_a_handover_but_changes_nothing_else() {
-    let receive = |commits| {
-        judge(WARM, 0, |step| {
-            let (kind, from) = (MessageKind::Commit, ReplicaId(1));
-            step.frame = Some(Frame {
-                from: Process::Replica(from),
-                to: Process::Replica(step.id()),
-                group: GROUP,
-                view: View(1),
-                incarnation: step.after.incarnation,
-                replica_count: 3,
-                message: Message::Commit { commit_max: Op(3) },
-            });
-            step.after.head.0 += 1;
-            step.after.commit_max.0 += commits;
-            let (from, reason) = (Some(from), Ignored::StateUnasked);
-            let (op, checksum, first) = (step.after.head, Checksum(1), View::pack(2, 3));
-            let events = [
-                ProtocolEvent::MessageIgnored { kind, from, reason },
-                ProtocolEvent::HandoverPrepared {
-                    op,
-                    checksum,
-                    first,
-                },
-            ];
-            events.map(Effect::Note).into()
-        })
-    };
-    assert_eq!(receive(0), "");
-    assert!(receive(1).contains("acted on a stale message"));
 }

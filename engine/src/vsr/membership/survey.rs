@@ -44,9 +44,9 @@ pub struct Health {
     /// Its disk has space for a snapshot.
     pub(crate) has_room: bool,
     /// It follows the primary's view, and can ack the next op.
-    pub(super) can_ack: bool,
+    pub(crate) can_ack: bool,
     /// Its log would count in the next view change.
-    pub(super) can_vote: bool,
+    pub(crate) can_vote: bool,
 }
 
 impl Round {
@@ -243,6 +243,12 @@ impl Replica {
     /// Whether the host should call [`Self::set_disk_full`] before it completes the superblock write.
     pub(crate) fn is_testing_disk(&self) -> bool {
         !self.membership.respondent.awaiting_disk.is_empty()
+    }
+
+    /// Whether the last test found the disk quick, and with room for a snapshot.
+    pub(crate) fn disk_test(&self) -> (bool, bool) {
+        let respondent = &self.membership.respondent;
+        (respondent.quick_writes_owed == 0, !respondent.is_disk_full)
     }
 
     pub(crate) fn set_disk_full(&mut self, is_full: bool) {
