@@ -4,13 +4,13 @@ use std::future::Future;
 use std::ops::Range;
 use std::pin::Pin;
 
-use crate::ids::{GroupId, ShardId};
+use crate::ids::{GroupId, Op, ShardId};
 use crate::journal::{Block, Sector};
 use crate::shard::observed::Observation;
 use crate::shard::task::TaskKind;
 use crate::vsr::events::mark::Marks;
 use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Frame, MessageKind};
+use crate::vsr::message::{Frame, MessageKind, Rejection, Request};
 use crate::vsr::step::ReplicaStep;
 
 /// A task that runs concurrently with a shard's event loop.
@@ -108,6 +108,9 @@ pub trait MessageBus: Clone + 'static {
     }
     #[doc(hidden)]
     fn check_step(&self, _step: &ReplicaStep) {}
+    /// Reports whether the login layer let a request pass. Unstable.
+    #[doc(hidden)]
+    fn check_admission(&self, _admission: &Admission) {}
     /// Notifies observers that a shard forwarded a message to another shard.
     fn hopped(&self);
     /// Like `hopped`, and also reports the destination shard and the message type.
@@ -116,4 +119,18 @@ pub trait MessageBus: Clone + 'static {
     }
     /// Notifies observers that a unit of work has finished.
     fn step(&self, step: Step);
+}
+
+/// The login layer's answer to a request, for the simulator's auditor. Not public API.
+#[doc(hidden)]
+pub struct Admission<'a> {
+    pub(crate) group: GroupId,
+    pub(crate) request: &'a Request,
+    /// The request as the group gets it, or the reason for refusing it.
+    pub(crate) answer: Result<&'a Request, Rejection>,
+    /// The last op that the replica has executed in the request's group, and in the metadata group.
+    pub(crate) executed: Op,
+    pub(crate) metadata_executed: Op,
+    /// The replica's wall-clock time.
+    pub(crate) now_micros: u64,
 }

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use crate::ids::{ClientId, GROUP_METADATA, Op};
 use crate::machine::Metadata;
 use crate::shard::auth::{Account, Authenticator};
-use crate::shard::bus::{MessageBus, Step};
+use crate::shard::bus::{Admission, MessageBus, Step};
 use crate::shard::group::{Group, GroupHandle};
 use crate::shard::host::Host;
 use crate::shard::requests::route_request;
@@ -45,9 +45,18 @@ impl<B: MessageBus> ClientHandler<'_, B> {
 
     fn on_request(&self, group: &GroupHandle<B>, request: Rc<Request>, frame: Frame) {
         let admitted = {
-            let group = group.group().borrow();
-            let now = self.bus.realtime_micros();
-            self.auth.admit(&request, group.replica.sessions(), now)
+            let replica = &group.group().borrow().replica;
+            let now_micros = self.bus.realtime_micros();
+            let admitted = self.auth.admit(&request, replica.sessions(), now_micros);
+            self.bus.check_admission(&Admission {
+                group: group.id(),
+                request: &request,
+                answer: admitted.as_deref().map_err(|it| *it),
+                executed: replica.commit_min(),
+                metadata_executed: with_metadata(self.host, |_, at, _| at).unwrap_or_default(),
+                now_micros,
+            });
+            admitted
         };
         match admitted {
             Ok(request) => {

@@ -8,7 +8,7 @@ use std::rc::Rc;
 use crate::ids::{GroupId, ReplicaId, ShardId, TICK_MICROS};
 use crate::journal::{self, Block, Sector, Zone};
 use crate::shard::TaskKind;
-use crate::shard::bus::{DiskFull, MessageBus, ReadFailed, Step, SyncFailed, Task};
+use crate::shard::bus::{Admission, DiskFull, MessageBus, ReadFailed, Step, SyncFailed, Task};
 use crate::shard::observed::{Observation, Observed, SlotFinding};
 use crate::sim::disk::page_cache::Layer;
 use crate::sim::disk::{Disk, DiskOptions};
@@ -295,6 +295,11 @@ impl MessageBus for SimBus {
     #[inline(never)]
     fn check_step(&self, step: &ReplicaStep) {
         self.world.record.borrow_mut().oracles.check_step(step);
+    }
+
+    fn check_admission(&self, admission: &Admission) {
+        let mut record = self.world.record.borrow_mut();
+        record.audit_admission(self.replica, admission);
     }
 
     fn hopped(&self) {

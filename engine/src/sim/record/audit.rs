@@ -1,9 +1,10 @@
 //! Runs the auditors and the linearizability checker, and reports their findings as violations.
 
 use super::Record;
-use crate::ids::Op;
+use crate::ids::{Op, ReplicaId};
 use crate::oracle::{Invariant, SearchResult, Violation};
 use crate::scenario::Verb;
+use crate::shard::bus::Admission;
 use crate::trace::EventKind;
 use crate::vsr::ReplicaSet;
 use crate::workload::{AuditInvariant, Auditors, Histories};
@@ -19,6 +20,7 @@ impl Record {
         if matches!(kind, EventKind::Acted(act) if matches!(act.action.verb, Verb::Lie(_, true))) {
             self.auditors.on_fsync_ignored();
         }
+        self.auditors.track_logins(self.tick, kind);
         let Some(group) = kind.group().filter(|_| Auditors::is_relevant(kind)) else {
             return;
         };
@@ -29,6 +31,12 @@ impl Record {
         let answers = self.auditors.replies_checked() - before;
         self.oracles
             .count_checks(Invariant::Linearizability, answers);
+    }
+
+    pub(crate) fn audit_admission(&mut self, replica: ReplicaId, admission: &Admission) {
+        let is_checked = self.auditors.check_admission(self.tick, replica, admission);
+        self.oracles
+            .count_checks(Invariant::Linearizability, is_checked.into());
     }
 
     pub(super) fn report_audit_findings(&mut self) {

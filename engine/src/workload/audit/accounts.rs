@@ -45,6 +45,21 @@ struct State {
     tokens: Vec<TokenRow>,
 }
 
+/// What a successful login rests on. A password is needed only to log in, so it is not part of this.
+#[derive(Debug)]
+pub(super) struct Grant {
+    pub(super) user: UserId,
+    token: Option<TokenRow>,
+}
+
+impl Grant {
+    pub(super) fn is_expired(&self, now_micros: u64) -> bool {
+        self.token
+            .as_ref()
+            .is_some_and(|it| !it.is_unexpired(now_micros))
+    }
+}
+
 impl Accounts {
     pub(in crate::workload) fn new(model: &MetadataModel, root_password: &Rc<[u8]>) -> Self {
         let mut accounts = Self {
@@ -169,6 +184,32 @@ impl Accounts {
         })
     }
 
+    /// Returns what an accepted login rests on, or `None` if its token is not known.
+    pub(super) fn grant(&self, user: UserId, login: &LoginOutcome) -> Option<Grant> {
+        let token = match &login.login.proof {
+            Credentials::Password { .. } => None,
+            Credentials::Token { token } => {
+                let mut rows = self.state_at(login.at)?.tokens.iter();
+                Some(
+                    rows.find(|row| self.secret_of(&row.hash) == Some(token))?
+                        .clone(),
+                )
+            }
+        };
+        Some(Grant { user, token })
+    }
+
+    /// Whether a grant's user and token are known to exist at every op from `first` to `last`.
+    pub(super) fn has_throughout(&self, grant: &Grant, first: Op, last: Op) -> bool {
+        let [start, end] = [first, last].map(|op| self.states.partition_point(|it| it.from <= op));
+        (1..=end).contains(&start) && self.states.range(start - 1..end).all(|it| it.has(grant))
+    }
+
+    /// Whether a grant's user or token is known not to exist at `op`.
+    pub(super) fn lacks(&self, grant: &Grant, op: Op) -> bool {
+        self.state_at(op).is_some_and(|it| !it.has(grant))
+    }
+
     fn state_at(&self, op: Op) -> Option<&State> {
         let later = self.states.partition_point(|state| state.from <= op);
         self.states.get(later.checked_sub(1)?)
@@ -261,6 +302,16 @@ impl State {
         self.users.iter().find(|row| row.name == name)
     }
 
+    fn has(&self, grant: &Grant) -> bool {
+        match &grant.token {
+            None => self.users.iter().any(|row| row.id == grant.user),
+            Some(token) => self
+                .tokens
+                .iter()
+                .any(|row| (row.user, &row.hash) == (grant.user, &token.hash)),
+        }
+    }
+
     fn contains_hash(&self, hash: &[u8]) -> bool {
         let is_of_user = self.users.iter().any(|row| row.hash == hash);
         is_of_user || self.tokens.iter().any(|row| row.hash == hash)
@@ -286,4 +337,4 @@ impl TokenRow {
 }
 
 #[cfg(test)]
-mod tests;
+pub(super) mod tests;

@@ -6,11 +6,13 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use super::accounts::Accounts;
+use super::admissions::Admissions;
 use super::auditor::{AuditFinding, AuditInvariant, Auditor, Refusal};
 use crate::collections::{VecMap, sort_by};
 use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick, View};
 use crate::machine::metadata::Command;
 use crate::machine::{Genesis, Machine};
+use crate::shard::bus::Admission;
 use crate::shard::secrets::HashedSecret;
 use crate::trace::EventKind;
 use crate::vsr::events::protocol::ProtocolEvent;
@@ -44,6 +46,7 @@ pub struct Auditors {
     findings: Vec<(GroupId, AuditFinding)>,
     /// Set when logins are enabled.
     accounts: Option<Accounts>,
+    admissions: Admissions,
     /// Accumulated coverage of the auditors that have been removed.
     removed_coverage: Coverage,
     replies_checked: u64,
@@ -62,6 +65,7 @@ impl Auditors {
             deleted: VecDeque::new(),
             findings: Vec::new(),
             accounts: None,
+            admissions: Admissions::default(),
             removed_coverage: Coverage::default(),
             replies_checked: 0,
             unaudited_events: 0,
@@ -197,6 +201,42 @@ impl Auditors {
             };
             self.push_finding(GROUP_METADATA, finding);
         }
+    }
+
+    /// Follows which clients are logged in at each replica. It needs every event.
+    #[inline]
+    pub(crate) fn track_logins(&mut self, now: Tick, event: &EventKind) {
+        if let Some(accounts) = &self.accounts {
+            self.admissions.observe(now, event, accounts);
+        }
+    }
+
+    /// Checks that a replica admitted a request if and only if its client may send it. Returns whether it could.
+    pub(crate) fn check_admission(
+        &mut self,
+        now: Tick,
+        replica: ReplicaId,
+        admission: &Admission,
+    ) -> bool {
+        let (Some(accounts), false) = (&self.accounts, self.is_metadata_model_out_of_sync()) else {
+            return false;
+        };
+        let (client, session) = (admission.request.client, admission.request.session);
+        let auditor = self.groups.get(&admission.group);
+        let owner = auditor.and_then(|it| it.session_owner(client, session, admission.executed));
+        if let Some(text) = self
+            .admissions
+            .check((now, replica), admission, owner, accounts)
+        {
+            let finding = AuditFinding {
+                property: AuditInvariant::I6,
+                op: Op(0),
+                client: Some(client),
+                text,
+            };
+            self.push_finding(admission.group, finding);
+        }
+        true
     }
 
     /// Starts auditing a group and returns `true`, unless the metadata model has no such group.

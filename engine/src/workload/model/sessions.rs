@@ -20,6 +20,8 @@ pub(in crate::workload) struct Sessions {
 struct Session {
     client: ClientId,
     epoch: Op,
+    /// The op and body checksum of its registration. With logins, the body is the user.
+    registration: (Op, Checksum),
     highest: RequestNumber,
     last_commit: Op,
     /// The number and body checksum of the latest requests, oldest first.
@@ -72,6 +74,7 @@ impl Sessions {
         self.open.push(Session {
             client,
             epoch: session_opened_by(registration),
+            registration: (registration.op, registration.body_checksum),
             highest: RequestNumber(0),
             last_commit: registration.op,
             cached: Vec::new(),
@@ -114,6 +117,15 @@ impl Sessions {
 
     pub(in crate::workload) fn is_open(&self, client: ClientId, epoch: Op) -> bool {
         self.find(client, epoch).is_some()
+    }
+
+    /// The op and body checksum of the registration that opened a session, if that is still open.
+    pub(in crate::workload) fn registration(
+        &self,
+        client: ClientId,
+        epoch: Op,
+    ) -> Option<(Op, Checksum)> {
+        self.find(client, epoch).map(|it| it.registration)
     }
 
     /// Whether this session of the client, or a later one, was evicted.

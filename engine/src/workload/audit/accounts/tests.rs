@@ -12,14 +12,14 @@ fn hash(secret: &str) -> Rc<[u8]> {
     secret.bytes().rev().collect()
 }
 
-struct Fixture {
+pub(in crate::workload::audit) struct Fixture {
     model: MetadataModel,
-    accounts: Accounts,
-    op: Op,
+    pub(in crate::workload::audit) accounts: Accounts,
+    pub(in crate::workload::audit) op: Op,
 }
 
 impl Fixture {
-    fn new() -> Self {
+    pub(in crate::workload::audit) fn new() -> Self {
         let root_password = StoredPassword {
             hash: hash("root"),
             salt: Rc::from([]),
@@ -35,14 +35,14 @@ impl Fixture {
         }
     }
 
-    fn record_secret(&mut self, secret: &str) -> Rc<[u8]> {
+    pub(in crate::workload::audit) fn record_secret(&mut self, secret: &str) -> Rc<[u8]> {
         let hash = hash(secret);
         let secret = Rc::from(secret.as_bytes());
         self.accounts.record_secret(&hash, &secret, self.op);
         hash
     }
 
-    fn apply(&mut self, command: Command<'_>) {
+    pub(in crate::workload::audit) fn apply(&mut self, command: Command<'_>) {
         self.op = self.op.next();
         let header = Header {
             op: self.op,
@@ -53,7 +53,7 @@ impl Fixture {
         self.accounts.update(self.op, &self.model);
     }
 
-    fn create_user(&mut self, name: &str, secret: &str) {
+    pub(in crate::workload::audit) fn create_user(&mut self, name: &str, secret: &str) {
         let hash = self.record_secret(secret);
         self.apply(Command::CreateUser {
             name,
@@ -91,14 +91,14 @@ impl Fixture {
     }
 }
 
-fn password(name: &str, password: &str) -> Credentials {
+pub(in crate::workload::audit) fn password(name: &str, password: &str) -> Credentials {
     Credentials::Password {
         name: Rc::from(name),
         password: Rc::from(password.as_bytes()),
     }
 }
 
-fn token(token: &str) -> Credentials {
+pub(in crate::workload::audit) fn token(token: &str) -> Credentials {
     Credentials::Token {
         token: Rc::from(token.as_bytes()),
     }

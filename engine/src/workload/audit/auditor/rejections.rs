@@ -4,7 +4,7 @@
 //! accept, no replica may refuse, however far it lags.
 
 use super::{AuditFinding, AuditInvariant, Auditor};
-use crate::ids::{ClientId, Op, Process, RequestNumber};
+use crate::ids::{Checksum, ClientId, Op, Process, RequestNumber};
 use crate::trace::EventKind;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Message, Rejection};
@@ -74,6 +74,18 @@ impl Auditor {
             client: Some(client),
             text: format!("a replica {decision} C{client}'s session {session}, although {truth}"),
         });
+    }
+
+    /// The checksum of the user who opened a session, if every replica that has executed op `executed` has that
+    /// session. After a loss, replicas may have executed different histories.
+    pub(in crate::workload::audit) fn session_owner(
+        &self,
+        client: ClientId,
+        session: Op,
+        executed: Op,
+    ) -> Option<Checksum> {
+        let (op, owner) = self.sessions.registration(client, session)?;
+        (op <= executed && !self.is_out_of_sync && self.losses.is_empty()).then_some(owner)
     }
 
     /// Whether the request belongs to a session that the log has lost. A later session can have the same
