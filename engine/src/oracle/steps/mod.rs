@@ -28,6 +28,7 @@
 //! - A spare executes nothing in a `replicated` group.
 
 mod acks;
+mod catch_up;
 mod clients;
 mod gate;
 mod handover;
@@ -68,6 +69,7 @@ fn require(holds: bool, invariant: Invariant, otherwise: &'static str) -> Checke
 #[derive(Debug, Default)]
 pub(super) struct Steps {
     pub(super) rebuilds: [rebuild::SinceWipe; REPLICAS_MAX as usize],
+    catch_ups: [catch_up::CatchUp; REPLICAS_MAX as usize],
     grants: handover::Grants,
     offers: [transfer::Offers; REPLICAS_MAX as usize],
     records: [Records; REPLICAS_MAX as usize],
@@ -175,6 +177,7 @@ impl Steps {
         let recorded = self.records[index].check(step, context, sizes);
         gate::check(step, context)?;
         queue::check(step)?;
+        self.catch_ups[index].check(step)?;
         self.rebuilds[index].check(step, sizes)?;
         step.effects
             .iter()
