@@ -351,6 +351,32 @@ impl Adversary {
                 self.schedule(0, Verb::Filter(links, kinds, op));
                 self.undo_after(rounds, Verb::Filter(links, KindSet::default(), op));
             }
+            Fault::WithholdExceptFromTarget => {
+                let backup = sampler.pick(bystanders()).unwrap_or(other);
+                let links = Links {
+                    from: links_from(&[backup, target], count).to,
+                    to: links_to(backup, count).to,
+                };
+                let op = Some(Op(self.head(primary, simulator) + 1));
+                self.schedule(
+                    0,
+                    Verb::Filter(links, ENTRIES.iter().copied().collect(), op),
+                );
+                self.undo_after(1, Verb::Filter(links, KindSet::default(), op));
+            }
+            Fault::HoldChunks => {
+                let (links, kinds) = (
+                    links_to(target, count),
+                    KindSet::from_iter([MessageKind::StateChunk]),
+                );
+                self.schedule(0, Verb::Hold(links, kinds, None));
+                self.undo_after(1, Verb::Release(links));
+            }
+            Fault::RebootSource => {
+                let source = sampler.pick(bystanders()).unwrap_or(primary);
+                self.stop(source, sampler);
+                self.schedule(1, Verb::Restart(source));
+            }
             Fault::Starve => self.filter(links_to(target, count), ENTRIES, sampler.uniform(1..=4)),
             Fault::Depose => {
                 let rounds = sampler.uniform(1..=4);

@@ -64,6 +64,12 @@ pub(super) enum Fault {
     Unreplicated,
     /// Drop one op on its way to the target for a few rounds, so that it cannot finish its repair.
     Withhold,
+    /// Let one backup get the primary's next op only from the target, which may have another entry for it.
+    WithholdExceptFromTarget,
+    /// Hold the snapshot chunks that are sent to the target.
+    HoldChunks,
+    /// Restart another backup, or else the primary, which forgets the snapshot that it pinned for the target.
+    RebootSource,
     /// Drop every entry on its way to the target for a few rounds.
     Starve,
     /// Force a view change that the target misses.

@@ -12,7 +12,7 @@ use crate::sim::Simulator;
 use crate::vsr::kind::{KindSet, MessageKind};
 
 /// Longer than any run, so that the kept packet itself never arrives.
-const KEPT_TICKS: u32 = 2_000_000;
+pub(super) const KEPT_TICKS: u32 = 2_000_000;
 /// The most packets to keep from one generation.
 const KEPT_MAX: usize = 24;
 /// The most packets to keep in a run, so that its URL stays short.

@@ -24,6 +24,8 @@ pub(in crate::fuzz) enum Staged {
     Outage,
     /// Moves the cluster on by view changes, checkpoints, wipes and data loss, for the messages that are kept meanwhile.
     LateMessages,
+    /// Misleads a lagging replica: a peer serves it a stale entry, or replaces the snapshot that it is fetching.
+    CatchUp,
 }
 
 /// A round's faults with their chances, the steps that may end it, and its chance of writes.
@@ -220,6 +222,52 @@ const BACK_OFF: &[Round] = &[(&[(NoLoss, 100), (LosePrimary, 100)], &[Deadline],
 /// Checkpoints overtake the target's state transfer (M42).
 const OUTRUN_TRANSFER: Round = (&[(FullLoad, 100)], &[LongDelay], 0);
 
+const WRITE: Round = (&[], &[ShortDelay], 100);
+const WAIT: Round = (&[], &[LongDelay], 10);
+
+/// A deposed primary stays reachable, but does not learn of the next view. It alone answers a backup's requests for
+/// an op, with an entry that this view has replaced.
+const STALE_SOURCE: &[&[Round]] = &[
+    &[
+        (
+            &[
+                (TargetPrimary, 100),
+                (CutPrimary, 100),
+                (Prolong(15), 100),
+                (Uninformed, 100),
+            ],
+            &[ViewStarted],
+            100,
+        ),
+        (
+            &[(Prolong(14), 100), (WithholdExceptFromTarget, 100)],
+            &[ShortDelay],
+            100,
+        ),
+    ],
+    &[WRITE; 2],
+    &[WAIT; 12],
+];
+
+/// The target's chunks are held while checkpoints pass. Then their sources restart, and offer newer snapshots.
+const REPLACE_SNAPSHOT: &[&[Round]] = &[
+    &[(
+        &[
+            (TargetBackup, 100),
+            (FullLoad, 100),
+            (Prolong(3), 100),
+            (IsolateTarget, 100),
+        ],
+        &[LongDelay],
+        0,
+    )],
+    &[OUTRUN_TRANSFER; 3],
+    &[(&[(Prolong(7), 100), (HoldChunks, 100)], &[LongDelay], 0)],
+    &[OUTRUN_TRANSFER; 2],
+    &[(&[(RebootSource, 100)], &[LongDelay], 0)],
+    &[WAIT; 5],
+];
+
 impl Staged {
     /// Draws the rounds of a whole run.
     pub(super) fn draw_rounds(self, run: &Run, sampler: &mut Sampler) -> Vec<FaultMix> {
@@ -227,7 +275,7 @@ impl Staged {
             Self::Rebuild => &[WipeTarget, WipeTarget, Withhold, Depose, StopTarget],
             Self::Reboot => &[StopTarget, Kill, Blackout, DamageTarget, IsolatePrimary],
             Self::CompetingLogs => &[IsolatePrimary, CutPrimary, Starve, SlowDisks, Blackout],
-            Self::Outage | Self::LateMessages => &[],
+            Self::Outage | Self::LateMessages | Self::CatchUp => &[],
         };
         if !favoured.is_empty() && sampler.percent(50) {
             return general::draw_rounds(run, favoured, false, sampler);
@@ -265,6 +313,11 @@ impl Staged {
             }
             Self::Outage => sampler.one_of(WINDOWS).to_vec(),
             Self::LateMessages => LOSE_HISTORY.to_vec(),
+            // The replicas of a `replicated` group exchange entries only within one view.
+            Self::CatchUp if run.workload.durability != Replicated && sampler.percent(60) => {
+                STALE_SOURCE.concat()
+            }
+            Self::CatchUp => REPLACE_SNAPSHOT.concat(),
         }
     }
 }

@@ -120,6 +120,24 @@ static LATE_MESSAGES: SweepStrategy = SweepStrategy {
     source: Source::Staged(Staged::LateMessages),
 };
 
+static CATCH_UP: SweepStrategy = SweepStrategy {
+    name: "catch-up",
+    weight: 6,
+    ticks: 5_000,
+    packets: 4_000,
+    configure: settings::catch_up,
+    source: Source::Staged(Staged::CatchUp),
+};
+
+static LOGINS: SweepStrategy = SweepStrategy {
+    name: "logins",
+    weight: 3,
+    ticks: 10_000,
+    packets: 8_000,
+    configure: settings::logins,
+    source: Source::None,
+};
+
 static GENERAL: SweepStrategy = SweepStrategy {
     name: "general",
     weight: 50,
@@ -143,7 +161,7 @@ impl SweepStrategy {
     pub fn all() -> impl Iterator<Item = &'static Self> {
         STRATEGIES
             .iter()
-            .chain([&LATE_MESSAGES, &MEMBERS, &GENERAL])
+            .chain([&LATE_MESSAGES, &MEMBERS, &GENERAL, &CATCH_UP, &LOGINS])
     }
 
     /// The strategy that a seed belongs to.
@@ -182,6 +200,7 @@ impl SweepStrategy {
             Source::General => sampler.percent(2 * LATE_MESSAGES_PERCENT),
             _ => sampler.percent(LATE_MESSAGES_PERCENT),
         };
+        pacing.has_late_logins = pacing.has_late_messages || std::ptr::eq(self, &LOGINS);
         // The staged sources turn the load on to fill a WAL or a pipeline, which takes every client.
         if !matches!(self.source, Source::Staged(_)) {
             settings::draw_own_client(&mut run, sampler);

@@ -3,6 +3,7 @@
 
 use crate::deployment::{Latencies, Placement, Region};
 use crate::fuzz::actions::{Sampler, Strategy, draw_load};
+use crate::ids::CLIENTS_MAX;
 use crate::scenario::{MILLION, Plane, Profile, Run, Setting, Values};
 use crate::vsr::io::Durability;
 use crate::vsr::knobs::SLOTS_PER_PIPELINE;
@@ -128,6 +129,41 @@ pub(super) fn late_messages(seed: u64) -> Run {
     let mut run = staged(seed);
     run.knobs.state_chunk_bytes = 4_096;
     run.workload.durability = Durability::Replicated;
+    run
+}
+
+/// Frequent checkpoints, and a primary that keeps its view while a backup cannot repair.
+pub(super) fn catch_up(seed: u64) -> Run {
+    let mut run = staged(seed);
+    (run.knobs.journal_slots, run.knobs.pipeline_max) = (16, 4);
+    run.knobs.abdicate_ticks = 500;
+    run.workload.retry_ticks = 100;
+    run
+}
+
+/// Clients change accounts at a fixed rate per tick, so this needs many clients and many cheap ticks. Meanwhile the
+/// load deletes the users and tokens that they are logged in with.
+pub(super) fn logins(seed: u64) -> Run {
+    let sampler = &mut Sampler::for_aim(seed);
+    // Short timeouts spend most of the packet budget on heartbeats, so few runs have them.
+    let mut run = match sampler.percent(10) {
+        true => staged(seed),
+        false => with_profile(
+            seed,
+            sampler.one_of([Profile::None, Profile::None, Profile::Light]),
+        ),
+    };
+    run.cluster.replicas = sampler.one_of([1, 2, 3]);
+    run.cluster.clients = CLIENTS_MAX;
+    run.workload.shell = true;
+    run.workload.plane = sampler.one_of([Plane::Metadata, Plane::Uniform]);
+    let values = [
+        (Setting::Load, 20_000),
+        (Setting::Crash, sampler.one_of([0, 0, 300])),
+        (Setting::CrashPrimary, 1),
+        (Setting::Restart, 20_000),
+    ];
+    set(&mut run, &values);
     run
 }
 

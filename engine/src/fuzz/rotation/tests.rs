@@ -5,10 +5,15 @@ use std::ops::RangeInclusive;
 use super::*;
 use crate::command::{Flag, RunFlags};
 use crate::fuzz::FuzzRun;
-use crate::ids::Process;
+use crate::ids::{GroupId, Process, ReplicaId};
+use crate::machine::metadata::Command;
 use crate::scenario::{Plane, Setting, Verb, decode, encode};
-use crate::testing::{PlantedBug, simulation_from_url};
-use crate::trace::{Recorder, Recording};
+use crate::testing::{PlantedBug, filter_map_events, simulation_from_url};
+use crate::trace::{EventKind, Recorder, Recording};
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::reason::Ignored;
+use crate::vsr::kind::MessageKind;
+use crate::vsr::message::Rejection;
 
 fn flags(given: &[(Flag, &str)]) -> RunFlags {
     let mut flags = RunFlags::default();
@@ -222,4 +227,113 @@ fn each_staged_strategy_finds_a_bug_of_its_kind() {
     ] {
         assert_finds(name, mutation, first_seed..=500);
     }
+}
+
+type Note = (ReplicaId, GroupId, ProtocolEvent);
+
+/// The protocol events of a seed's run, which must pass.
+fn notes(strategy: &'static SweepStrategy, seed: u64) -> Vec<Note> {
+    let plan = strategy.plan(seed, Some(3));
+    let recorder = Recorder::new(Recording::Everything, 1 << 20);
+    let mut run = FuzzRun::begin(plan.run.clone(), plan.phases(), recorder).unwrap();
+    run.follow(&plan);
+    while !run.advance() {}
+    let sim = run.simulation();
+    assert_eq!(sim.violations(), [], "{}", sim.link());
+    filter_map_events(sim, |event| match &event.kind {
+        EventKind::Noted {
+            replica,
+            group,
+            note,
+        } => Some((*replica, *group, note.clone())),
+        _ => None,
+    })
+}
+
+/// Asserts that something happens in at least three of a strategy's first 30 seeds.
+fn assert_is_common(strategy: &'static SweepStrategy, happens: fn(&[Note]) -> bool) {
+    assert!(
+        (1..=30)
+            .filter(|&seed| happens(&notes(strategy, seed)))
+            .nth(2)
+            .is_some()
+    );
+}
+
+#[test]
+fn a_login_arrives_after_a_newer_one_as_another_user() {
+    assert_is_common(&LOGINS, |notes| {
+        let logins = Vec::from_iter(notes.iter().filter_map(|(replica, _, note)| match note {
+            ProtocolEvent::LoginJudged(it) => {
+                Some(((replica, it.login.client), it.login.number, it.answer.ok()?))
+            }
+            _ => None,
+        }));
+        let mut pairs = logins.windows(2);
+        pairs.any(|it| it[0].0 == it[1].0 && it[0].1 > it[1].1 && it[0].2 != it[1].2)
+    });
+}
+
+#[test]
+fn a_user_is_deleted_while_a_client_is_logged_in_as_that_user() {
+    assert_is_common(&LOGINS, |notes| {
+        let (mut users, mut deleted) = (std::collections::BTreeMap::new(), Vec::new());
+        notes.iter().any(|(replica, _, note)| {
+            match note {
+                ProtocolEvent::LoginJudged(it) => {
+                    users.extend(it.answer.map(|user| ((replica, it.login.client), user)))
+                }
+                ProtocolEvent::Executed { prepare, .. } => {
+                    if let Ok(Command::DeleteUser { user }) = Command::decode(&prepare.body) {
+                        // Root cannot be deleted.
+                        deleted.extend((user != crate::machine::metadata::ROOT).then_some(user));
+                    }
+                }
+                ProtocolEvent::RequestRejected {
+                    client,
+                    rejection: Rejection::NotLoggedIn,
+                    ..
+                } => {
+                    return users
+                        .get(&(replica, *client))
+                        .is_some_and(|it| deleted.contains(it));
+                }
+                _ => {}
+            }
+            false
+        })
+    });
+}
+
+#[test]
+fn a_deposed_primary_keeps_serving_a_stale_entry() {
+    assert_is_common(&CATCH_UP, |notes| {
+        let rejected = notes.iter().filter(|it| {
+            matches!(
+                it.2,
+                ProtocolEvent::MessageIgnored {
+                    kind: MessageKind::RepairPrepare,
+                    reason: Ignored::OtherIdentity { .. },
+                    ..
+                }
+            )
+        });
+        rejected.count() >= 5
+    });
+}
+
+#[test]
+fn a_source_loses_the_snapshot_that_is_being_fetched() {
+    assert_is_common(&CATCH_UP, |notes| {
+        let mut notes = notes.iter();
+        notes.any(|it| {
+            matches!(
+                it.2,
+                ProtocolEvent::MessageIgnored {
+                    reason: Ignored::TargetGone,
+                    ..
+                }
+            )
+        })
+    });
 }
