@@ -543,6 +543,20 @@ impl Adversary {
                     self.undo_after(1, Verb::Hang(replica, false));
                 }
             }
+            Fault::HangDisks => {
+                for replica in (0..count).map(ReplicaId) {
+                    self.schedule(0, Verb::Hang(replica, true));
+                    self.undo_after(1, Verb::Hang(replica, false));
+                }
+            }
+            Fault::RespawnClients => {
+                let share = sampler.one_of([15, 30, 60]);
+                for client in sampler.subset::<_, Vec<_>>(simulator.clients(), share) {
+                    let delay = sampler.uniform(0..=10).into();
+                    self.schedule(delay, Verb::Respawn(client.id()));
+                    self.schedule(delay, Verb::Enqueue(client.id()));
+                }
+            }
             Fault::WipePrimary => {
                 // Once the power cut has torn the others' writes, the fault atlas would forbid the wipe.
                 self.schedule(0, Verb::Crash(primary));

@@ -103,6 +103,10 @@ pub(super) enum Fault {
     HideLog,
     /// Hang the disks of the backups other than the target.
     HangBackups,
+    /// Hang every disk, so that a `replicated` group commits ops which a power cut loses.
+    HangDisks,
+    /// Replace the processes of some clients, which then register again.
+    RespawnClients,
     /// Restart every replica but the target, and the primary on an empty disk.
     WipePrimary,
     /// Restart every replica but the target, with the last op of the newest log corrupt where it was written.

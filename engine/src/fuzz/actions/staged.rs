@@ -26,6 +26,8 @@ pub(in crate::fuzz) enum Staged {
     LateMessages,
     /// Misleads a lagging replica: a peer serves it a stale entry, or replaces the snapshot that it is fetching.
     CatchUp,
+    /// Loses the ops that opened sessions, while their clients keep using them.
+    LostSessions,
 }
 
 /// A round's faults with their chances, the steps that may end it, and its chance of writes.
@@ -268,6 +270,20 @@ const REPLACE_SNAPSHOT: &[&[Round]] = &[
     &[WAIT; 5],
 ];
 
+const REGISTER: Round = (&[(RespawnClients, 100)], &[ShortDelay, LongDelay], 50);
+
+/// Registrations commit in memory only, and are lost. Their ops are then used again, by clients that still have the
+/// lost sessions and by new processes.
+const LOSE_SESSIONS: &[&[Round]] = &[
+    &[
+        (&[(Prolong(1), 100), (HangDisks, 100)], &[ShortDelay], 50),
+        (&[(RespawnClients, 100)], &[LongDelay], 30),
+        (&[(Blackout, 100)], &[ViewStarted], 0),
+    ],
+    &[(&[(Load, 100)], &[Reply], 0)],
+    &[REGISTER; 4],
+];
+
 impl Staged {
     /// Draws the rounds of a whole run.
     pub(super) fn draw_rounds(self, run: &Run, sampler: &mut Sampler) -> Vec<FaultMix> {
@@ -275,7 +291,7 @@ impl Staged {
             Self::Rebuild => &[WipeTarget, WipeTarget, Withhold, Depose, StopTarget],
             Self::Reboot => &[StopTarget, Kill, Blackout, DamageTarget, IsolatePrimary],
             Self::CompetingLogs => &[IsolatePrimary, CutPrimary, Starve, SlowDisks, Blackout],
-            Self::Outage | Self::LateMessages | Self::CatchUp => &[],
+            Self::Outage | Self::LateMessages | Self::CatchUp | Self::LostSessions => &[],
         };
         if !favoured.is_empty() && sampler.percent(50) {
             return general::draw_rounds(run, favoured, false, sampler);
@@ -318,6 +334,7 @@ impl Staged {
                 STALE_SOURCE.concat()
             }
             Self::CatchUp => REPLACE_SNAPSHOT.concat(),
+            Self::LostSessions => LOSE_SESSIONS.concat().repeat(2),
         }
     }
 }

@@ -129,6 +129,15 @@ static CATCH_UP: SweepStrategy = SweepStrategy {
     source: Source::Staged(Staged::CatchUp),
 };
 
+static LOST_SESSIONS: SweepStrategy = SweepStrategy {
+    name: "lost-sessions",
+    weight: 6,
+    ticks: 5_000,
+    packets: 4_000,
+    configure: settings::lost_sessions,
+    source: Source::Staged(Staged::LostSessions),
+};
+
 static LOGINS: SweepStrategy = SweepStrategy {
     name: "logins",
     weight: 3,
@@ -159,9 +168,14 @@ static MEMBERS: SweepStrategy = SweepStrategy {
 impl SweepStrategy {
     /// Every strategy of `sweep --all`.
     pub fn all() -> impl Iterator<Item = &'static Self> {
-        STRATEGIES
-            .iter()
-            .chain([&LATE_MESSAGES, &MEMBERS, &GENERAL, &CATCH_UP, &LOGINS])
+        STRATEGIES.iter().chain([
+            &LATE_MESSAGES,
+            &MEMBERS,
+            &GENERAL,
+            &CATCH_UP,
+            &LOGINS,
+            &LOST_SESSIONS,
+        ])
     }
 
     /// The strategy that a seed belongs to.

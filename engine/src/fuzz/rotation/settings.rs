@@ -141,6 +141,16 @@ pub(super) fn catch_up(seed: u64) -> Run {
     run
 }
 
+/// A group that acks from memory, with a WAL that holds many ops which are not yet on disk.
+pub(super) fn lost_sessions(seed: u64) -> Run {
+    let mut run = staged(seed);
+    run.workload.durability = Durability::Replicated;
+    run.cluster.clients = Sampler::for_aim(!seed).one_of([2, 3, 4]);
+    run.workload.retry_ticks = 30;
+    run.knobs.journal_slots = 32;
+    run
+}
+
 /// Clients change accounts at a fixed rate per tick, so this needs many clients and many cheap ticks. Meanwhile the
 /// load deletes the users and tokens that they are logged in with.
 pub(super) fn logins(seed: u64) -> Run {

@@ -13,7 +13,7 @@ use crate::trace::{EventKind, Recorder, Recording};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::kind::MessageKind;
-use crate::vsr::message::Rejection;
+use crate::vsr::message::{Operation, Rejection};
 
 fn flags(given: &[(Flag, &str)]) -> RunFlags {
     let mut flags = RunFlags::default();
@@ -334,6 +334,19 @@ fn a_source_loses_the_snapshot_that_is_being_fetched() {
                     ..
                 }
             )
+        })
+    });
+}
+
+#[test]
+fn a_registration_takes_an_op_that_a_lost_session_had() {
+    assert_is_common(&LOST_SESSIONS, |notes| {
+        // Only then does its header carry a session number.
+        notes.iter().any(|it| match &it.2 {
+            ProtocolEvent::Executed { prepare, .. } => {
+                prepare.header.operation == Operation::Register && prepare.header.request.0 > 0
+            }
+            _ => false,
         })
     });
 }
