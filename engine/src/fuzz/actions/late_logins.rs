@@ -47,12 +47,12 @@ impl LateLogins {
 
 /// The logins that were sent in the last tick.
 fn new_logins(simulator: &Simulator) -> impl Iterator<Item = PacketName> {
-    let new = simulator.network().packets().filter(|it| {
-        let packet = it.packet;
-        packet.send_tick == simulator.tick().0
-            && !packet.is_copy
-            && matches!(packet.payload.frame.message, Message::Login(_))
-    });
+    let new = simulator
+        .network()
+        .packets_sent_at(simulator.tick().0)
+        .filter(|it| {
+            !it.packet.is_copy && matches!(it.packet.payload.frame.message, Message::Login(_))
+        });
     new.map(|it| PacketName {
         from: it.from,
         to: it.to,

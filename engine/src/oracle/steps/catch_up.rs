@@ -37,6 +37,7 @@ struct FruitlessRequests {
 }
 
 impl CatchUp {
+    #[inline]
     pub(super) fn check(&mut self, step: &ReplicaStep) -> Checked {
         let since = (step.after.view, step.after.incarnation);
         if since != self.since {
