@@ -21,6 +21,7 @@ use crate::args::Prove;
 use crate::output::coverage::Coverage;
 use crate::output::explanation;
 use crate::output::outage::{WorstOutage, lanes};
+use crate::watchdog::MONITOR;
 
 #[derive(Debug)]
 pub(crate) struct Outcome {
@@ -122,7 +123,7 @@ pub(crate) fn simulate(
     let Some(at) = run.at else {
         return finish(run_phases(run, phases)?.simulation());
     };
-    let mut sim = Simulation::new(run, tracking_recorder())?;
+    let mut sim = Simulation::new(run, tracking_recorder())?.monitored(MONITOR);
     sim.keep_histories();
     sim.advance_to(at);
     sim.search_histories();
@@ -131,7 +132,7 @@ pub(crate) fn simulate(
 
 /// Runs with fault injection and then, if `phases` says so, heals the cluster until it converges.
 fn run_phases(run: Run, phases: FuzzOptions) -> Result<FuzzRun, InputError> {
-    let mut run = FuzzRun::begin(run, phases, tracking_recorder())?;
+    let mut run = FuzzRun::begin(run, phases, tracking_recorder())?.monitored(MONITOR);
     run.track_coverage();
     while !run.advance() {}
     Ok(run)
@@ -148,7 +149,7 @@ pub(crate) fn simulate_cancellable(
     should_stop: &dyn Fn() -> bool,
 ) -> Result<Option<Outcome>, InputError> {
     let began = Instant::now();
-    let mut run = FuzzRun::begin(script.clone(), phases, null_recorder())?;
+    let mut run = FuzzRun::begin(script.clone(), phases, null_recorder())?.monitored(MONITOR);
     add_fuzzer(&mut run);
     run.track_coverage();
     let finish = |run: &FuzzRun| Outcome {
@@ -216,7 +217,7 @@ fn tracking_recorder() -> Recorder {
 /// Runs `ticks` ticks without the linearizability checker, for benchmarks and golden hashes.
 pub(crate) fn simulate_ticks(run: Run, ticks: u32) -> Result<Outcome, InputError> {
     let began = Instant::now();
-    let mut sim = Simulation::new(run, null_recorder())?;
+    let mut sim = Simulation::new(run, null_recorder())?.monitored(MONITOR);
     sim.advance_ticks(ticks);
     Ok(outcome(&sim, began))
 }

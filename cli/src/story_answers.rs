@@ -8,6 +8,7 @@ use engine::scenario::{Alternative, ParsedStory, StoryProblem, decode, encode};
 use engine::trace::Recorder;
 
 use crate::story_runs::{CardSearch, End, TICKS_MAX};
+use crate::watchdog::MONITOR;
 
 /// The run of one answer, up to its last card.
 pub(crate) struct Answered {
@@ -28,7 +29,7 @@ impl Answered {
         asked_at: Tick,
     ) -> Result<Self, InputError> {
         let answer = &story.cards[alternative.card - 1].answers[alternative.answer];
-        let mut sim = Simulation::new(story.run.clone(), Recorder::default())?;
+        let mut sim = Simulation::new(story.run.clone(), Recorder::default())?.monitored(MONITOR);
         let acts = try_actions(&mut sim, alternative, asked_at);
         let last_delay = alternative.actions.last().map_or(0, |(delay, _)| *delay);
         let mut ticks = (asked_at.0 + u64::from(last_delay)).min(TICKS_MAX);

@@ -11,6 +11,7 @@ use engine::vsr::mutation::Mutation;
 
 use crate::story_answers::Answered;
 use crate::story_budget::{Budget, CHECK_TICKS_MAX};
+use crate::watchdog::MONITOR;
 
 /// Tick limit for an answer or a broken run, and for what a story waits for.
 pub(crate) const TICKS_MAX: u64 = 100_000;
@@ -130,7 +131,8 @@ impl WithoutRules {
         if story.rules.is_empty() {
             return Ok(None);
         }
-        let mut sim = Simulation::new(without_rules(story), Recorder::default())?;
+        let mut sim =
+            Simulation::new(without_rules(story), Recorder::default())?.monitored(MONITOR);
         let is_protected = |found: &Violation| {
             let mut rules = story
                 .rules
@@ -193,7 +195,7 @@ fn deadline(run: &Run) -> Tick {
 /// Runs a story's whole script and on to `last_shown`, then heals the cluster and lets it converge. Also returns
 /// whether the story demonstrates a violation, and had no other.
 fn judge(story: &ParsedStory, last_shown: Tick) -> Result<(End, bool), InputError> {
-    let mut sim = Simulation::new(story.run.clone(), Recorder::default())?;
+    let mut sim = Simulation::new(story.run.clone(), Recorder::default())?.monitored(MONITOR);
     let deadline = deadline(&story.run);
     let mut is_done = story.cards.is_empty();
     while (!is_done && sim.now() < deadline) || sim.now() < last_shown {
@@ -234,7 +236,7 @@ impl<'a> CardSearch<'a> {
 
     /// Returns the ticks of the cards that appear, and the run at the last card or where the search gave up.
     pub(crate) fn play(&self, run: Run) -> Result<(Vec<Tick>, Simulation), InputError> {
-        let mut sim = Simulation::new(run, Recorder::default())?;
+        let mut sim = Simulation::new(run, Recorder::default())?.monitored(MONITOR);
         let mut ticks = Vec::new();
         // The parser has already reported stops that do not fit the cluster.
         let Ok(mut stops) = sim.card_stops(self.stops) else {
@@ -291,7 +293,9 @@ fn follow_choice(
 ) -> Result<Vec<(Tick, String, String)>, String> {
     // Only a run that records every event remembers its view changes.
     let recorder = Recorder::new(Recording::Everything, OUTCOME_EVENTS);
-    let mut sim = Simulation::new(story.run.clone(), recorder).map_err(|it| it.to_string())?;
+    let mut sim = Simulation::new(story.run.clone(), recorder)
+        .map_err(|it| it.to_string())?
+        .monitored(MONITOR);
     while sim.now() < asked_at && !sim.has_failed() {
         sim.tick();
     }

@@ -8,6 +8,7 @@ use engine::scenario::{Action, Run, TimedAction, Verb};
 use crate::args::analysis::LinkArgs;
 use crate::args::values;
 use crate::links;
+use crate::watchdog::MONITOR;
 
 /// A run to analyze, and the point at which it ends.
 pub(crate) struct Target {
@@ -52,7 +53,7 @@ impl Target {
     ) -> Result<Option<FirstFailure>, InputError> {
         match requested {
             Some(text) => values::invariant(text).map(FirstFailure::Broken).map(Some),
-            None => FirstFailure::find_unless(&self.run, self.limit, stop),
+            None => FirstFailure::find_monitored(&self.run, self.limit, stop, MONITOR),
         }
     }
 }

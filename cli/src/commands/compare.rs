@@ -13,6 +13,7 @@ use crate::args::compare::CompareArgs;
 use crate::links;
 use crate::output::{comparison, out};
 use crate::stop::Stop;
+use crate::watchdog::MONITOR;
 
 const SEEDS_DEFAULT: &str = "200";
 
@@ -87,7 +88,8 @@ fn prepare(arguments: &CompareArgs) -> Result<Experiment, InputError> {
     let seeds = arguments.seeds.clone().or(query_value(given, "seeds"));
     let ticks = arguments.ticks.clone().or(query_value(given, "ticks"));
     let seeds = seeds.as_deref().unwrap_or(SEEDS_DEFAULT);
-    Experiment::new(&link, &vary, seeds, &ticks.unwrap_or_default()).map_err(|mut error| {
+    let ticks = ticks.unwrap_or_default();
+    Experiment::new_monitored(&link, &vary, seeds, &ticks, MONITOR).map_err(|mut error| {
         let is_flag = error.what.starts_with("vary") || ["seeds", "ticks"].contains(&&*error.what);
         if is_flag {
             error.what.insert_str(0, "--");

@@ -2,7 +2,8 @@
 
 use engine::error::InputError;
 use engine::fuzz::{
-    Jump, JumpSearch, Limit, OutcomeQuery, Reaches, TickSample, jumps, play_unless,
+    Jump, JumpSearch, Limit, MonitoredGoal, OutcomeQuery, Reaches, TickSample, jumps_monitored,
+    play_unless,
 };
 use engine::ids::Tick;
 use engine::scenario::{Run, whole_number};
@@ -15,6 +16,7 @@ use crate::output::out;
 use crate::output::summary::counted;
 use crate::stop::Stop;
 use crate::target::Target;
+use crate::watchdog::MONITOR;
 
 /// Upper bound on reseeded runs per tick. At this count the confidence interval is 2% wide.
 const RUNS_MAX: u32 = 10_000;
@@ -54,7 +56,7 @@ pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
             out::line(row(sample));
         }
     })?;
-    let jumps = jumps(&target.run, &samples)?;
+    let jumps = jumps_monitored(&target.run, &samples, MONITOR)?;
     if arguments.json {
         out::line(json!({ "of": of, "moments": samples, "jumps": jumps, "whole": is_complete }));
     } else if is_complete || !jumps.is_empty() {
@@ -91,7 +93,7 @@ impl Sampler<'_> {
         limit: Limit,
         report: impl Fn(&TickSample),
     ) -> Result<(Vec<TickSample>, bool), InputError> {
-        let goal = Reaches(*self.question.awaited());
+        let goal = MonitoredGoal(&Reaches(*self.question.awaited()), MONITOR);
         let Some(probe) = play_unless(self.run, None, &goal, limit, &|| self.stop.should_stop())?
         else {
             return Ok((Vec::new(), false));
@@ -114,7 +116,8 @@ impl Sampler<'_> {
             if stop() {
                 return Ok(None);
             }
-            self.question.sample(self.run, tick, seed, &stop)
+            self.question
+                .sample_monitored(self.run, tick, seed, &stop, MONITOR)
         });
         let samples: Option<Vec<bool>> = samples.collect::<Result<_, InputError>>()?;
         Ok(samples.map(|samples| TickSample {

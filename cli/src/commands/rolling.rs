@@ -12,6 +12,7 @@ use crate::ack_tracker::{AckTracker, ReadBack, RepairRange};
 use crate::args::analysis::RollingArgs;
 use crate::output::out;
 use crate::output::report::verdict_name;
+use crate::watchdog::MONITOR;
 
 /// Messages per send request.
 const BATCH: u32 = 20;
@@ -132,7 +133,8 @@ struct Row {
 
 fn run_case(case: &Case, seed: u64, disabled: &str) -> Result<Row, InputError> {
     let recorder = Recorder::new(Recording::Everything, EVENTS_KEPT);
-    let mut sim = Simulation::new(decode(&case.link(seed, disabled))?, recorder)?;
+    let mut sim =
+        Simulation::new(decode(&case.link(seed, disabled))?, recorder)?.monitored(MONITOR);
     let mut tracker = AckTracker::default();
     while sim.cursor().tick < END && !sim.has_failed() {
         sim.advance_ticks(1);

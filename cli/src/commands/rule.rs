@@ -11,6 +11,7 @@ use serde_json::json;
 
 use crate::args::rule::RuleArgs;
 use crate::output::out;
+use crate::watchdog::MONITOR;
 use crate::{links, runner};
 
 pub(crate) fn run(arguments: &RuleArgs) -> Result<u8, InputError> {
@@ -20,7 +21,7 @@ pub(crate) fn run(arguments: &RuleArgs) -> Result<u8, InputError> {
         .seeds
         .as_deref()
         .map(|text| whole_number("--seeds", text, 0..=SEEDS_MAX));
-    let mut check = RuleCheck::new(&rules, attack, seeds.transpose()?)?;
+    let mut check = RuleCheck::new(&rules, attack, seeds.transpose()?)?.monitored(MONITOR);
     let print = |text: &str| {
         if !arguments.json {
             out::line(text);

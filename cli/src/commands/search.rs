@@ -11,13 +11,15 @@ use crate::links;
 use crate::output::out;
 use crate::output::summary::counted;
 use crate::searcher::{SearchResult, Searcher};
+use crate::watchdog::MONITOR;
 
 pub(crate) fn run(arguments: &SearchArgs) -> Result<u8, InputError> {
     let searcher = Searcher::new(&arguments.effort)?;
     let run = links::read(arguments.link.text())?;
     let tools = (!arguments.tools.is_empty()).then(|| arguments.tools.join(","));
     let budget = arguments.budget.as_deref();
-    let terms = SearchTerms::new(&arguments.until, tools.as_deref(), budget);
+    let mut terms = SearchTerms::new(&arguments.until, tools.as_deref(), budget);
+    terms.monitor = MONITOR;
     let search = Search::new(&run, &terms, &|| searcher.should_stop()).map_err(name_flag)?;
     let result = searcher.run(&search)?;
     if arguments.json {

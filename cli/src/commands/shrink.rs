@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use engine::error::InputError;
 use engine::frame::ViolationFrame;
 use engine::fuzz::{
-    EngineFails, FirstFailure, Goal, Progress, Reaches, Reproduction, ShrinkError, ShrinkInput,
-    Shrunk, shrink_and_describe,
+    EngineFails, FirstFailure, Goal, MonitoredGoal, Progress, Reaches, Reproduction, ShrinkError,
+    ShrinkInput, Shrunk, shrink_and_describe,
 };
 use engine::scenario::{Cluster, GroupCondition, encode};
 use serde_json::{Value, json};
@@ -18,6 +18,7 @@ use crate::output::out;
 use crate::output::summary::counted;
 use crate::stop::Stop;
 use crate::target::{Target, goal_not_reached};
+use crate::watchdog::MONITOR;
 
 /// A longer action pushes its own description to the right, but not the others.
 const ACTION_COLUMNS_MAX: usize = 32;
@@ -33,7 +34,7 @@ pub(crate) fn run(arguments: &ShrinkArgs) -> Result<u8, InputError> {
     let mut printer = ProgressPrinter::new(began);
     let input = ShrinkInput {
         run: &target.run,
-        goal: &*goal,
+        goal: &MonitoredGoal(&*goal, MONITOR),
         limit: target.limit,
         is_over: &|| stop.should_stop(),
     };

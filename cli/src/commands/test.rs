@@ -1,13 +1,14 @@
 //! `test`: prints a Rust regression test for the invariant that a run violates.
 
 use engine::error::InputError;
-use engine::fuzz::{FirstFailure, Limit, Reaches, test_name, test_source};
+use engine::fuzz::{FirstFailure, Limit, MonitoredGoal, Reaches, test_name, test_source};
 use engine::ids::Tick;
 use engine::oracle::Invariant;
 
 use crate::args::analysis::TestArgs;
 use crate::output::out;
 use crate::target::{Target, goal_not_reached};
+use crate::watchdog::MONITOR;
 
 pub(crate) fn run(arguments: &TestArgs) -> Result<u8, InputError> {
     let target = Target::read(&arguments.link)?;
@@ -46,7 +47,12 @@ fn check_name(name: &str) -> Result<&str, InputError> {
 /// Returns the test's length in ticks: up to the violation, or else to the share URL's end tick.
 fn test_ticks(target: &Target, invariant: Invariant) -> Result<u64, InputError> {
     let goal = Reaches::violation_of(invariant);
-    let probe = engine::fuzz::play(&target.run, None, &goal, target.limit)?;
+    let probe = engine::fuzz::play(
+        &target.run,
+        None,
+        &MonitoredGoal(&goal, MONITOR),
+        target.limit,
+    )?;
     let end = match target.limit {
         Limit::At(Tick(tick)) | Limit::Settled(Tick(tick)) => tick,
     };

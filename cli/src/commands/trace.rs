@@ -12,6 +12,7 @@ use crate::args::values::{tick, ticks};
 use crate::links;
 use crate::output::history::History;
 use crate::output::out;
+use crate::watchdog::MONITOR;
 
 /// An event of a JSON Lines trace. Where `view` also encodes a configuration, two more keys give its parts.
 #[derive(Serialize)]
@@ -65,7 +66,7 @@ pub(crate) fn run(arguments: &TraceArgs) -> Result<u8, InputError> {
         ));
     }
     let mut writer = Writer::new(arguments.format, arguments.tasks);
-    let mut sim = Simulation::new(run.clone(), Recorder::default())?;
+    let mut sim = Simulation::new(run.clone(), Recorder::default())?.monitored(MONITOR);
     let is_open = writer.begin(&run, from, to) && write_ticks(&mut sim, &mut writer, from, to);
     if is_open {
         writer.end(sim.cursor().tick, sim.hash());

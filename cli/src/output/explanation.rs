@@ -5,6 +5,7 @@ use engine::oracle::Invariant;
 use engine::scenario::Run;
 
 use crate::output::summary::counted;
+use crate::watchdog::MONITOR;
 
 /// Explains the first violation of a run that ends at `run.at`. Of several in one tick, it prefers
 /// one that a client could observe.
@@ -14,7 +15,7 @@ pub(crate) fn history(run: &Run, violations: &[ViolationFrame]) -> Option<Histor
         .min_by_key(|it| (it.violation.tick, !it.felt))?;
     let until = run.at.map_or(first.violation.tick, |at| at.tick);
     let replay = HistoryReplay::of_violation(run, first.violation.property).ok()?;
-    Some(replay.finish(until)).filter(|history| !history.lines.is_empty())
+    Some(replay.monitored(MONITOR).finish(until)).filter(|history| !history.lines.is_empty())
 }
 
 /// Explains the expected stall (convergence) or permitted loss (durability) of a run that ends at `run.at`.

@@ -6,6 +6,7 @@ use super::outage::{SharedOutage, shared_outages};
 use super::trial::{Trial, TrialRun};
 use crate::ids::Tick;
 use crate::run::Simulation;
+use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use crate::trace::{Recorder, Recording};
 
@@ -28,7 +29,8 @@ pub fn prove_worst_within(sim: &Simulation, events: u64) -> Option<OutageCard> {
 }
 
 pub(super) fn prove(sim: &Simulation, outage: &SharedOutage, events: u64) -> Option<OutageCard> {
-    let (mut budget, script) = (Budget { events }, sim.simulator().story_ticks());
+    let (monitor, script) = (sim.monitor(), sim.simulator().story_ticks());
+    let mut budget = Budget { events, monitor };
     let first = search(sim, script, outage.from, &[])?;
     // A copy that stops at the outage's end still knows the faults that the run has since forgotten.
     let copy = match first.is_forgotten && outage.is_over {
@@ -48,12 +50,14 @@ pub(super) fn prove(sim: &Simulation, outage: &SharedOutage, events: u64) -> Opt
 /// Its methods return `None` once it is spent.
 struct Budget {
     events: u64,
+    monitor: Monitor,
 }
 
 impl Budget {
     fn begin(&self, run: Run) -> Option<Simulation> {
         let recorder = Recorder::new(Recording::ActionsOnly, 0);
-        (self.events > 0).then(|| Simulation::new(run, recorder).ok())?
+        let replay = (self.events > 0).then(|| Simulation::new(run, recorder).ok())??;
+        Some(replay.monitored(self.monitor))
     }
 
     fn charge(&mut self, replay: &Simulation) {

@@ -2,11 +2,12 @@
 
 use std::cell::Cell;
 
-use super::goal::{EngineFails, Goal, Reaches};
+use super::goal::{EngineFails, Goal, MonitoredGoal, Reaches};
 use super::probe::{Limit, play_unless};
 use crate::error::InputError;
 use crate::oracle::Invariant;
 use crate::run::Simulation;
+use crate::run::monitor::Monitor;
 use crate::scenario::{Predicate, Run};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,8 +37,20 @@ impl FirstFailure {
         limit: Limit,
         stop: &dyn Fn() -> bool,
     ) -> Result<Option<Self>, InputError> {
+        Self::find_monitored(run, limit, stop, Monitor::default())
+    }
+
+    /// Like [`Self::find_unless`], and reports every tick to a watchdog. Unstable.
+    #[doc(hidden)]
+    pub fn find_monitored(
+        run: &Run,
+        limit: Limit,
+        stop: &dyn Fn() -> bool,
+        monitor: Monitor,
+    ) -> Result<Option<Self>, InputError> {
         let goal = AnyFailure(Cell::new(Self::Nothing));
-        Ok(play_unless(run, None, &goal, limit, stop)?.map(|_| goal.0.get()))
+        let probe = play_unless(run, None, &MonitoredGoal(&goal, monitor), limit, stop)?;
+        Ok(probe.map(|_| goal.0.get()))
     }
 }
 

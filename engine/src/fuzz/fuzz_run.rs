@@ -9,6 +9,7 @@ use crate::error::InputError;
 use crate::gates::{Gates, has_load_client};
 use crate::ids::ClientId;
 use crate::run::Simulation;
+use crate::run::monitor::Monitor;
 use crate::scenario::{Action, Run, Verb};
 use crate::trace::Recorder;
 
@@ -57,6 +58,14 @@ impl FuzzRun {
             stops_at_violation: false,
             is_over: false,
         })
+    }
+
+    /// Reports every tick to a watchdog. Unstable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn monitored(mut self, monitor: Monitor) -> Self {
+        self.simulation.set_monitor(monitor);
+        self
     }
 
     /// Adds fuzzed actions to the fault phase.

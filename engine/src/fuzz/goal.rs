@@ -2,6 +2,7 @@
 
 use crate::oracle::Invariant;
 use crate::run::Simulation;
+use crate::run::monitor::Monitor;
 use crate::scenario::{Baseline, GroupCondition, Predicate};
 
 /// A condition to look for in a run. It is evaluated at the end of every tick.
@@ -16,6 +17,37 @@ pub trait Goal {
     /// The invariant whose violation meets the goal, if it is that kind of goal.
     fn invariant(&self) -> Option<Invariant> {
         None
+    }
+    /// The monitor of the runs that are simulated in search of the goal. Unstable.
+    #[doc(hidden)]
+    fn monitor(&self) -> Monitor {
+        Monitor::default()
+    }
+}
+
+/// A goal whose runs report every tick to a watchdog. Unstable.
+#[doc(hidden)]
+pub struct MonitoredGoal<'a>(pub &'a dyn Goal, pub Monitor);
+
+impl Goal for MonitoredGoal<'_> {
+    fn name(&self) -> String {
+        self.0.name()
+    }
+
+    fn is_met(&self, sim: &Simulation) -> bool {
+        self.0.is_met(sim)
+    }
+
+    fn needs_histories(&self) -> bool {
+        self.0.needs_histories()
+    }
+
+    fn invariant(&self) -> Option<Invariant> {
+        self.0.invariant()
+    }
+
+    fn monitor(&self) -> Monitor {
+        self.1
     }
 }
 

@@ -42,8 +42,12 @@ pub use actions::Strategy;
 pub use coverage::ProtocolCoverage;
 pub use first_failure::FirstFailure;
 pub use fuzz_run::{FuzzOptions, FuzzRun};
+#[doc(hidden)]
+pub use goal::MonitoredGoal;
 pub use goal::{EngineFails, Goal, Reaches};
 pub use mutants::{MUTANTS, Mutant, Trial};
+#[doc(hidden)]
+pub use odds::jumps_monitored;
 pub use odds::{Jump, JumpSearch, OutcomeQuery, TickSample, fork_reseeded, jumps};
 pub use probe::{GoalMet, Limit, Probe, play, play_unless};
 pub use regression_test::{test_name, test_source};

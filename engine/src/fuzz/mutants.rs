@@ -3,6 +3,7 @@
 
 use crate::ids::Tick;
 use crate::oracle::{Invariant, Violation};
+use crate::run::monitor::Monitor;
 use crate::run::{Simulation, Verdict, VerdictKind};
 use crate::scenario::{Profile, Run, StoryScript};
 use crate::trace::{Recorder, Recording};
@@ -466,8 +467,15 @@ impl Mutant {
     /// Runs the story with and without the mutation.
     #[must_use]
     pub fn try_story(&self) -> Trial {
-        let clean = run_to_verdict(self.story_run(Mutations::NONE));
-        let mut sim = start_simulation(self.story_run(self.mutations()));
+        self.try_story_monitored(Monitor::default())
+    }
+
+    /// Like [`Self::try_story`], and reports every tick to a watchdog. Unstable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn try_story_monitored(&self, monitor: Monitor) -> Trial {
+        let clean = run_to_verdict(self.story_run(Mutations::NONE), monitor);
+        let mut sim = start_simulation(self.story_run(self.mutations()), monitor);
         let has_broken = |sim: &Simulation, invariant: &Invariant| {
             let violations = sim.violations();
             violations.iter().any(|found| found.property == *invariant)
@@ -499,6 +507,13 @@ impl Mutant {
     /// Returns the first violation of a random run with the mutation, if it passes without it.
     #[must_use]
     pub fn try_seed(&self, seed: u64) -> Option<Violation> {
+        self.try_seed_monitored(seed, Monitor::default())
+    }
+
+    /// Like [`Self::try_seed`], and reports every tick to a watchdog. Unstable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn try_seed_monitored(&self, seed: u64, monitor: Monitor) -> Option<Violation> {
         let run = |mutations| {
             let mut run = Run {
                 seed,
@@ -508,20 +523,22 @@ impl Mutant {
             run.set_mutations(mutations);
             run
         };
-        let found = first_violation(run(self.mutations()))?;
-        let is_caused_by_mutation = first_violation(run(Mutations::NONE)).is_none();
+        let found = first_violation(run(self.mutations()), monitor)?;
+        let is_caused_by_mutation = first_violation(run(Mutations::NONE), monitor).is_none();
         is_caused_by_mutation.then_some(found)
     }
 }
 
-fn start_simulation(run: Run) -> Simulation {
+fn start_simulation(run: Run, monitor: Monitor) -> Simulation {
     let recorder = Recorder::new(Recording::Nothing, 0);
-    Simulation::new(run, recorder).expect("a run of the table is valid")
+    Simulation::new(run, recorder)
+        .expect("a run of the table is valid")
+        .monitored(monitor)
 }
 
 /// Runs a story to its end, followed by the quiesce phase.
-fn run_to_verdict(run: Run) -> Verdict {
-    let mut sim = start_simulation(run);
+fn run_to_verdict(run: Run, monitor: Monitor) -> Verdict {
+    let mut sim = start_simulation(run, monitor);
     sim.advance_ticks(STORY_TICKS);
     sim.settle();
     sim.verdict()
@@ -547,8 +564,8 @@ fn first_per_invariant(violations: Vec<Violation>) -> Vec<Violation> {
 }
 
 /// Simulates the fault and quiesce phases of a random run, and returns its first violation.
-fn first_violation(run: Run) -> Option<Violation> {
-    let mut sim = start_simulation(run);
+fn first_violation(run: Run, monitor: Monitor) -> Option<Violation> {
+    let mut sim = start_simulation(run, monitor);
     for _ in 0..FAULT_PHASE_TICKS / 100 {
         sim.advance_ticks(100);
         if let Some(violation) = sim.violations().first() {

@@ -8,6 +8,7 @@ use crate::collections::{sort_by, sort_by_key};
 use crate::error::InputError;
 use crate::ids::Tick;
 use crate::run::Simulation;
+use crate::run::monitor::Monitor;
 use crate::scenario::{Baseline, Cursor, GroupCondition, Predicate, Run};
 use crate::trace::{EventClass, Recorder, Recording, Row};
 
@@ -85,7 +86,21 @@ impl OutcomeQuery {
         seed: u32,
         stop: &dyn Fn() -> bool,
     ) -> Result<Option<bool>, InputError> {
-        let mut sim = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
+        self.sample_monitored(run, after, seed, stop, Monitor::default())
+    }
+
+    /// Like [`Self::sample`], and reports every tick to a watchdog. Unstable.
+    #[doc(hidden)]
+    pub fn sample_monitored(
+        &self,
+        run: &Run,
+        after: Tick,
+        seed: u32,
+        stop: &dyn Fn() -> bool,
+        monitor: Monitor,
+    ) -> Result<Option<bool>, InputError> {
+        let mut sim =
+            Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?.monitored(monitor);
         while sim.cursor().tick < after && !sim.has_failed() {
             if should_stop(&sim, stop) {
                 return Ok(None);
@@ -282,6 +297,16 @@ pub struct Jump {
 /// # Errors
 /// If the run is invalid.
 pub fn jumps(run: &Run, known: &[TickSample]) -> Result<Vec<Jump>, InputError> {
+    jumps_monitored(run, known, Monitor::default())
+}
+
+/// Like [`jumps`], and reports every tick to a watchdog. Unstable.
+#[doc(hidden)]
+pub fn jumps_monitored(
+    run: &Run,
+    known: &[TickSample],
+    monitor: Monitor,
+) -> Result<Vec<Jump>, InputError> {
     let mut steps = significant_changes(known);
     let height = |&[first, last]: &[usize; 2]| {
         (known[last].probability() - known[first].probability()).abs()
@@ -292,15 +317,20 @@ pub fn jumps(run: &Run, known: &[TickSample]) -> Result<Vec<Jump>, InputError> {
         Ok(Jump {
             before,
             after,
-            events: events_between(run, before, after)?,
+            events: events_between(run, before, after, monitor)?,
         })
     };
     steps.into_iter().map(jump).collect()
 }
 
-fn events_between(run: &Run, before: Tick, after: Tick) -> Result<Vec<Row>, InputError> {
+fn events_between(
+    run: &Run,
+    before: Tick,
+    after: Tick,
+    monitor: Monitor,
+) -> Result<Vec<Row>, InputError> {
     let recorder = Recorder::new(Recording::NoPackets, EVENTS_KEPT);
-    let mut sim = Simulation::new(run.clone(), recorder)?;
+    let mut sim = Simulation::new(run.clone(), recorder)?.monitored(monitor);
     sim.advance_ticks(u32::try_from(before.0).unwrap_or(u32::MAX));
     let first = {
         let record = sim.simulator().world().record.borrow();

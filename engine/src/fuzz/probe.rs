@@ -93,7 +93,7 @@ pub(super) fn simulate(
     stop: &dyn Fn() -> bool,
 ) -> Result<Option<Attempt>, InputError> {
     let recorder = Recorder::new(Recording::ActionsOnly, EVENTS_KEPT);
-    let mut sim = Simulation::new(run.clone(), recorder)?;
+    let mut sim = Simulation::new(run.clone(), recorder)?.monitored(goal.monitor());
     if let Some(kept) = kept {
         sim.mask_faults(kept);
     }

@@ -32,7 +32,8 @@ impl Reproduction {
         goal: &dyn Goal,
         original_failure: Option<ViolationFrame>,
     ) -> Result<Self, InputError> {
-        let mut sim = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
+        let mut sim = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?
+            .monitored(goal.monitor());
         sim.keep_histories();
         let mut steps: Vec<String> = run.story.actions().iter().map(story_step).collect();
         steps.extend(describe_actions(&mut sim, &run.acts));

@@ -10,6 +10,7 @@
 use crate::error::InputError;
 use crate::ids::{Process, Tick};
 use crate::run::Simulation;
+use crate::run::monitor::Monitor;
 use crate::scenario::{
     Action, PacketName, Profile, Run, Setting, Story, StoryAction, TimedAction, Trigger, Verb,
 };
@@ -99,8 +100,16 @@ fn disabling_actions(verb: Verb) -> impl Iterator<Item = Action> {
 /// # Errors
 /// If the run is invalid.
 pub fn packet_faults_to_script(script: &Run, until: Tick) -> Result<Run, InputError> {
+    packet_faults_to_script_monitored(script, until, Monitor::default())
+}
+
+pub(super) fn packet_faults_to_script_monitored(
+    script: &Run,
+    until: Tick,
+    monitor: Monitor,
+) -> Result<Run, InputError> {
     let recorder = Recorder::new(Recording::Everything, 1 << 16);
-    let mut sim = Simulation::new(script.clone(), recorder)?;
+    let mut sim = Simulation::new(script.clone(), recorder)?.monitored(monitor);
     let mut actions = Vec::new();
     let mut next = 0;
     while sim.cursor().tick < until && !sim.has_failed() {

@@ -10,6 +10,7 @@ mod text;
 use serde::Serialize;
 
 use crate::error::InputError;
+use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use crate::scenario::challenge::{ATTEMPT_TICKS_MAX, Challenge};
 use crate::trace::action_summary;
@@ -116,6 +117,15 @@ impl Judge {
                 streaks: Vec::new(),
             },
         })
+    }
+
+    /// Reports every tick to a watchdog. Unstable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn monitored(mut self, monitor: Monitor) -> Self {
+        self.attempt.sim.set_monitor(monitor);
+        self.control.sim.set_monitor(monitor);
+        self
     }
 
     /// Skips the control run (the setup with no player actions), which halves the work. The ruling
@@ -270,7 +280,19 @@ pub fn first_idle_success(
     setup: &Run,
     last_tick: u64,
 ) -> Result<Option<u64>, InputError> {
+    first_idle_success_monitored(challenge, setup, last_tick, Monitor::default())
+}
+
+/// Like [`first_idle_success`], and reports every tick to a watchdog. Unstable.
+#[doc(hidden)]
+pub fn first_idle_success_monitored(
+    challenge: &Challenge,
+    setup: &Run,
+    last_tick: u64,
+    monitor: Monitor,
+) -> Result<Option<u64>, InputError> {
     let mut control = Replay::new(setup.clone())?;
+    control.sim.set_monitor(monitor);
     Ok((1..=last_tick).find(|_| control.step(challenge)))
 }
 

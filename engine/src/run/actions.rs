@@ -134,6 +134,7 @@ impl Simulation {
             self.run.add_act(timed);
         }
         self.simulator.replace_actions(&self.run.acts);
+        self.monitoring.on_script_changed();
         Ok(())
     }
 
@@ -152,11 +153,13 @@ impl Simulation {
         self.run.acts.retain(|timed| timed.tick <= now);
         self.simulator.replace_actions(&self.run.acts);
         self.simulator.hold_faults();
+        self.monitoring.on_altered();
     }
 
     /// Continues with other timing, under the same faults and load. No URL can replay this.
     pub(crate) fn reseed_timing(&mut self, salt: u32) {
         self.simulator.reseed_timing(salt);
+        self.monitoring.on_altered();
     }
 
     /// Checks that the replicas, clients and region that an action names exist.
@@ -174,6 +177,7 @@ impl Simulation {
         let timed = TimedAction { tick, action };
         self.run.add_act(timed);
         self.simulator.add_action(timed);
+        self.monitoring.on_script_changed();
         timed
     }
 }

@@ -31,6 +31,7 @@ impl Simulation {
             quorum_log: Default::default(),
             goal_log: Default::default(),
             selected: GROUP_PARTITION_0,
+            monitoring: Default::default(),
         })
     }
 }

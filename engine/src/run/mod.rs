@@ -13,6 +13,8 @@ pub(crate) mod goals;
 #[cfg(test)]
 mod golden_tests;
 mod moments;
+#[doc(hidden)]
+pub mod monitor;
 mod state;
 #[cfg(test)]
 mod tests;
@@ -63,6 +65,7 @@ pub struct Simulation {
     pub(crate) goal_log: goals::GoalLog,
     /// The consensus group that queries describe. It does not affect the run.
     selected: GroupId,
+    monitoring: monitor::Monitoring,
 }
 
 /// # Replay and fuzzing
@@ -102,6 +105,7 @@ impl Simulation {
     /// shrinking.
     pub fn mask_faults(&mut self, kept: &[TimedAction]) {
         self.simulator.mask_faults(kept);
+        self.monitoring.on_altered();
     }
 
     /// Sets the minimum activity below which the verdict is [`VerdictKind::Vacuous`].
@@ -120,8 +124,11 @@ impl Simulation {
     /// durability of acknowledged ops, unless the quiesce phase just did.
     pub fn search_histories(&mut self) {
         if !self.is_quiesced() {
+            self.monitoring.enter(&self.run, self.simulator.tick());
             self.simulator.audit_durability();
+            self.monitoring.leave();
         }
+        self.monitoring.begin_search();
         let mut record = self.simulator.world().record.borrow_mut();
         record.check_linearizability();
     }
@@ -135,6 +142,7 @@ impl Simulation {
     /// Enables one disabled rule from now on, or else all. The run no longer matches its share URL.
     pub(crate) fn enable_rules(&mut self, only: Option<Mutation>) {
         self.simulator.enable_rules(only);
+        self.monitoring.on_altered();
     }
 
     pub(crate) fn record(&self) -> Ref<'_, Record> {

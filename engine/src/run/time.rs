@@ -110,8 +110,10 @@ impl Simulation {
     }
 
     pub(crate) fn trace_tick_with_facts(&mut self) -> Option<TracedTick> {
+        self.enter_tick();
         let traced = self.simulator.trace_tick();
         self.diagnose_tick();
+        self.monitoring.leave();
         traced
             .inspect_err(|&livelock| self.fault = Some(livelock))
             .ok()
@@ -194,7 +196,8 @@ impl Simulation {
 
     /// Advances to the next `stop`. Returns whether a tick ended, or `None` after a livelock.
     pub(super) fn advance(&mut self, stop: StopAt) -> Option<bool> {
-        match self.simulator.advance(stop) {
+        self.enter_tick();
+        let ended = match self.simulator.advance(stop) {
             Ok(ended) => {
                 if ended {
                     self.diagnose_tick();
@@ -205,6 +208,8 @@ impl Simulation {
                 self.fault = Some(livelock);
                 None
             }
-        }
+        };
+        self.monitoring.leave();
+        ended
     }
 }

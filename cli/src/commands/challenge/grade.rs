@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use engine::error::InputError;
-use engine::judge::{Judge, Outcome, Ruling, first_idle_success};
+use engine::judge::{Judge, Outcome, Ruling, first_idle_success_monitored};
 use engine::scenario::challenge::Challenge;
 use engine::scenario::{EPOCH, Run, commit_of_epoch, encode};
 use rayon::prelude::*;
@@ -11,6 +11,7 @@ use serde_json::json;
 
 use super::input::Submission;
 use crate::runner;
+use crate::watchdog::MONITOR;
 
 /// Builds of earlier epochs have no `challenge` command.
 const FIRST_EPOCH_WITH_CHALLENGES: u32 = 3;
@@ -148,7 +149,7 @@ fn judge_all<'a>(
     setup: &Run,
     attempts: &BTreeMap<&'a str, &Run>,
 ) -> BTreeMap<&'a str, Result<Ruling, String>> {
-    let judge = |run| Judge::new(challenge.clone(), setup, run);
+    let judge = |run| Judge::new(challenge.clone(), setup, run).map(|it| it.monitored(MONITOR));
     let mut rulings: BTreeMap<_, _> = attempts
         .par_iter()
         .map(|(&key, &run)| {
@@ -159,8 +160,9 @@ fn judge_all<'a>(
         })
         .collect();
     let last_tick = rulings.values().flatten().map(|ruling| ruling.tick).max();
-    let idle_success =
-        catch_errors(|| first_idle_success(challenge, setup, last_tick.unwrap_or(0)));
+    let idle_success = catch_errors(|| {
+        first_idle_success_monitored(challenge, setup, last_tick.unwrap_or(0), MONITOR)
+    });
     if let Some(tick) = idle_success.unwrap_or(Some(0)) {
         rulings.par_iter_mut().for_each(|(key, ruling)| {
             if ruling.as_ref().is_ok_and(|ruling| ruling.tick >= tick) {

@@ -17,6 +17,7 @@ use serde_json::{Value, json};
 
 use crate::args::challenge::ChallengeArgs;
 use crate::output::out;
+use crate::watchdog::MONITOR;
 
 const NOT_SOLVED: u8 = 1;
 
@@ -144,7 +145,9 @@ pub(super) fn validate(name: &str, story: &ParsedStory) -> Result<Challenge, Inp
     let challenge = story
         .challenge()
         .map_err(|error| InputError::new(name, error.found, error.expected))?;
-    let idle = Judge::new(challenge.clone(), &story.run, &story.run)?.finish();
+    let idle = Judge::new(challenge.clone(), &story.run, &story.run)?
+        .monitored(MONITOR)
+        .finish();
     if idle.outcome == Outcome::InvalidChallenge {
         let expected = "a setup that finishes, and a goal that takes an action to reach";
         return Err(InputError::new(

@@ -11,6 +11,7 @@ use crate::args::challenge::ChallengeArgs;
 use crate::commands::search::{cost_text, json, steps_text};
 use crate::output::out;
 use crate::searcher::Searcher;
+use crate::watchdog::MONITOR;
 
 pub(super) fn run(
     arguments: &ChallengeArgs,
@@ -19,7 +20,8 @@ pub(super) fn run(
     setup: &Run,
 ) -> Result<u8, InputError> {
     let searcher = Searcher::new(&arguments.effort)?;
-    let search = Search::for_challenge(challenge, setup, &|| searcher.should_stop())?;
+    let search =
+        Search::for_challenge_monitored(challenge, setup, &|| searcher.should_stop(), MONITOR)?;
     let mut result = searcher.run(&search)?;
     if let Some(found) = &mut result.found
         && CHALLENGES.iter().chain(LESSONS).any(|(id, _)| *id == name)

@@ -9,6 +9,7 @@ use super::{HistoryLine, Replay};
 use crate::ids::Tick;
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
+use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use crate::scenario::duration::duration_text;
 use crate::trace::Recording;
@@ -98,9 +99,12 @@ impl LastChance {
     }
 
     /// Simulates a few ticks of a trial. Returns whether the search has finished.
-    pub(super) fn advance(&mut self, run: &Run, violation: &Violation) -> bool {
+    pub(super) fn advance(&mut self, run: &Run, violation: &Violation, monitor: Monitor) -> bool {
         let Some(trial) = &mut self.trial else {
             self.trial = self.next_trial(run, violation);
+            if let Some(trial) = &mut self.trial {
+                trial.replay.sim.set_monitor(monitor);
+            }
             return self.trial.is_none();
         };
         if let Some(outcome) = trial.advance(violation) {

@@ -20,6 +20,7 @@ use crate::error::InputError;
 use crate::ids::{GroupId, Op, Tick};
 use crate::oracle::Invariant;
 use crate::run::Simulation;
+use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use crate::trace::{Event, EventKind, MomentKind, Recorder, Recording, Row};
 use crate::vsr::ReplicaSet;
@@ -127,6 +128,16 @@ impl HistoryReplay {
         run.validate()?;
         let replay = ViolationReplay::new(run.clone(), invariant);
         Ok(Self(Subject::Violation(Box::new(replay))))
+    }
+
+    /// Reports the ticks of the replays that enable rules to a watchdog. Unstable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn monitored(mut self, monitor: Monitor) -> Self {
+        if let Subject::Violation(replay) = &mut self.0 {
+            replay.monitor = monitor;
+        }
+        self
     }
 
     /// Simulates a few ticks. Returns the history once it covers the run up to `until`. An op's

@@ -9,6 +9,7 @@ use super::overview::Overview;
 use super::{Departure, History, HistoryLine, Replay, sentence, stuck_op};
 use crate::ids::{Op, Tick};
 use crate::oracle::{BrokenAssumption, Invariant, Violation};
+use crate::run::monitor::Monitor;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::{Run, Verb};
 use crate::trace::{Event, EventClass, EventKind, Recording, class_of};
@@ -28,6 +29,7 @@ pub(super) struct ViolationReplay {
     /// A permitted loss, which is explained if durability is never violated.
     loss: Option<Explanation>,
     is_collected: bool,
+    pub(super) monitor: Monitor,
 }
 
 struct Explanation {
@@ -62,6 +64,7 @@ impl ViolationReplay {
             found: None,
             loss: None,
             is_collected: false,
+            monitor: Monitor::default(),
         }
     }
 
@@ -78,7 +81,9 @@ impl ViolationReplay {
             }
             return None;
         }
-        let is_done = found.search.advance(&self.run, &found.violation);
+        let is_done = found
+            .search
+            .advance(&self.run, &found.violation, self.monitor);
         is_done.then(|| found.history(&self.replay.sim))
     }
 

@@ -35,6 +35,7 @@ use serde::Serialize;
 use crate::error::InputError;
 use crate::ids::Tick;
 use crate::run::Simulation;
+use crate::run::monitor::Monitor;
 use crate::scenario::duration::to_ticks;
 use crate::scenario::{Run, Story, decode, encode, excerpt_for_error, seeds_from_text};
 use crate::trace::outage::threshold_ticks;
@@ -87,6 +88,7 @@ pub struct Experiment {
     outage_threshold_ticks: u32,
     changed_settings: Vec<String>,
     notes: Vec<String>,
+    monitor: Monitor,
 }
 
 /// What an experiment will run, for the heading of its results.
@@ -123,6 +125,18 @@ impl Experiment {
     /// # Errors
     /// If an argument is invalid, or the run's actions do not fit a variant.
     pub fn new(link: &str, vary: &str, seeds: &str, ticks: &str) -> Result<Self, InputError> {
+        Self::new_monitored(link, vary, seeds, ticks, Monitor::default())
+    }
+
+    /// Like [`Self::new`], and reports every tick to a watchdog. Unstable.
+    #[doc(hidden)]
+    pub fn new_monitored(
+        link: &str,
+        vary: &str,
+        seeds: &str,
+        ticks: &str,
+        monitor: Monitor,
+    ) -> Result<Self, InputError> {
         let original = decode(link)?;
         let variants = vary::parse(vary)?;
         let mut experiment = Self {
@@ -136,6 +150,7 @@ impl Experiment {
             ticks: 0,
             outage_threshold_ticks: threshold_ticks(&original),
             notes: Vec::new(),
+            monitor,
         };
         let mut runs: Vec<Run> = Vec::new();
         for variant in &experiment.variants {
@@ -160,12 +175,12 @@ impl Experiment {
             let found = format!("an action at tick {last_action}");
             return Err(InputError::new("act", found, expected));
         }
-        let (mut script, notes) = (Script::record(&original)?, &mut experiment.notes);
+        let (mut script, notes) = (Script::record(&original, monitor)?, &mut experiment.notes);
         script.remove_overrides(&experiment.variants, notes);
         for (variant, run) in experiment.variants.iter().zip(&runs) {
             let own = variant
                 .omitted()
-                .map(|verb| Script::record_without(verb, &original));
+                .map(|verb| Script::record_without(verb, &original, monitor));
             let mut own = own.transpose()?;
             if let Some(own) = &mut own {
                 own.remove_overrides(&experiment.variants, notes);
@@ -273,7 +288,7 @@ impl Experiment {
         let mut meter = Meter::new(&run, self.ticks, random_until);
         let grace_ticks =
             GRACE_FAILOVERS * failover_allowance(&run) + u64::from(threshold_ticks(&run));
-        let mut sim = Simulation::new(run, Meter::recorder())?;
+        let mut sim = Simulation::new(run, Meter::recorder())?.monitored(self.monitor);
         while !sim.has_failed() && !player.has_diverged() && !should_stop() {
             let now = sim.now().0;
             let is_busy = meter.is_waiting() || player.is_busy(&sim);

@@ -14,6 +14,7 @@ use crate::error::InputError;
 use crate::ids::{Process, ReplicaId, Tick};
 use crate::process_set::ProcessSet;
 use crate::run::Simulation;
+use crate::run::monitor::Monitor;
 use crate::scenario::fault::FaultKind;
 use crate::scenario::{Action, Effect, Links, Run, Target, TimedAction, Verb};
 use crate::trace::{Actor, Event, EventKind, describe_action, labels};
@@ -64,14 +65,14 @@ pub(super) struct Script {
 
 impl Script {
     /// Plays the original run to its last action.
-    pub(super) fn record(run: &Run) -> Result<Self, InputError> {
+    pub(super) fn record(run: &Run, monitor: Monitor) -> Result<Self, InputError> {
         let mut script = Self {
             replicas: run.cluster.replicas,
             ..Self::default()
         };
         let last_action = run.acts.last().map_or(0, |timed| timed.tick.0);
         let mut meter = Meter::new(run, 0, Tick(0));
-        let mut sim = Simulation::new(run.clone(), Meter::recorder())?;
+        let mut sim = Simulation::new(run.clone(), Meter::recorder())?.monitored(monitor);
         while !sim.has_failed()
             && (sim.now().0 < last_action
                 || is_story_running(&sim) && sim.now().0 < STORY_TICKS_MAX)
@@ -99,7 +100,11 @@ impl Script {
     }
 
     /// Plays it without one verb's actions, since the others may then hit another primary.
-    pub(super) fn record_without(verb: &str, original: &Run) -> Result<Self, InputError> {
+    pub(super) fn record_without(
+        verb: &str,
+        original: &Run,
+        monitor: Monitor,
+    ) -> Result<Self, InputError> {
         let mut run = original.clone();
         run.acts
             .retain(|it| it.action.to_string().split('.').next() != Some(verb));
@@ -110,7 +115,7 @@ impl Script {
                 "none, or a verb of the actions in act",
             ));
         }
-        Self::record(&run)
+        Self::record(&run, monitor)
     }
 
     pub(super) fn first_tick(&self) -> u64 {

@@ -34,13 +34,15 @@ pub(super) fn list(run: Run, scope: &Scope) -> Result<CrashPoints, ListError> {
         let expected = format!("a range of ticks above 0 and below {TICK_MAX}");
         return Err(InputError::new("ticks", format!("{first} to {last}"), expected).into());
     }
-    let mut sim = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
+    let mut sim = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?
+        .monitored(scope.monitor);
     let replicas = (0..run.cluster.replicas).map(ReplicaId);
     let watched = replicas.filter(|&it| scope.replica.is_none_or(|only| only == it));
     let mut watches = Vec::from_iter(watched.map(DiskWatch::new));
     let mut listed = CrashPoints {
         run,
         gates: scope.gates,
+        monitor: scope.monitor,
         operations: Vec::new(),
         points: vec![Point::default()],
         cases: vec![(0, Way::NO_CRASH)],

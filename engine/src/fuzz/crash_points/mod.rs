@@ -21,6 +21,7 @@ use crate::error::InputError;
 use crate::gates::Gates;
 use crate::ids::{ClientId, ReplicaId, Tick};
 use crate::oracle::Invariant;
+use crate::run::monitor::Monitor;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::{Action, Run, TimedAction, Verb};
 use crate::trace::{Recorder, Recording};
@@ -44,6 +45,8 @@ pub struct Scope {
     pub cases_max: u32,
     /// The minimum activity of the run without a crash. The other cases get the default, as their URLs do.
     pub gates: Gates,
+    /// Gets every tick of the listing and of the cases.
+    pub monitor: Monitor,
 }
 
 impl Scope {
@@ -56,6 +59,7 @@ impl Scope {
             together: false,
             cases_max: CASES_MAX,
             gates: Gates::default(),
+            monitor: Monitor::default(),
         }
     }
 }
@@ -131,6 +135,7 @@ pub struct CaseResult {
 pub struct CrashPoints {
     run: Run,
     gates: Gates,
+    monitor: Monitor,
     operations: Vec<DiskOperation>,
     points: Vec<Point>,
     /// The index of each case's point, and its way to crash.
@@ -207,7 +212,10 @@ impl CrashPoints {
             heal: true,
             gates,
         };
-        FuzzRun::begin(run, options, Recorder::new(Recording::Nothing, 0))
+        Ok(
+            FuzzRun::begin(run, options, Recorder::new(Recording::Nothing, 0))?
+                .monitored(self.monitor),
+        )
     }
 
     /// The result of a case that [`Self::begin`] started and that has finished.

@@ -36,7 +36,7 @@ fn disabling_one_of_two_redundant_rules_is_harmless() {
         let mut hits = 0;
         for alone in mutant.mutations().iter() {
             let run = mutant.story_run([alone].into_iter().collect());
-            let mut sim = start_simulation(run);
+            let mut sim = start_simulation(run, Monitor::default());
             sim.advance_ticks(STORY_TICKS);
             sim.settle();
             let mut violations = sim.violations();
@@ -77,7 +77,7 @@ fn assert_no_engine_fault(stride: usize) {
             };
             run.set_profile(Profile::Swarm);
             run.mutations = mutations;
-            let mut sim = start_simulation(run);
+            let mut sim = start_simulation(run, Monitor::default());
             sim.advance_ticks(1_500);
             sim.settle();
             assert!(!sim.has_failed(), "{mutations:?}, seed {seed}");
@@ -95,7 +95,7 @@ fn mutate_action_disables_and_reenables_a_rule() {
     let played = |actions: &str| {
         let mut run = mutant.story_run(Mutations::NONE);
         run.acts = parse_acts("act", actions).unwrap();
-        let mut sim = start_simulation(run);
+        let mut sim = start_simulation(run, Monitor::default());
         sim.advance_ticks(2_000);
         sim
     };
@@ -120,7 +120,7 @@ fn failed_assertion_halts_only_its_replica() {
         .iter()
         .find(|mutant| mutant.mutation == Mutation::SendDoViewChangeBeforeSync)
         .unwrap();
-    let mut sim = start_simulation(mutant.story_run(mutant.mutations()));
+    let mut sim = start_simulation(mutant.story_run(mutant.mutations()), Monitor::default());
     sim.advance_ticks(2_000);
     let broken = first_per_invariant(sim.violations());
     let halted = broken

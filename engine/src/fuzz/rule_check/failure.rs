@@ -7,7 +7,7 @@ use super::report::{RuleFailure, RuleHarm, RuleStage, RuleStep};
 use super::trial::first_harm;
 use crate::error::InputError;
 use crate::fuzz::reproduction::describe_actions;
-use crate::fuzz::{Limit, Reaches, Scope, ShrinkInput, shrink_within};
+use crate::fuzz::{Limit, MonitoredGoal, Reaches, Scope, ShrinkInput, shrink_within};
 use crate::ids::{GROUP_PARTITION_0, Op};
 use crate::machine::codec::{pinned_text, quoted};
 use crate::oracle::{Invariant, Violation};
@@ -32,7 +32,7 @@ pub(super) fn describe(failed: &Simulation, step: &RuleStep) -> Result<RuleFailu
     };
     // A scripted case has no random faults to remove.
     let to_shrink = violation.filter(|_| step.stage != RuleStage::Case);
-    let shrunk = to_shrink.and_then(|it| shrink(failed.run(), &it));
+    let shrunk = to_shrink.and_then(|it| shrink(failed, &it));
     let end = shrunk.as_ref().and_then(|it| it.at).unwrap_or(end);
     let mut run = shrunk.unwrap_or_else(|| failed.run().clone());
     run.acts.retain(|it| it.tick <= end.tick);
@@ -40,7 +40,8 @@ pub(super) fn describe(failed: &Simulation, step: &RuleStep) -> Result<RuleFailu
     let mut sim = Simulation::new(
         run.clone(),
         Recorder::new(Recording::Everything, EVENTS_KEPT),
-    )?;
+    )?
+    .monitored(failed.monitor());
     let timed_steps = describe_actions(&mut sim, &run.acts);
     sim.advance_to(end);
     if first_harm(&sim).is_none() {
@@ -80,11 +81,11 @@ pub(super) fn describe(failed: &Simulation, step: &RuleStep) -> Result<RuleFailu
     })
 }
 
-fn shrink(run: &Run, violation: &Violation) -> Option<Run> {
+fn shrink(failed: &Simulation, violation: &Violation) -> Option<Run> {
     let spent = Cell::new(0);
     let input = ShrinkInput {
-        run,
-        goal: &Reaches::violation_of(violation.property),
+        run: failed.run(),
+        goal: &MonitoredGoal(&Reaches::violation_of(violation.property), failed.monitor()),
         limit: Limit::At(violation.tick),
         is_over: &|| spent.replace(spent.get() + violation.tick.0) > SHRINK_TICKS,
     };

@@ -18,6 +18,7 @@ mod trial;
 mod truth_tests;
 
 use crate::error::InputError;
+use crate::run::monitor::Monitor;
 use crate::scenario::{Run, Story, Verb, decode};
 use crate::trace::labels::count;
 use crate::vsr::mutation::Mutations;
@@ -51,6 +52,7 @@ pub struct RuleCheck {
     trial: Option<Trial>,
     notes: Vec<String>,
     tried: RuleCoverage,
+    monitor: Monitor,
 }
 
 impl RuleCheck {
@@ -118,7 +120,15 @@ impl RuleCheck {
             trial: None,
             notes: Vec::new(),
             tried: RuleCoverage::default(),
+            monitor: Monitor::default(),
         })
+    }
+
+    /// Reports every tick to a watchdog.
+    #[must_use]
+    pub fn monitored(mut self, monitor: Monitor) -> Self {
+        self.monitor = monitor;
+        self
     }
 
     #[must_use]
@@ -157,7 +167,7 @@ impl RuleCheck {
             self.tried.add(&trial.sim, step.stage);
             self.progress.seeds_passed += u32::from(step.stage == RuleStage::Seeds);
         } else if let Runs::Attack(attack) = &self.lines[self.line]
-            && defeats_built_in_rules(attack)?
+            && defeats_built_in_rules(attack, self.monitor)?
         {
             self.notes.push(
                 "Your attack also breaks the built-in rules, so it does not count.".to_owned(),
@@ -198,7 +208,7 @@ impl RuleCheck {
         };
         run.mutations.written = self.rules;
         self.progress.steps[self.line].state = RuleStepState::Running;
-        self.trial = Some(Trial::new(run, ending)?);
+        self.trial = Some(Trial::new(run, ending, self.monitor)?);
         Ok(())
     }
 
@@ -248,10 +258,10 @@ fn with_only_rules(mut attack: Run, rules: &WrittenRules) -> Result<Run, InputEr
 }
 
 /// Some attacks are beyond any rule, such as one that wipes every disk.
-fn defeats_built_in_rules(attack: &Run) -> Result<bool, InputError> {
+fn defeats_built_in_rules(attack: &Run, monitor: Monitor) -> Result<bool, InputError> {
     let mut run = attack.clone();
     run.mutations.written = WrittenRules::NONE;
-    let mut trial = Trial::new(run, Ending::Quiesce(last_tick(attack)))?;
+    let mut trial = Trial::new(run, Ending::Quiesce(last_tick(attack)), monitor)?;
     loop {
         if let Some(has_passed) = trial.advance() {
             return Ok(!has_passed);

@@ -267,7 +267,7 @@ fn every_log_script_loses_a_write_to_some_wrong_choice() {
         let loses_a_write = |expression: &&str| {
             let mut run = decode(&link).unwrap();
             run.write_rule("log", expression).unwrap();
-            let mut trial = Trial::new(run, Ending::Script).unwrap();
+            let mut trial = Trial::new(run, Ending::Script, Monitor::default()).unwrap();
             while trial.advance().is_none() {}
             trial::first_harm(&trial.sim).is_some_and(|it| !it.property.is_liveness())
         };

@@ -4,6 +4,7 @@ use super::ATTACK_TICKS_MAX;
 use crate::error::InputError;
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
+use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use crate::trace::{Recorder, Recording};
 
@@ -23,8 +24,8 @@ pub(super) struct Trial {
 }
 
 impl Trial {
-    pub(super) fn new(run: Run, ending: Ending) -> Result<Self, InputError> {
-        let sim = Simulation::new(run, Recorder::new(Recording::Nothing, 0))?;
+    pub(super) fn new(run: Run, ending: Ending, monitor: Monitor) -> Result<Self, InputError> {
+        let sim = Simulation::new(run, Recorder::new(Recording::Nothing, 0))?.monitored(monitor);
         Ok(Self { sim, ending })
     }
 

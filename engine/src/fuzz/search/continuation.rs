@@ -141,10 +141,11 @@ impl Search {
         minimal: bool,
     ) -> Result<Continuation, InputError> {
         let is_past = tick == self.start;
-        let mut sim = simulate(match is_past {
+        let run = match is_past {
             true => self.past.clone(),
             false => self.run_with(actions),
-        })?;
+        };
+        let mut sim = simulate(run, self.monitor)?;
         advance_to(&mut sim, self.start, &|| false);
         let steps = describe_actions(&mut sim, actions);
         advance_to(&mut sim, tick, &|| false);

@@ -24,6 +24,7 @@ use crate::error::InputError;
 use crate::ids::Tick;
 use crate::judge::{GRACE_TICKS, Judge, Outcome, goal_with_names};
 use crate::run::Simulation;
+use crate::run::monitor::Monitor;
 use crate::scenario::challenge::{ATTEMPT_TICKS_MAX, Challenge, Term};
 use crate::scenario::{
     Action, Cursor, EPOCH, GroupName, LINK_BYTES_MAX, Predicate, Run, TimedAction, Verb, encode,
@@ -57,6 +58,7 @@ pub struct Search {
     /// Whether the story was still running at `start`.
     ends_story: bool,
     notes: Vec<String>,
+    monitor: Monitor,
 }
 
 impl Search {
@@ -66,7 +68,7 @@ impl Search {
     /// # Errors
     /// If the run or the terms are invalid, or `stop` turns true before the position is reached.
     pub fn new(run: &Run, terms: &SearchTerms<'_>, stop: Stop<'_>) -> Result<Self, InputError> {
-        Self::begin(run, terms.parse(run.cluster)?, false, stop)
+        Self::begin(run, terms.parse(run.cluster)?, false, stop, terms.monitor)
     }
 
     /// Starts at the end of a challenge's setup. Every hit is one that the judge accepts.
@@ -78,13 +80,24 @@ impl Search {
         setup: &Run,
         stop: Stop<'_>,
     ) -> Result<Self, InputError> {
+        Self::for_challenge_monitored(challenge, setup, stop, Monitor::default())
+    }
+
+    /// Like [`Self::for_challenge`], and reports every tick to a watchdog. Unstable.
+    #[doc(hidden)]
+    pub fn for_challenge_monitored(
+        challenge: &Challenge,
+        setup: &Run,
+        stop: Stop<'_>,
+        monitor: Monitor,
+    ) -> Result<Self, InputError> {
         let setup = Run {
             acts: Vec::new(),
             at: None,
             expected_hash: None,
             ..setup.clone()
         };
-        Self::begin(&setup, challenge.clone(), true, stop)
+        Self::begin(&setup, challenge.clone(), true, stop, monitor)
     }
 
     fn begin(
@@ -92,9 +105,10 @@ impl Search {
         terms: Challenge,
         is_challenge: bool,
         stop: Stop<'_>,
+        monitor: Monitor,
     ) -> Result<Self, InputError> {
         let mut notes = Vec::new();
-        let sim = replay_past(run, &mut notes, stop)?;
+        let sim = replay_past(run, &mut notes, stop, monitor)?;
         let (start, simulator) = (sim.now(), sim.simulator());
         let group = terms.goal.iter().find_map(|term| match term {
             Term::Script(condition) => condition.group,
@@ -139,6 +153,7 @@ impl Search {
             round_ticks: timeout_ticks.saturating_mul(3).max(100).min(limit),
             ends_story,
             notes,
+            monitor,
         })
     }
 
@@ -216,7 +231,9 @@ impl Search {
         let run = self.run_with(actions);
         let is_solution = || {
             let judge = Judge::new(self.terms.clone(), &self.past, &run);
-            judge.is_ok_and(|judge| judge.finish().outcome == Outcome::Solved)
+            judge.is_ok_and(|judge| {
+                judge.monitored(self.monitor).finish().outcome == Outcome::Solved
+            })
         };
         self.is_within_budget(actions)
             && encode(&run).len() + POSITION_BYTES <= LINK_BYTES_MAX
@@ -224,8 +241,8 @@ impl Search {
     }
 }
 
-fn simulate(run: Run) -> Result<Simulation, InputError> {
-    Simulation::new(run, Recorder::new(Recording::Nothing, 0))
+fn simulate(run: Run, monitor: Monitor) -> Result<Simulation, InputError> {
+    Ok(Simulation::new(run, Recorder::new(Recording::Nothing, 0))?.monitored(monitor))
 }
 
 /// Advances to the end of `tick`. Returns false if stopped first, or if the simulator fails.
@@ -247,8 +264,9 @@ fn replay_past(
     run: &Run,
     notes: &mut Vec<String>,
     stop: Stop<'_>,
+    monitor: Monitor,
 ) -> Result<Simulation, InputError> {
-    let mut sim = simulate(run.clone())?;
+    let mut sim = simulate(run.clone(), monitor)?;
     let last_action = run.acts.last().map_or(Tick(0), |it| it.tick);
     let tick = run.at.map_or(last_action, |at| at.tick);
     let mut is_there = advance_to(&mut sim, Tick(tick.0.saturating_sub(1)), stop);

@@ -2,6 +2,7 @@
 
 use crate::error::InputError;
 use crate::oracle::Invariant;
+use crate::run::monitor::Monitor;
 use crate::run::normalize_condition;
 use crate::scenario::Cluster;
 use crate::scenario::challenge::{Challenge, Term};
@@ -19,6 +20,9 @@ pub struct SearchTerms<'a> {
     pub tools: Option<&'a str>,
     /// `None` is unlimited.
     pub budget: Option<&'a str>,
+    /// Gets every tick of the search. Unstable.
+    #[doc(hidden)]
+    pub monitor: Monitor,
 }
 
 impl<'a> SearchTerms<'a> {
@@ -28,6 +32,7 @@ impl<'a> SearchTerms<'a> {
             goal,
             tools,
             budget,
+            monitor: Monitor::default(),
         }
     }
 

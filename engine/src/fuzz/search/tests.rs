@@ -35,7 +35,7 @@ fn find(search: &Search) -> Continuation {
 }
 
 fn replay(run: &Run, at: Cursor) -> Simulation {
-    let mut sim = super::simulate(run.clone()).unwrap();
+    let mut sim = super::simulate(run.clone(), super::Monitor::default()).unwrap();
     sim.advance_to(at);
     sim
 }

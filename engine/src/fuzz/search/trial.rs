@@ -33,7 +33,7 @@ pub(super) struct Trial<'a> {
 impl<'a> Trial<'a> {
     /// Replays the past, with `actions` scheduled after it. Returns `None` if stopped first.
     pub(super) fn new(search: &'a Search, actions: &[TimedAction], stop: Stop<'a>) -> Option<Self> {
-        let mut sim = simulate(search.run_with(actions)).ok()?;
+        let mut sim = simulate(search.run_with(actions), search.monitor).ok()?;
         if !advance_to(&mut sim, search.start, stop) {
             return None;
         }

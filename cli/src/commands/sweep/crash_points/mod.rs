@@ -20,6 +20,7 @@ use crate::output::out;
 use crate::output::progress::ProgressMeter;
 use crate::output::report::verdict_name;
 use crate::stop::{self, Stop};
+use crate::watchdog::MONITOR;
 use crate::{links, runner};
 use tally::Tally;
 
@@ -68,6 +69,7 @@ fn read_run(arguments: &SweepArgs) -> Result<(Run, Scope), InputError> {
     };
     let mut scope = arguments.crashes.scope(&run, ticks)?;
     scope.gates = gates;
+    scope.monitor = MONITOR;
     Ok((run, scope))
 }
 
