@@ -1053,6 +1053,18 @@ export type GroupPhase = "recovery"
   | "start-view"
   | "first-commit";
 
+/** A message from a web worker to the page's watchdog. */
+export type Heartbeat = {
+  "kind": "ticking",
+  seed: string,
+  tick: number,
+  /** The run without a position, if it has changed and the job reports every tick. */
+  link: string | null,
+}
+  | {
+  "kind": "linearizing"
+};
+
 /** What happened to an op, or what led to a violation. */
 export type History = {
   /** Absent if the invariant was not violated. */

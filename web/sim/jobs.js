@@ -3,9 +3,26 @@
 import { Engine, EngineTrap, openWorker } from "./engine.js";
 import { nextSlice, SLICE_MS } from "./replay.js";
 
-/** @typedef {import("../pure/types.js").Report | { kind: "trapped" }} Report `trapped` means that the engine crashed, and is a job's last report */
+/** @import { Heartbeat } from "../pure/engine-types.js" */
+
+/** @typedef {Omit<Extract<Heartbeat, { kind: "ticking" }>, "kind">} Position where a worker was last heard from */
+/**
+ * The engine crashed or hung. It is a job's last report.
+ * @typedef {{ kind: "trapped", isHang?: boolean, position?: Position | undefined }} Trap
+ */
+/** @typedef {import("../pure/types.js").Report | Trap} Report */
+/** @typedef {{ worker: Worker | null, watchdog?: ReturnType<typeof setInterval> }} Job */
 
 const WORKERS_MAX = 8;
+const POLL_MS = 1000;
+/** A worker sends a few heartbeats each second, so this leaves room for a slow phone. */
+const SILENT_POLLS_MAX = 15;
+
+/** @param {Trap} trap @param {string} [when] such as "while shrinking" @returns {string} */
+export function trapText({ isHang, position }, when) {
+  const what = [isHang ? "hung" : "crashed", when, position && `in seed ${position.seed}`];
+  return `The engine ${what.filter(Boolean).join(" ")}. This is a bug in the playground.`;
+}
 
 /** @param {number} jobs the most that the work can be split into @param {number} spareCores left for the UI */
 export function poolSize(jobs = WORKERS_MAX, spareCores = 1) {
@@ -14,8 +31,13 @@ export function poolSize(jobs = WORKERS_MAX, spareCores = 1) {
 
 /** Jobs that are cancelled together. Each has its own worker, which is terminated to free its memory when the job ends. */
 export class WorkerPool {
-  /** @type {Set<{ worker: Worker | null }>} */
+  /** @type {Set<Job>} */
   #jobs = new Set();
+  #openWorker;
+
+  constructor(open = openWorker) {
+    this.#openWorker = open;
+  }
 
   /** A job no longer counts while its last report is delivered. */
   get isBusy() {
@@ -24,7 +46,8 @@ export class WorkerPool {
 
   /** @param {import("../pure/types.js").Order} order @param {(report: Report) => void} onReport never called after `cancel` */
   start(order, onReport) {
-    const job = { worker: /** @type {Worker | null} */ (null) };
+    /** @type {Job} */
+    const job = { worker: null };
     this.#jobs.add(job);
     const deliver = (/** @type {Report} */ report) => {
       if (!this.#jobs.has(job)) return;
@@ -32,14 +55,10 @@ export class WorkerPool {
       onReport(report);
     };
     const run = async () => {
-      job.worker = await openWorker();
+      job.worker = await this.#openWorker();
       if (!this.#jobs.has(job)) return this.#end(job);
       if (job.worker) {
-        job.worker.onmessage = ({ data }) => deliver(data);
-        job.worker.onerror = (event) => {
-          event.preventDefault();
-          deliver({ kind: "trapped" });
-        };
+        job.watchdog = watch(job.worker, deliver);
         return job.worker.postMessage(order);
       }
       const advance = (await Engine.make()).errand(order);
@@ -52,9 +71,39 @@ export class WorkerPool {
     for (const job of this.#jobs) this.#end(job);
   }
 
-  /** @param {{ worker: Worker | null }} job */
+  /** @param {Job} job */
   #end(job) {
     this.#jobs.delete(job);
+    clearInterval(job.watchdog);
     job.worker?.terminate();
   }
+}
+
+/**
+ * Delivers a worker's reports, and a trap if it crashes or falls silent. Silence is measured in polls of a visible
+ * page, since the clock also runs while the device sleeps, and a browser may suspend the workers of a hidden page.
+ * @param {Worker} worker
+ * @param {(report: Report) => void} deliver
+ * @returns the timer of the polls
+ */
+function watch(worker, deliver) {
+  let silentPolls = 0;
+  let isLinearizing = false;
+  /** @type {Position | undefined} */
+  let position;
+  worker.onmessage = (/** @type {MessageEvent<Report | Heartbeat>} */ { data }) => {
+    silentPolls = 0;
+    isLinearizing = data.kind === "linearizing";
+    if (data.kind === "linearizing") return;
+    if (data.kind !== "ticking") return deliver(data);
+    position = { seed: data.seed, tick: data.tick, link: data.link ?? position?.link ?? null };
+  };
+  worker.onerror = (event) => {
+    event.preventDefault();
+    deliver({ kind: "trapped", position });
+  };
+  return setInterval(() => {
+    silentPolls = document.hidden || isLinearizing ? 0 : silentPolls + 1;
+    if (silentPolls >= SILENT_POLLS_MAX) deliver({ kind: "trapped", isHang: true, position });
+  }, POLL_MS);
 }

@@ -82,6 +82,22 @@ pub enum Report {
     Survived { survival: Survival },
 }
 
+/// A message from a web worker to the page's watchdog.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(tag = "kind", rename_all = "kebab-case")]
+pub enum Heartbeat {
+    /// A tick is about to run.
+    Ticking {
+        seed: String,
+        tick: u32,
+        /// The run without a position, if it has changed and the job reports every tick.
+        link: Option<String>,
+    },
+    /// The linearizability search begins. It sends no heartbeats, and has its own step limit.
+    Linearizing,
+}
+
 /// What the seeds that passed went through, in total.
 #[derive(Debug, Default, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]

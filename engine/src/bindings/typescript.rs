@@ -23,6 +23,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<super::compact::FrameTables>();
     types.visit::<super::story::BuildTables>();
     types.visit::<super::job::Report>();
+    types.visit::<super::job::Heartbeat>();
     types.visit::<super::rules::ParsedRule>();
     types.visit::<super::rules::RuleInfo>();
     types.visit::<super::story::StoryDocument<'_>>();

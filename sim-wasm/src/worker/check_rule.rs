@@ -6,6 +6,7 @@ use engine::scenario::{decode, find_link};
 use wasm_bindgen::JsError;
 
 use super::Job;
+use super::heartbeat::MONITOR;
 use super::protocol::JobRequest;
 
 pub(super) struct CheckRule {
@@ -28,7 +29,7 @@ impl CheckRule {
             .map(|_| request.integer("seeds"))
             .transpose()?;
         Ok(Self {
-            check: RuleCheck::new(&rules, attack, seeds)?,
+            check: RuleCheck::new(&rules, attack, seeds)?.monitored(MONITOR),
             has_begun: false,
             is_over: false,
         })

@@ -5,6 +5,7 @@ use engine::fuzz::compare::Experiment;
 use wasm_bindgen::JsError;
 
 use super::Job;
+use super::heartbeat::MONITOR;
 use super::protocol::JobRequest;
 
 pub(super) struct Compare {
@@ -19,7 +20,7 @@ impl Compare {
         let (run, vary) = (order.text("run")?, order.text("vary")?);
         let (seeds, ticks) = (order.text("seeds")?, order.text("ticks")?);
         Ok(Self {
-            experiment: Experiment::new(&run, &vary, &seeds, &ticks)?,
+            experiment: Experiment::new_monitored(&run, &vary, &seeds, &ticks, MONITOR)?,
             next: order.integer("first")?,
             step: order.integer("step")?.max(1),
             measured: Vec::new(),

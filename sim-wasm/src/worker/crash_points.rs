@@ -6,6 +6,7 @@ use engine::scenario::decode;
 use wasm_bindgen::JsError;
 
 use super::Job;
+use super::heartbeat::MONITOR;
 use super::protocol::JobRequest;
 
 pub(super) struct CrashPointsJob {
@@ -20,6 +21,7 @@ impl CrashPointsJob {
     pub(super) fn new(order: &JobRequest) -> Result<Self, JsError> {
         let mut scope = Scope::new(order.integer("from")?..=order.integer("to")?);
         scope.together = order.flag("together")?;
+        scope.monitor = MONITOR;
         Ok(Self {
             next: order.integer("first")?,
             step: order.integer("step")?.max(1),

@@ -1,12 +1,13 @@
 //! The failure probability job: reseeds a run at many ticks and counts how often a condition is met.
 
 use engine::bindings::job::{Jump, JumpEvent, Report, Sample};
-use engine::fuzz::{JumpSearch, OutcomeQuery, TickSample, fork_reseeded, jumps};
+use engine::fuzz::{JumpSearch, OutcomeQuery, TickSample, jumps_monitored};
 use engine::ids::Tick;
 use engine::scenario::{Run, decode};
 use wasm_bindgen::JsError;
 
 use super::Job;
+use super::heartbeat::MONITOR;
 use super::protocol::{JobRequest, tick_number};
 
 pub(super) struct Estimate {
@@ -37,7 +38,7 @@ impl Job for Estimate {
             Some(pending) => pending,
             None => {
                 let Some(tick) = self.inquiry.next_tick() else {
-                    let jumps = jumps(&self.run, self.inquiry.samples())?;
+                    let jumps = jumps_monitored(&self.run, self.inquiry.samples(), MONITOR)?;
                     emit(&Report::Jumped {
                         jumps: jumps.iter().map(jump_report).collect(),
                     });
@@ -54,8 +55,10 @@ impl Job for Estimate {
                 )
             }
         };
-        let mut reseeded = fork_reseeded(&self.run, moment.tick, reseed)?;
-        if self.question.is_met(&mut reseeded) {
+        let is_met =
+            self.question
+                .sample_monitored(&self.run, moment.tick, reseed, &|| false, MONITOR)?;
+        if is_met == Some(true) {
             moment.came.push(reseed);
         }
         moment.futures += 1;

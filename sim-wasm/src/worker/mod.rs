@@ -5,6 +5,7 @@ mod check_rule;
 mod compare;
 mod crash_points;
 mod estimate;
+mod heartbeat;
 mod protocol;
 mod search;
 mod shrink;
@@ -109,6 +110,7 @@ pub fn serve() -> Result<(), JsError> {
     let scope = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>();
     let scope = scope.map_err(|_| JsError::new("this function must be called in a worker"))?;
     let page = scope.clone();
+    heartbeat::send_to(scope.clone());
     let listener = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         let mut emit = |report: &Report| {
             if let Ok(report) = to_js(report) {
@@ -131,7 +133,7 @@ pub fn serve() -> Result<(), JsError> {
 }
 
 /// Builds the report's JavaScript value directly, in the shape that its JSON would have.
-fn to_js(report: &Report) -> Result<JsValue, serde_wasm_bindgen::Error> {
+fn to_js(report: &impl Serialize) -> Result<JsValue, serde_wasm_bindgen::Error> {
     report.serialize(&serde_wasm_bindgen::Serializer::json_compatible())
 }
 

@@ -5,6 +5,7 @@ use engine::fuzz::{Explorer, Hit, Search, SearchTerms};
 use engine::scenario::decode;
 use wasm_bindgen::JsError;
 
+use super::heartbeat::MONITOR;
 use super::protocol::{JobRequest, tick_number};
 use super::{Job, now};
 
@@ -23,7 +24,8 @@ impl SearchJob {
     pub(super) fn new(request: &JobRequest) -> Result<Self, JsError> {
         let (goal, tools) = (request.text("goal")?, request.text("tools")?);
         let budget = request.text("budget").ok();
-        let terms = SearchTerms::new(&goal, Some(&tools), budget.as_deref());
+        let mut terms = SearchTerms::new(&goal, Some(&tools), budget.as_deref());
+        terms.monitor = MONITOR;
         Ok(Self {
             // The page has already played the run to its position, so this ends.
             search: Search::new(&decode(&request.text("run")?)?, &terms, &|| false)?,

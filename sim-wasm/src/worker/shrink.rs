@@ -2,14 +2,15 @@
 
 use engine::bindings::job::Report;
 use engine::fuzz::{
-    EngineFails, FirstFailure, Goal, Limit, Progress, Reaches, Reproduction, Scope, ShrinkError,
-    ShrinkInput, Shrunk, shrink_within, test_name, test_source,
+    EngineFails, FirstFailure, Goal, Limit, MonitoredGoal, Progress, Reaches, Reproduction, Scope,
+    ShrinkError, ShrinkInput, Shrunk, shrink_within, test_name, test_source,
 };
 use engine::ids::Tick;
 use engine::oracle::Invariant;
 use engine::scenario::{Run, decode, encode};
 use wasm_bindgen::JsError;
 
+use super::heartbeat::MONITOR;
 use super::protocol::JobRequest;
 use super::{Job, now};
 
@@ -40,7 +41,8 @@ impl Job for Shrink {
     fn step(&mut self, emit: &mut dyn FnMut(&Report)) -> Result<bool, JsError> {
         let limit = Limit::At(self.run.at.map_or(Tick(0), |at| at.tick));
         if self.invariant.is_none()
-            && let FirstFailure::Broken(first) = FirstFailure::find(&self.run, limit)?
+            && let Some(FirstFailure::Broken(first)) =
+                FirstFailure::find_monitored(&self.run, limit, &|| false, MONITOR)?
         {
             self.invariant = Some(first);
         }
@@ -52,7 +54,7 @@ impl Job for Shrink {
         let end = self.deadline_ms;
         let input = ShrinkInput {
             run: &self.run,
-            goal: &*goal,
+            goal: &MonitoredGoal(&*goal, MONITOR),
             limit,
             is_over: &|| now() >= end,
         };

@@ -10,6 +10,7 @@ use engine::trace::{Recorder, Recording};
 use wasm_bindgen::JsError;
 
 use super::Job;
+use super::heartbeat::{EVERY_TICK, MONITOR};
 use super::protocol::{JobRequest, tick_number};
 
 pub(super) struct Sweep {
@@ -22,7 +23,7 @@ pub(super) struct Sweep {
     phases: FuzzOptions,
     /// Whether the seeds are those of `sweep --all`, which keeps only the run's disabled and written rules.
     is_all: bool,
-    /// Whether to report after every seed instead of in batches.
+    /// Whether to report after every seed instead of in batches, and before every tick, to locate a crash or a hang.
     reports_each_seed: bool,
     running: Option<FuzzRun>,
     /// Seeds finished since the last report.
@@ -59,14 +60,20 @@ impl Sweep {
     fn begin(&self) -> Result<FuzzRun, JsError> {
         let run = decode(&format!("{}&seed={}", self.run, self.next))?;
         let recorder = Recorder::new(Recording::Nothing, 0);
+        let monitor = if self.reports_each_seed {
+            EVERY_TICK
+        } else {
+            MONITOR
+        };
         if !self.is_all {
-            let mut fuzz_run = FuzzRun::begin(run, self.phases, recorder)?;
+            let mut fuzz_run = FuzzRun::begin(run, self.phases, recorder)?.monitored(monitor);
             fuzz_run.stop_at_violation();
             return Ok(fuzz_run);
         }
         let mut plan = SweepStrategy::for_seed(run.seed).plan(run.seed, None);
         plan.run.adopt_rules(&run);
-        let mut fuzz_run = FuzzRun::begin(plan.run.clone(), plan.phases(), recorder)?;
+        let mut fuzz_run =
+            FuzzRun::begin(plan.run.clone(), plan.phases(), recorder)?.monitored(monitor);
         fuzz_run.follow(&plan);
         Ok(fuzz_run)
     }

@@ -1,7 +1,7 @@
 /** Crashes copies of the shown run at every write and fsync in a range of ticks, for the page and for an embed. */
 
 import { crashJob, hasPassed, NO_CRASHES, withReport } from "../../pure/figure/crash-grid.js";
-import { poolSize, WorkerPool } from "../../sim/jobs.js";
+import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 
@@ -43,7 +43,7 @@ export class CrashTester {
     for (let first = 0; first < workers; first += 1) {
       this.#pool.start({ ...crashJob(linkOf(branch, null), range), together, first, step: workers }, (report) => {
         if (report.kind === "refused") return this.stop(report.text);
-        if (report.kind === "trapped") return this.stop("The engine crashed. This is a bug in the playground.");
+        if (report.kind === "trapped") return this.stop(trapText(report));
         // Every worker lists the same points.
         if (report.kind === "crash-points-listed" && results !== NO_CRASHES) return;
         const failures = report.kind === "crash-cases-finished" ? report.results.filter((result) => !hasPassed(result)) : [];

@@ -2,7 +2,7 @@
 
 import { parsePosition, valueIn } from "../../pure/link.js";
 import { violatedProperties } from "../../pure/violations.js";
-import { WorkerPool } from "../../sim/jobs.js";
+import { trapText, WorkerPool } from "../../sim/jobs.js";
 import { replayTo, startRun } from "../../sim/replay.js";
 import { linkOf } from "../branches.js";
 import { messageOf } from "../errors.js";
@@ -156,7 +156,7 @@ function shrinkRun({ link, invariant = "" }, isFaultsOnly, signal, update) {
     });
     pool.start({ kind: "shrink", run: link, invariant, isFaultsOnly, seconds }, (report) => {
       if (report.kind === "refused") reject(new Error(report.text));
-      else if (report.kind === "trapped") reject(new Error("The engine crashed while shrinking."));
+      else if (report.kind === "trapped") reject(new Error(trapText(report, "while shrinking")));
       else if (report.kind === "shrinking") update({ shrinking: report });
       else if (report.kind === "over") void drawing.then(() => resolve(latest));
       else if (report.kind === "shrunk") {

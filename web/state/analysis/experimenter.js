@@ -2,7 +2,7 @@
 
 import { runOf } from "../../pure/link.js";
 import { Engine } from "../../sim/engine.js";
-import { poolSize, WorkerPool } from "../../sim/jobs.js";
+import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { messageOf } from "../errors.js";
 import { branchOf } from "../store.js";
@@ -134,8 +134,8 @@ export class Experimenter {
           if (pool.isBusy) return;
           finish();
           this.#store.notices.say("The experiment has finished.");
-        } else {
-          error = report.kind === "refused" ? report.text : "The engine crashed. This is a bug in the playground.";
+        } else if (report.kind === "refused" || report.kind === "trapped") {
+          error = report.kind === "refused" ? report.text : trapText(report);
           finish();
         }
       });

@@ -1,7 +1,7 @@
 /** Estimates failure probability over time by reseeding copies of a run at many ticks, with no further actions. */
 
 import { pairsOf, runOf } from "../../pure/link.js";
-import { WorkerPool } from "../../sim/jobs.js";
+import { trapText, WorkerPool } from "../../sim/jobs.js";
 
 /** @import { Jump, Sample } from "../../pure/types.js" */
 /** @import { State, Store } from "../store.js" */
@@ -48,7 +48,7 @@ export class FailureEstimator {
       else if (report.kind === "jumped") update({ jumps: report.jumps });
       else if (report.kind === "over") update({ isRunning: false });
       else if (report.kind === "refused") update({ isRunning: false, error: report.text });
-      else if (report.kind === "trapped") update({ isRunning: false, error: "The engine crashed in a reseeded run." });
+      else if (report.kind === "trapped") update({ isRunning: false, error: trapText(report, "after a reseed") });
     });
   }
 

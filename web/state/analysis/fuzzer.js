@@ -1,7 +1,7 @@
 /** Sweeps a range of seeds in workers, for “Fuzz this run” and for a planted bug. The shown run does not change. */
 
 import { addSurvival, faultPhaseTicks, fuzzedRun, sweepCommand } from "../../pure/analysis/fuzzing.js";
-import { poolSize, WorkerPool } from "../../sim/jobs.js";
+import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 import { Examiner } from "./examiner.js";
@@ -121,7 +121,7 @@ export class Fuzzer {
       notices.say(`A seed failed. ${findings[0].words}`);
       onFirstFailure?.(findings[0].seed);
     };
-    /** If the engine crashes, the worker retries one seed at a time, reports the culprit and continues after it. */
+    /** After a crash or hang, the worker retries one seed at a time, reports the culprit and continues after it. */
     const runSeeds = (/** @type {number} */ worker, isSingle = false) => {
       this.#pool.start({ kind: "sweep", run, first: next[worker], last, step, ticks, isAll, isSingle, reportsSurvival }, (report) => {
         const seed = next[worker];
@@ -133,7 +133,7 @@ export class Fuzzer {
         } else if (report.kind === "trapped" && seed <= last) {
           if (isSingle) {
             next[worker] += step;
-            add(1, [engineFault(plan, seed)]);
+            add(1, [engineFault(plan, seed, report)]);
           }
           runSeeds(worker, !isSingle);
         } else {
@@ -161,9 +161,17 @@ export class Fuzzer {
   }
 }
 
-/** @param {SweepPlan} plan @param {number} seed @returns {Finding} */
-function engineFault({ run, isAll }, seed) {
-  // The actions that a strategy generated are lost with the engine, so only the CLI command reproduces them.
-  const link = isAll ? "" : `${run}&seed=${seed}`;
-  return { seed, verdict: "engine-fault", property: null, words: "The engine crashed. This is a bug in the playground.", tick: 0, link };
+/** @param {SweepPlan} plan @param {number} seed @param {import("../../sim/jobs.js").Trap} trap @returns {Finding} */
+function engineFault({ run, isAll }, seed, trap) {
+  const finding = { seed, verdict: /** @type {const} */ ("engine-fault"), property: null };
+  const { position } = trap;
+  if (!position?.link || position.seed !== String(seed)) {
+    // It failed before its first tick, or on the main thread. The actions of a strategy are then lost with the engine.
+    const words = trapText({ ...trap, position: undefined });
+    return { ...finding, words, tick: 0, link: isAll ? "" : `${run}&seed=${seed}` };
+  }
+  // The page itself replays the link, so that must end before the tick.
+  const link = `${position.link}&at=${position.tick - 1}`;
+  const warning = trap.isHang ? ` Playing the run into tick ${position.tick} will freeze this page.` : "";
+  return { ...finding, words: trapText(trap) + warning, tick: position.tick, link };
 }

@@ -3,7 +3,7 @@
 import { mergeLink } from "../../pure/link.js";
 import { RULE_NAMES, singleRules } from "../../pure/rule/exercise.js";
 import { Engine } from "../../sim/engine.js";
-import { WorkerPool } from "../../sim/jobs.js";
+import { trapText, WorkerPool } from "../../sim/jobs.js";
 
 /** @import { Exercise } from "../../pure/rule/exercise.js" */
 /** @import { RuleInfo, RuleOutcome, RuleProgress } from "../../pure/types.js" */
@@ -113,7 +113,7 @@ export class RuleChecker {
     const rules = mergeLink("v=1", compiled.keys);
     this.#pool.start({ kind: "check-rule", rules, ...(attack && { attack }) }, (report) => {
       if (report.kind === "refused") this.stop(report.text);
-      if (report.kind === "trapped") this.stop("The engine crashed. This is a bug in the playground.");
+      if (report.kind === "trapped") this.stop(trapText(report));
       if (report.kind === "rule-progress") this.#update({ progress: report.progress });
       if (report.kind !== "rule-checked") return;
       this.#update({ progress: report.progress, outcome: report.outcome, isRunning: false });

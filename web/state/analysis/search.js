@@ -1,7 +1,7 @@
 /** "Search from here": looks for actions in workers and shrinks the best hit. The shown run changes only when the result is opened. */
 
 import { actsOf, positionText } from "../../pure/link.js";
-import { poolSize, WorkerPool } from "../../sim/jobs.js";
+import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 import { Examiner } from "./examiner.js";
@@ -83,7 +83,8 @@ export class Searcher {
     const checkFailure = (report) => {
       if (report.kind !== "refused" && report.kind !== "trapped") return;
       pool.cancel();
-      change({ phase: "stopped", error: report.kind === "refused" ? report.text : "The engine crashed during the search. This is a bug in the playground." });
+      const error = report.kind === "refused" ? report.text : trapText(report, "during the search");
+      change({ phase: "stopped", error });
     };
     /** @param {"finished" | "stopped"} phase the final phase if nothing was found @param {number} seconds the time limit for shrinking a hit */
     const conclude = (phase, seconds) => {
