@@ -29,8 +29,9 @@ and its gzipped size. It also times single runs against one-seed sweeps, which r
   --against  alternate with the workload-fuzz of another commit (built once), or with any program that
              takes the same flags, and print the speed ratio; for a commit in engine/epochs.txt, in
              Chromium too
-  --count    count the instructions of a few runs with valgrind, and compare with cli/instructions.txt
-  --bless    update that file";
+  --count    count the instructions of a few runs, a sweep and a rule's check with valgrind, and compare
+             with cli/instructions.txt; the soak fails on a rise of over 3%
+  --bless    update that file; give the reason in the commit message";
 
 /// Single runs as (name, flags, seeds).
 const SINGLE_RUNS: [(&str, &str, RangeInclusive<u32>); 2] = [
@@ -105,12 +106,8 @@ fn time_single_runs(project: &Project, is_json: bool) -> Result<(), Failure> {
 }
 
 fn count(project: &Project, bless: bool) -> Result<(), Failure> {
-    let Some(counted) = counts::count(project)? else {
-        return Err(Failure::work(
-            "counting instructions needs valgrind, which is not installed",
-        ));
-    };
-    for line in counts::report(project, &counted)? {
+    let counted = counts::count(project)?;
+    for line in counts::compare(project, &counted)? {
         println!("{line}");
     }
     if bless {

@@ -1,17 +1,21 @@
-//! Counts the CPU instructions of a few runs, a measure of engine speed that barely depends on the
-//! machine. `cli/instructions.txt` holds the baseline. A higher count never fails the command.
+//! Counts the CPU instructions of a few commands, a measure of engine speed that barely depends on the
+//! machine. `cli/instructions.txt` holds the baseline, and the soak fails if a count has risen above it.
 
 use crate::failure::Failure;
 use crate::files::io_failure;
-use crate::process::stdout_of;
 use crate::program;
 use crate::project::Project;
+use crate::setup::conda;
+use std::fmt;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+/// Installed only if there is none on PATH.
+const VALGRIND_VERSION: &str = "3.27.1";
+
 /// The runs are short because valgrind slows them down fifty times.
-const CASES: &[(&str, &str)] = &[
+const RUNS: &[(&str, &str)] = &[
     ("iggy", "v=1&seed=211&load=1&slots=1048576&at=10000"),
     (
         "saturated",
@@ -25,35 +29,62 @@ const CASES: &[(&str, &str)] = &[
     ("swarm", "v=1&seed=12&faults=swarm&at=3000"),
 ];
 
-/// Smaller changes from the baseline are treated as noise.
-const NOISE_PERCENT: f64 = 5.0;
-const NOISE_INSTRUCTIONS: u64 = 500_000;
+/// Each does its work on one thread, since idle threads spin for a varying time.
+const COMMANDS: &[(&str, &[&str])] = &[
+    (
+        "sweep",
+        &["sweep", "--all", "--seeds", "1..=60", "--threads", "1"],
+    ),
+    ("rule", &["rule", "commit", "acks > replicas / 2"]),
+];
 
-/// Counts the instructions of every case: of its simulation and, as `CASE-report`, those that `--json` adds to explain its
-/// outages and prove a cause. Returns `None` if valgrind is not installed.
-pub(crate) fn count(project: &Project) -> Result<Option<Vec<(String, u64)>>, Failure> {
-    if stdout_of(Command::new("valgrind").arg("--version")).is_none() {
-        return Ok(None);
-    }
+/// The exit codes of a command that did all its work. One vacuous seed gives so short a sweep the second.
+const FINISHED: [i32; 2] = [0, 3];
+
+/// A count has changed if it differs from the baseline by more than both of these.
+const CHANGE_PERCENT: u64 = 3;
+const CHANGE_INSTRUCTIONS: u64 = 500_000;
+
+const BLESS: &str = "`cargo xtask bench --count --bless`";
+
+/// Counts the instructions of every case. A run has two: its simulation and, as `CASE-report`, those that `--json` adds
+/// to explain its outages and prove a cause.
+pub(crate) fn count(project: &Project) -> Result<Vec<(String, u64)>, Failure> {
+    let valgrind = conda::find_or_install(project, "valgrind", VALGRIND_VERSION)?;
     let program = program::build_current(project)?;
+    let count = |arguments: &[&str]| instructions(&valgrind, &program, arguments);
     let mut counts = Vec::new();
-    for &(case, link) in CASES {
-        let simulation = instructions(&program, link, "--prove=off")?;
-        let whole = instructions(&program, link, "--json")?;
+    for &(case, link) in RUNS {
+        let simulation = count(&["replay", "--prove=off", "--link", link])?;
+        let whole = count(&["replay", "--json", "--link", link])?;
         counts.push((case.to_owned(), simulation));
         counts.push((format!("{case}-report"), whole.saturating_sub(simulation)));
     }
-    Ok(Some(counts))
+    for &(case, arguments) in COMMANDS {
+        counts.push((case.to_owned(), count(arguments)?));
+    }
+    Ok(counts)
 }
 
-fn instructions(program: &Path, link: &str, flag: &str) -> Result<u64, Failure> {
-    let mut command = Command::new("valgrind");
+fn instructions(valgrind: &Path, program: &Path, arguments: &[&str]) -> Result<u64, Failure> {
+    let mut command = Command::new(valgrind);
     command.args(["--tool=callgrind", "--callgrind-out-file=/dev/null"]);
-    command.arg(program).args(["replay", flag, "--link", link]);
+    command.arg(program).args(arguments);
     let output = command.stdin(Stdio::null()).output();
     let output =
         output.map_err(|error| Failure::work(format!("cannot start valgrind: {error}")))?;
     let stderr = String::from_utf8_lossy(&output.stderr);
+    // A command that ended early would pass as a faster one.
+    if !output
+        .status
+        .code()
+        .is_some_and(|code| FINISHED.contains(&code))
+    {
+        let (words, status) = (arguments.join(" "), output.status);
+        return Err(Failure::work(format!(
+            "`workload-fuzz {words}` failed under valgrind ({status}): {stderr}"
+        )));
+    }
     let counted = stderr
         .lines()
         .find_map(|line| line.split_once("Collected : "));
@@ -62,34 +93,81 @@ fn instructions(program: &Path, link: &str, flag: &str) -> Result<u64, Failure> 
         .ok_or_else(|| Failure::work(format!("valgrind counted nothing: {stderr}")))
 }
 
-/// Compares the counts with the baseline, one line per case.
-pub(crate) fn report(project: &Project, counts: &[(String, u64)]) -> Result<Vec<String>, Failure> {
-    let path = baseline_path(project);
-    let baseline = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
-    Ok(counts
-        .iter()
-        .map(|(case, count)| format_change(case, *count, &baseline))
-        .collect())
+/// One case's count beside its baseline. It displays as a line of the report.
+pub(crate) struct Comparison {
+    case: String,
+    count: u64,
+    baseline: Option<u64>,
 }
 
-fn format_change(case: &str, count: u64, baseline: &str) -> String {
-    let mut lines = baseline.lines().filter_map(|line| line.split_once(' '));
-    let before = lines.find_map(|(name, count)| (name == case).then(|| count.parse::<u64>()));
-    let millions = |count: u64| count / 1_000_000;
-    let Some(Ok(before)) = before else {
-        return format!("{case:<16} {:>6} million instructions", millions(count));
-    };
-    #[expect(clippy::cast_precision_loss, reason = "a share for people")]
-    let percent = (count as f64 / before as f64 - 1.0) * 100.0;
-    let moved = if percent.abs() < NOISE_PERCENT || count.abs_diff(before) < NOISE_INSTRUCTIONS {
-        "as before".to_owned()
-    } else {
-        format!("{percent:+.0} %: write it down with `cargo xtask bench --count --bless`")
-    };
-    format!(
-        "{case:<16} {:>6} million instructions, {moved}",
-        millions(count)
-    )
+impl Comparison {
+    /// `baselines` has a line `CASE COUNT` for each case.
+    fn new(case: &str, count: u64, baselines: &str) -> Self {
+        let mut lines = baselines.lines().filter_map(|line| line.split_once(' '));
+        let baseline = lines.find(|&(name, _)| name == case);
+        Self {
+            case: case.to_owned(),
+            count,
+            baseline: baseline.and_then(|(_, count)| count.parse().ok()),
+        }
+    }
+
+    fn has_changed_from(&self, baseline: u64) -> bool {
+        let change = self.count.abs_diff(baseline);
+        change > CHANGE_INSTRUCTIONS && change * 100 > baseline * CHANGE_PERCENT
+    }
+
+    fn is_failure(&self) -> bool {
+        self.baseline
+            .is_none_or(|baseline| self.count > baseline && self.has_changed_from(baseline))
+    }
+}
+
+impl fmt::Display for Comparison {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            f,
+            "{:<16} {:>6} million instructions, ",
+            self.case,
+            self.count / 1_000_000
+        )?;
+        match self.baseline {
+            None => write!(f, "no baseline"),
+            Some(baseline) if self.has_changed_from(baseline) => {
+                #[expect(clippy::cast_precision_loss, reason = "a share for people")]
+                let percent = (self.count as f64 / baseline as f64 - 1.0) * 100.0;
+                write!(f, "{percent:+.1}%")?;
+                match self.is_failure() {
+                    true => Ok(()),
+                    false => write!(f, ": record the gain with {BLESS}"),
+                }
+            }
+            Some(_) => write!(f, "as before"),
+        }
+    }
+}
+
+pub(crate) fn compare(
+    project: &Project,
+    counts: &[(String, u64)],
+) -> Result<Vec<Comparison>, Failure> {
+    let path = baseline_path(project);
+    let baselines = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
+    let compare = |(case, count): &(String, u64)| Comparison::new(case, *count, &baselines);
+    Ok(counts.iter().map(compare).collect())
+}
+
+/// Fails if a count has risen, or has no baseline.
+pub(crate) fn check(comparisons: &[Comparison]) -> Result<(), Failure> {
+    let failed = comparisons.iter().filter(|it| it.is_failure());
+    let lines: String = failed.map(|it| format!("{it}\n")).collect();
+    if lines.is_empty() {
+        return Ok(());
+    }
+    Err(Failure::work(format!(
+        "these instruction counts have risen by over {CHANGE_PERCENT}%, or are not in cli/instructions.txt:\n{lines}\
+         Make them faster, or record a new baseline with {BLESS} and give its reason in the commit message."
+    )))
 }
 
 /// Saves the counts as the new baseline.
@@ -108,16 +186,49 @@ fn baseline_path(project: &Project) -> PathBuf {
 
 #[cfg(test)]
 mod tests {
-    use super::format_change;
+    use super::{Comparison, check};
+
+    const BASELINES: &str = "idle-report 270000\nidle 100000000\ngarbled many\n";
 
     #[test]
-    fn only_significant_changes_are_reported() {
-        let baseline = "idle 100000000\nheavy 200000000\n";
-        assert_eq!(
-            format_change("idle", 104_000_000, baseline),
-            "idle                104 million instructions, as before"
+    fn a_rise_of_over_three_percent_or_a_missing_baseline_fails() {
+        for (case, count, fails, ending) in [
+            (
+                "idle",
+                103_000_000,
+                false,
+                "103 million instructions, as before",
+            ),
+            ("idle", 103_000_001, true, "+3.0%"),
+            (
+                "idle",
+                75_000_000,
+                false,
+                "-25.0%: record the gain with `cargo xtask bench --count --bless`",
+            ),
+            ("idle-report", 770_000, false, "as before"),
+            ("idle-report", 770_001, true, "+185.2%"),
+            ("sweep", 1, true, "no baseline"),
+            ("garbled", 1, true, "no baseline"),
+        ] {
+            let comparison = Comparison::new(case, count, BASELINES);
+            assert!(comparison.to_string().ends_with(ending), "{comparison}");
+            assert_eq!(check(&[comparison]).is_err(), fails, "{case} {count}");
+        }
+    }
+
+    #[test]
+    fn the_failure_names_its_cases_and_asks_for_a_reason() {
+        let comparisons = [("idle", 1), ("sweep", 1)]
+            .map(|(case, count)| Comparison::new(case, count, BASELINES));
+        let message = check(&comparisons).unwrap_err().to_string();
+        assert!(
+            message.contains("\nsweep ") && !message.contains("idle"),
+            "{message}"
         );
-        assert!(format_change("heavy", 150_000_000, baseline).contains("-25 %"));
-        assert!(format_change("new", 1_000_000, baseline).ends_with("1 million instructions"));
+        assert!(
+            message.contains("its reason in the commit message"),
+            "{message}"
+        );
     }
 }

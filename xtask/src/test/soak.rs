@@ -23,7 +23,7 @@ does not list. `cargo xtask test STEP` runs one step.
   browser-sweeps  the golden hashes and embeds in Firefox and WebKit, and each earlier epoch in Firefox
   release-cli     build the optimised CLI, and install it into target/
   release-golden  its golden hashes
-  counts          its instruction counts against the recorded ones
+  counts          its instruction counts, which may not exceed the recorded ones by over 3%
   install         compile the CLI from a git URL, and follow the whole tutorial in a fresh clone
   windows         type-check the workspace and its tests for Windows
   workflows       actionlint on the GitHub workflows

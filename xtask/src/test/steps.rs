@@ -351,14 +351,10 @@ fn release_golden_table(project: &Project, tools: &ToolPaths) -> Outcome {
     table::compare(project, tools, &cli, "golden", &[])
 }
 
-/// Reports changes in instruction counts. A regression does not fail the step.
 fn count_instructions(project: &Project, _: &ToolPaths) -> Outcome {
-    match counts::count(project)? {
-        Some(counted) => counts::report(project, &counted)?
-            .iter()
-            .for_each(|line| println!("{line}")),
-        None => return Ok(Tally::skip("counts", "valgrind is not installed")),
-    }
+    let comparisons = counts::compare(project, &counts::count(project)?)?;
+    comparisons.iter().for_each(|line| println!("{line}"));
+    counts::check(&comparisons)?;
     Ok(Tally::ONE_PASSED)
 }
 
