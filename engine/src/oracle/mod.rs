@@ -60,7 +60,8 @@ use serde::Serialize;
 
 use crate::deployment::Deployment;
 use crate::ids::{
-    Checksum, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick, View,
+    Checksum, ClientId, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick,
+    View,
 };
 use crate::scenario::{Effect, Verb};
 use crate::trace::{Event, EventKind, PacketOutcome};
@@ -856,6 +857,13 @@ impl Oracles {
                 }
             })
             .collect()
+    }
+
+    /// The clients whose wait in a group has violated availability, and goes on.
+    pub(crate) fn stalled_clients(&self, group: GroupId) -> Vec<ClientId> {
+        self.find_group(group).map_or(Vec::new(), |it| {
+            self.groups[it].availability.stalled_clients()
+        })
     }
 
     /// Returns the timeout that is too short for any healthy quorum of a group, if there is one.

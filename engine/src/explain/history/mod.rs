@@ -8,10 +8,12 @@ mod divergence;
 mod last_chance;
 mod op;
 mod overview;
+mod stalled_request;
 mod stuck_op;
 #[cfg(test)]
 #[cfg(not(target_arch = "wasm32"))]
 mod tests;
+mod view_starts;
 mod violation;
 
 use serde::Serialize;

@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use super::*;
 use crate::fuzz::{FuzzOptions, FuzzRun, Limit, MUTANTS, Reaches, ShrinkInput, Strategy, shrink};
-use crate::ids::GROUP_PARTITION_0;
+use crate::ids::{ClientId, GROUP_PARTITION_0, ReplicaId, View};
 use crate::oracle::Violation;
 use crate::run::VerdictKind;
 use crate::scenario::duration::duration_text;
@@ -369,6 +369,82 @@ fn a_stall_shows_its_stuck_op_instead_of_the_last_timeouts() {
     let history = explain(&decode(&sim.link()).unwrap(), Invariant::Convergence);
     assert_in_order(&history, &["prepared", "skipped rule M67", "is now"]);
     assert!(!text(&history).contains("timed out"), "{}", text(&history));
+}
+
+#[test]
+fn a_view_that_started_before_the_op_was_prepared_is_shown() {
+    // The deposed primary commits on its own, long after view 1 has started.
+    let url = "v=1&load=0&mutations=M01&do=0.warm.1_a50.cut.0c0-12_a900.send.c0.late&at=1500";
+    let history = explain(&decode(url).unwrap(), Invariant::Durability);
+    assert!(
+        history.violation.as_ref().unwrap().contains("R1"),
+        "{history:?}"
+    );
+    assert_in_order(&history, &["R1 started view 1", "R0 prepared", "Violation"]);
+}
+
+#[test]
+fn a_stalled_request_is_followed_to_the_primary() {
+    let describe = |actions: &str| {
+        let run = decode(&format!("v=1&load=0&retry=50&do=0.warm.1_{actions}")).unwrap();
+        let (mut replay, mut requests) = (
+            Replay::new(&run, Recording::Everything),
+            stalled_request::Requests::default(),
+        );
+        while !replay.advance(Tick(250)) {}
+        replay.read(&mut |sim, event| _ = requests.observe(sim, event, GROUP_PARTITION_0));
+        requests
+            .describe(ClientId(0), (View(0), ReplicaId(0)))
+            .unwrap()
+    };
+    for (actions, parts) in [
+        (
+            "a20.cut.c0-0_a1.send.c0.hi",
+            &["has not received C0's request #2 in "][..],
+        ),
+        (
+            "a20.pause.0_a1.send.c0.hi",
+            &[
+                "copies of C0's request #2",
+                "no decision",
+                "sent C0 nothing",
+            ],
+        ),
+        (
+            "a20.mute.0-c0_a1.send.c0.hi",
+            &[
+                "copies of C0's request #2",
+                "At tick",
+                "last message to C0",
+                "Reply",
+            ],
+        ),
+    ] {
+        let text = describe(actions);
+        assert!(text.starts_with("R0, the primary of view 0, "), "{text}");
+        assert!(parts.iter().all(|it| text.contains(it)), "{text}");
+    }
+}
+
+#[test]
+fn a_violation_of_availability_says_what_became_of_the_named_clients_request() {
+    let run = decode("v=1&mutations=M37&act=200.cut.c0-0&at=10000").unwrap();
+    let history = explain(&run, Invariant::Availability);
+    assert!(
+        history
+            .violation
+            .as_ref()
+            .unwrap()
+            .starts_with("C0 got no reply"),
+        "{history:?}"
+    );
+    assert_in_order(
+        &history,
+        &[
+            "R0, the primary of view 0, has not received C0's request",
+            "Violation",
+        ],
+    );
 }
 
 #[test]

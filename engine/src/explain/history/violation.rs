@@ -6,6 +6,8 @@ use super::divergence::Divergence;
 use super::last_chance::LastChance;
 use super::op::{LINES_MAX, OpHistory};
 use super::overview::Overview;
+use super::stalled_request::Requests;
+use super::view_starts::ViewStarts;
 use super::{Departure, History, HistoryLine, Replay, sentence, stuck_op};
 use crate::ids::{Op, Tick};
 use crate::oracle::{BrokenAssumption, Invariant, Violation};
@@ -40,6 +42,9 @@ struct Explanation {
     broken_assumptions: Vec<(Tick, BrokenAssumption)>,
     op: Option<OpHistory>,
     overview: Overview,
+    view_starts: ViewStarts,
+    /// Only for a violation of availability.
+    requests: Option<Box<Requests>>,
     divergence: Option<Divergence>,
     hits: Hits,
     search: LastChance,
@@ -178,6 +183,8 @@ impl Explanation {
             broken_assumptions: sim.record().oracles.broken_assumptions().to_vec(),
             op: op.map(|op| OpHistory::new(sim.run(), group, op, true)),
             overview: Overview::default(),
+            view_starts: ViewStarts::default(),
+            requests: (invariant == Invariant::Availability).then(Box::default),
             divergence: (invariant == Invariant::EqualState).then(|| Divergence::new(group)),
             hits: Hits::default(),
             search: LastChance::default(),
@@ -204,6 +211,10 @@ impl Explanation {
         }
         let is_about_op = self.op.as_mut().is_some_and(|op| op.observe(sim, event));
         self.overview.observe(sim, event, &self.violation);
+        self.view_starts.observe(sim, event, self.violation.group);
+        if let Some(requests) = &mut self.requests {
+            requests.observe(sim, event, self.violation.group);
+        }
         if !self.is_expected {
             self.hits
                 .observe(event, is_about_op && !self.violation.property.is_liveness());
@@ -277,6 +288,9 @@ impl Explanation {
         };
         let difference = self.divergence.as_ref().and_then(|it| it.find(sim));
         added.extend(difference.iter().filter_map(|it| it.restore.clone()));
+        if !is_liveness {
+            added.extend(self.view_starts.lines(sim, violation.replicas));
+        }
         let end = self.end.as_ref();
         let (tick, step) = (violation.tick, end.map_or(0, |end| end.step));
         let trigger = self.trigger.as_ref();
@@ -300,6 +314,9 @@ impl Explanation {
         let stuck = history.op.filter(|_| is_liveness);
         let copies = stuck.map(|op| stuck_op::describe_copies(sim, violation.group, op));
         let state = copies.or(difference.map(|it| it.text));
+        history
+            .lines
+            .extend(self.stalled_request(sim).map(last_line));
         history.lines.extend(state.map(last_line));
         // A loss is noticed up to a few ticks after its last step.
         let last_step = history
@@ -324,6 +341,19 @@ impl Explanation {
         });
         history.violation = Some(self.words.clone());
         history
+    }
+
+    /// What the primary did with the request of the client that the violation names.
+    fn stalled_request(&self, sim: &Simulation) -> Option<String> {
+        // Clients are judged in order, so the first violation names the lowest.
+        let client = *sim
+            .record()
+            .oracles
+            .stalled_clients(self.violation.group)
+            .first()?;
+        self.requests
+            .as_ref()?
+            .describe(client, self.view_starts.newest(sim))
     }
 
     /// The history of the stuck op, if there is one, among the faults that began the stall.

@@ -318,6 +318,15 @@ impl Availability {
         }
     }
 
+    /// The waiting clients that a violation has named.
+    pub(in crate::oracle) fn stalled_clients(&self) -> Vec<ClientId> {
+        let waits = (0..).map(ClientId).zip(&self.clients);
+        waits
+            .filter(|(_, wait)| wait.is_some_and(|it| it.is_reported))
+            .map(|(client, _)| client)
+            .collect()
+    }
+
     /// View changes count as progress, so they must not go on for ever, even if no client waits.
     fn check_views(
         &mut self,
