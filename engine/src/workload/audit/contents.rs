@@ -6,6 +6,7 @@ use crate::ids::{Op, ReplicaId};
 use crate::machine::Machine;
 use crate::machine::metadata::Catalogue;
 use crate::vsr::ReplicaSet;
+use crate::workload::model::difference;
 
 impl Auditor {
     /// Compares a replica's state machine, as of op `executed`, with the model.
@@ -29,7 +30,8 @@ impl Auditor {
         if self.is_out_of_sync || executed != self.executed || *catalogue == model.catalogue() {
             return;
         }
-        let text = format!("R{replica}'s streams or users do not match the log");
+        let difference = difference::of_catalogues(catalogue, &model.catalogue());
+        let text = format!("R{replica}'s streams or users do not match the log: {difference}");
         self.report_state_mismatch(AuditInvariant::I9, executed, text);
     }
 

@@ -1,5 +1,6 @@
 //! Reference models of the state machines. They share only wire formats and limits with `machine`.
 
+pub(super) mod difference;
 pub(super) mod metadata;
 pub(super) mod partition;
 pub(super) mod reference;

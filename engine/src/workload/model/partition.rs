@@ -6,6 +6,7 @@ use std::rc::Rc;
 use crate::digest::checksum_bytes;
 use crate::ids::Checksum;
 use crate::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
+use crate::scenario::excerpt_for_error;
 use crate::workload::ops::{CONSUMERS, PartitionSummary};
 
 /// Tracks the checksums of a topic partition's latest messages, and its consumer offsets.
@@ -195,7 +196,7 @@ impl Expected {
         let actual = payloads.iter().zip(checksums.iter());
         for ((payload, checksum), offset) in actual.zip(*first..) {
             if *checksum != checksum_bytes(payload) {
-                let text = String::from_utf8_lossy(payload);
+                let text = excerpt_for_error(&String::from_utf8_lossy(payload));
                 return Some(format!(
                     "a message that was not written at offset {offset}: {text:?}"
                 ));

@@ -1,5 +1,6 @@
 //! A common interface to the reference models of the metadata and of a topic partition.
 
+use super::difference;
 use super::metadata::MetadataModel;
 use super::partition::{self, PartitionModel};
 use crate::machine::metadata::Answer;
@@ -55,8 +56,8 @@ impl Expected {
                 Ok(actual) => {
                     let (actual_text, expected_text) = (actual.describe(), expected.describe());
                     if actual_text == expected_text {
-                        // The short descriptions hide the difference, so print both in full.
-                        Some(format!("{actual:?}; expected {expected:?}"))
+                        // The short descriptions hide the difference.
+                        Some(difference::of_answers(&actual, expected))
                     } else {
                         Some(format!("{actual_text}; expected {expected_text}"))
                     }
