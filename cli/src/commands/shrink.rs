@@ -8,7 +8,7 @@ use engine::fuzz::{
     EngineFails, FirstFailure, Goal, MonitoredGoal, Progress, Reaches, Reproduction, ShrinkError,
     ShrinkInput, Shrunk, shrink_and_describe,
 };
-use engine::scenario::{Cluster, GroupCondition, encode};
+use engine::scenario::{Cluster, GroupCondition, Run, encode};
 use serde_json::{Value, json};
 
 use crate::args::analysis::ShrinkArgs;
@@ -48,7 +48,14 @@ pub(crate) fn run(arguments: &ShrinkArgs) -> Result<u8, InputError> {
         }
     };
     let took = began.elapsed();
-    print(&shrunk, &reproduction, &goal.name(), took, arguments.json);
+    print(
+        &target.run,
+        &shrunk,
+        &reproduction,
+        &goal.name(),
+        took,
+        arguments.json,
+    );
     Ok(stop.exit_code(true))
 }
 
@@ -103,7 +110,14 @@ fn check_replica(text: &str, cluster: Cluster) -> Result<(), InputError> {
     Err(InputError::new("--until", text, expected))
 }
 
-fn print(shrunk: &Shrunk, reproduction: &Reproduction, goal: &str, took: Duration, as_json: bool) {
+fn print(
+    original: &Run,
+    shrunk: &Shrunk,
+    reproduction: &Reproduction,
+    goal: &str,
+    took: Duration,
+    as_json: bool,
+) {
     let link = encode(&shrunk.run);
     let tick = shrunk.run.at.map_or(0, |at| at.tick.0);
     let seconds = took.as_secs_f64();
@@ -128,14 +142,12 @@ fn print(shrunk: &Shrunk, reproduction: &Reproduction, goal: &str, took: Duratio
         }));
     } else {
         out::line(format_args!("goal           {goal}, met at tick {tick}"));
-        let kept = match reproduction.random_faults {
-            0 => String::new(),
-            count => format!(" and {}", counted(count, "random fault", "random faults")),
-        };
+        let actions_before = original.story.actions().len() + original.acts.len();
+        let before = (actions_before as u64, shrunk.faults as u64);
+        let after = (reproduction.steps.len() as u64, reproduction.random_faults);
         out::line(format_args!(
-            "shrunk         {} to {}{kept}, {} in {seconds:.1} s",
-            counted(shrunk.faults as u64, "random fault", "random faults"),
-            counted(reproduction.steps.len() as u64, "action", "actions"),
+            "shrunk         {}, {} in {seconds:.1} s",
+            reduction_text(before, after),
             counted(shrunk.runs, "run", "runs")
         ));
         let story = shrunk.run.story.actions().iter().map(ToString::to_string);
@@ -156,6 +168,24 @@ fn print(shrunk: &Shrunk, reproduction: &Reproduction, goal: &str, took: Duratio
     }
     if !shrunk.is_minimal {
         out::note!("stopped early: the script may not be minimal yet");
+    }
+}
+
+/// Compares two numbers of actions and of random faults. Lost packets count as neither until they become actions, so a
+/// shrunk run can have more, and is then described alone.
+fn reduction_text(before: (u64, u64), after: (u64, u64)) -> String {
+    let size = |(actions, faults)| {
+        let actions_text = counted(actions, "action", "actions");
+        let faults_text = counted(faults, "random fault", "random faults");
+        match (actions, faults) {
+            (_, 0) => actions_text,
+            (0, _) => faults_text,
+            _ => format!("{actions_text} and {faults_text}"),
+        }
+    };
+    match before.0 + before.1 > after.0 + after.1 {
+        true => format!("{} to {}", size(before), size(after)),
+        false => format!("to {}", size(after)),
     }
 }
 
@@ -199,5 +229,26 @@ impl ProgressPrinter {
             progress.tick,
             counted(progress.runs, "run", "runs")
         );
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::reduction_text;
+
+    #[test]
+    fn a_reduction_never_reads_as_growth() {
+        for (before, after, text) in [
+            ((140, 0), (7, 0), "140 actions to 7 actions"),
+            ((0, 416), (1, 0), "416 random faults to 1 action"),
+            (
+                (3, 4),
+                (5, 1),
+                "3 actions and 4 random faults to 5 actions and 1 random fault",
+            ),
+            ((0, 0), (7, 0), "to 7 actions"),
+        ] {
+            assert_eq!(reduction_text(before, after), text);
+        }
     }
 }
