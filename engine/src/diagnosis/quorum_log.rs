@@ -25,8 +25,8 @@ pub(crate) struct QuorumLog {
     losses: Vec<QuorumLoss>,
     events_seen: u64,
     is_stopped: bool,
-    /// The last change of the faults, and the [`able_machines`] since then.
-    able: Option<(Tick, ReplicaSet)>,
+    /// The last change of the faults, and the [`unimpaired_machines`] since then.
+    unimpaired: Option<(Tick, ReplicaSet)>,
 }
 
 impl QuorumLog {
@@ -54,8 +54,8 @@ impl QuorumLog {
         }
         let events = simulator.record().recorder().next_number();
         if std::mem::replace(&mut self.events_seen, events) < events {
-            if self.able.is_none_or(|it| it.0 != faults.changed_at) {
-                self.able = Some((faults.changed_at, able_machines(simulator)));
+            if self.unimpaired.is_none_or(|it| it.0 != faults.changed_at) {
+                self.unimpaired = Some((faults.changed_at, unimpaired_machines(simulator)));
             }
             for &group in simulator.group_ids() {
                 self.observe_group(simulator, group);
@@ -72,8 +72,8 @@ impl QuorumLog {
         if !was_lost && !is_recent(changed_at) && is_serving() {
             return;
         }
-        let able = self.able.unwrap_or_default().1;
-        let is_lost = !has_healthy_quorum(simulator, group, able)
+        let unimpaired = self.unimpaired.unwrap_or_default().1;
+        let is_lost = !has_healthy_quorum(simulator, group, unimpaired)
             && Members::new(simulator, group).lacks_quorum();
         match last {
             _ if is_lost == was_lost => {}
@@ -92,20 +92,20 @@ impl QuorumLog {
 }
 
 /// The machines that have no fault that could keep them from acking or voting.
-fn able_machines(simulator: &Simulator) -> ReplicaSet {
+fn unimpaired_machines(simulator: &Simulator) -> ReplicaSet {
     let machines = ReplicaSet::first(simulator.current_settings().cluster.replicas);
-    let is_able = |&id: &ReplicaId| {
+    let is_unimpaired = |&id: &ReplicaId| {
         let faults = simulator.faults_of(id);
         [Run, Join, Fsync, Allocate]
             .iter()
             .all(|&it| faults.allows(it))
     };
-    machines.iter().filter(is_able).collect()
+    machines.iter().filter(is_unimpaired).collect()
 }
 
-/// Whether an `able` member has open links to enough others to commit, and to become primary unless it already is. That
+/// Whether an `unimpaired` member has open links to enough others to commit, and to become primary unless it already is. That
 /// rules out "No quorum", at a fraction of the cost of a diagnosis.
-fn has_healthy_quorum(simulator: &Simulator, group: GroupId, able: ReplicaSet) -> bool {
+fn has_healthy_quorum(simulator: &Simulator, group: GroupId, unimpaired: ReplicaSet) -> bool {
     let (network, now) = (simulator.network(), simulator.tick().0);
     let voters = simulator.voters(group);
     let quorums = simulator.effective_quorums_of(voters);
@@ -114,7 +114,7 @@ fn has_healthy_quorum(simulator: &Simulator, group: GroupId, able: ReplicaSet) -
         let state = &states[usize::from(id.0)];
         state.up && state.status != Status::Rebuilding && state.view >= voters.view
     };
-    let healthy: ReplicaSet = able
+    let healthy: ReplicaSet = unimpaired
         .intersection(voters.members)
         .iter()
         .filter(is_healthy)
@@ -172,17 +172,17 @@ mod tests {
             while sim.now() < swept.simulation().now().min(Tick(1_500)) {
                 sim.tick();
                 let (simulator, now) = (sim.simulator(), sim.now());
-                let able = able_machines(simulator);
+                let unimpaired = unimpaired_machines(simulator);
                 let kept = sim
                     .quorum_log
-                    .able
+                    .unimpaired
                     .filter(|it| it.0 == simulator.fault_log().changed_at);
                 assert!(
-                    kept.is_none_or(|it| it.1 == able),
+                    kept.is_none_or(|it| it.1 == unimpaired),
                     "seed {seed}, tick {now}"
                 );
                 for &group in simulator.group_ids() {
-                    let is_healthy = has_healthy_quorum(simulator, group, able);
+                    let is_healthy = has_healthy_quorum(simulator, group, unimpaired);
                     let is_lost = Members::new(simulator, group).lacks_quorum();
                     assert!(!(is_healthy && is_lost), "seed {seed}, tick {now}");
                     (healthy, lost) = (healthy + u32::from(is_healthy), lost + u32::from(is_lost));

@@ -199,7 +199,7 @@ impl Oracles {
         self
     }
 
-    /// Checks one event. Must be called for every event of the run, in order.
+    /// Checks one event. Must be called for every event of the run in order, except for the end of a packet.
     #[inline]
     pub fn observe(&mut self, event: &Event) {
         self.is_idle &= is_idle_event(&event.kind);
@@ -275,7 +275,7 @@ impl Oracles {
         }
     }
 
-    /// Checks an [`EventKind::Sent`].
+    /// Stands in for [`Self::observe`] of an [`EventKind::Sent`].
     pub(crate) fn observe_sent(&mut self, now: Tick, frame: &Frame, due: Tick, is_copy: bool) {
         if let Message::Prepare { prepare, .. } = &frame.message {
             self.owners_of(frame.group).record(prepare);

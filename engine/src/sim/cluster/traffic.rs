@@ -131,7 +131,7 @@ impl Cluster {
             .oracles
             .observe_packet(frame, (sent, self.tick), fate, first_sent);
         if record.skips_packet_events() {
-            return record.skip_ended(packet.payload.kind(), fate);
+            return record.count_ended(packet.payload.kind(), fate);
         }
         record.push(EventKind::Ended {
             from: link.0,
@@ -154,7 +154,7 @@ impl Cluster {
         let record = &mut *self.record_mut();
         let is_between_replicas = frame.from.replica().and(frame.to.replica()).is_some();
         if is_between_replicas && record.skips_packet_events() {
-            return record.skip_sent(&frame, Tick(sent.due_tick), copy);
+            return record.check_sent(&frame, Tick(sent.due_tick), copy);
         }
         record.push(EventKind::Sent {
             frame,

@@ -23,7 +23,6 @@ impl Holds<'_> {
 
 #[derive(Clone, Debug)]
 pub(super) struct BlockedPackets<P> {
-    /// In the order in which they were blocked, except while some are being released.
     packets: Vec<Packet<P>>,
     /// The first `held` packets are covered by `scripted` and `random`, which were the holds at the last release.
     held: usize,
@@ -46,8 +45,19 @@ impl<P> Default for BlockedPackets<P> {
 }
 
 impl<P: Payload> BlockedPackets<P> {
-    pub(super) fn as_slice(&self) -> &[Packet<P>] {
-        &self.packets
+    pub(super) fn len(&self) -> usize {
+        self.packets.len()
+    }
+
+    /// In the order in which they were blocked, but those that are being released come first, in order of delivery.
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Packet<P>> {
+        let waiting = if self.is_sorted {
+            self.held
+        } else {
+            self.len()
+        };
+        let (waiting, released) = self.packets.split_at(waiting);
+        released.iter().rev().chain(waiting)
     }
 
     pub(super) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Packet<P>> {
@@ -59,9 +69,10 @@ impl<P: Payload> BlockedPackets<P> {
         self.is_sorted = false;
     }
 
-    pub(super) fn remove(&mut self, index: usize) -> Packet<P> {
+    pub(super) fn take(&mut self, number: u64) -> Option<Packet<P>> {
+        let index = self.packets.iter().rposition(|it| it.number == number)?;
         self.held -= usize::from(index < self.held);
-        self.packets.remove(index)
+        Some(self.packets.remove(index))
     }
 
     /// Whether the end of a clog is known to release nothing.
@@ -74,8 +85,8 @@ impl<P: Payload> BlockedPackets<P> {
         self.random == holds.random && self.scripted == *holds.scripted
     }
 
-    /// The index of the packet that is delivered first among those that `holds` do not cover.
-    pub(super) fn first_free(&mut self, holds: Holds) -> Option<usize> {
+    /// The packet that is delivered first among those that `holds` do not cover.
+    pub(super) fn first_free(&mut self, holds: Holds) -> Option<&Packet<P>> {
         if !self.has_same(holds) {
             (self.scripted, self.random) = (holds.scripted.clone(), holds.random);
             (self.held, self.is_sorted) = (0, false);
@@ -92,6 +103,6 @@ impl<P: Payload> BlockedPackets<P> {
             sort_by_key(&mut free, |it| Reverse(it.delivery_rank()));
             self.packets.append(&mut free);
         }
-        (self.held..self.packets.len()).next_back()
+        self.packets[self.held..].last()
     }
 }

@@ -176,14 +176,14 @@ impl<P: Payload> Link<P> {
                 random: self.random.held,
             }),
         };
-        let released_rank = released.map(|index| self.blocked()[index].delivery_rank());
+        let released = released.map(|it| (it.delivery_rank(), it.number));
         let packet = match in_transit {
-            Some((rank, index)) if released_rank.is_none_or(|later| rank < later) => {
+            Some((rank, index)) if released.is_none_or(|(later, _)| rank < later) => {
                 let packet = self.in_transit.remove(index);
                 self.update_due_tick();
                 packet
             }
-            _ => self.blocked.remove(released?),
+            _ => self.blocked.take(released?.1)?,
         };
         Some(Taken {
             packet,
@@ -219,7 +219,7 @@ impl<P: Payload> Link<P> {
                 continue;
             }
             let packet = self.in_transit.remove(index);
-            if self.blocked().len() >= BLOCKED_MAX {
+            if self.blocked.len() >= BLOCKED_MAX {
                 overflow = Some(packet);
                 break;
             }
@@ -254,7 +254,7 @@ impl<P: Payload> Link<P> {
         !self.types.held.is_empty() || !self.random.held.is_empty()
     }
 
-    /// Whether a lasting fault stops any type of message: a cut, partition, filter, scripted hold or long clog.
+    /// Whether a lasting fault stops at least one type of message: a cut, partition, filter, scripted hold or long clog.
     #[inline(always)]
     pub(super) fn blocks_any(&self, now: u64) -> bool {
         let types = &self.types;
@@ -278,15 +278,19 @@ impl<P: Payload> Link<P> {
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.in_transit.is_empty() && self.blocked().is_empty()
+        self.in_transit.is_empty() && self.blocked.len() == 0
     }
 
     pub(crate) fn in_transit(&self) -> &[Packet<P>] {
         &self.in_transit
     }
 
-    pub(crate) fn blocked(&self) -> &[Packet<P>] {
-        self.blocked.as_slice()
+    pub(crate) fn blocked(&self) -> impl Iterator<Item = &Packet<P>> {
+        self.blocked.iter()
+    }
+
+    pub(super) fn blocked_count(&self) -> usize {
+        self.blocked.len()
     }
 
     pub(crate) fn find(&mut self, number: u64) -> Option<&mut Packet<P>> {
@@ -303,8 +307,7 @@ impl<P: Payload> Link<P> {
             self.update_due_tick();
             return Some(packet);
         }
-        let index = self.blocked().iter().position(named)?;
-        Some(self.blocked.remove(index))
+        self.blocked.take(number)
     }
 
     /// Reinserts a removed packet for delivery at `now`, bypassing clogs, holds and random faults.

@@ -507,7 +507,7 @@ impl<P: Payload> Network<P> {
                 .in_transit()
                 .iter()
                 .map(|p| (PacketState::InTransit, p));
-            let waiting = link.blocked().iter().map(|p| (PacketState::Blocked, p));
+            let waiting = link.blocked().map(|p| (PacketState::Blocked, p));
             travelling
                 .chain(waiting)
                 .map(move |(place, packet)| PacketView {
@@ -541,7 +541,7 @@ impl<P: Payload> Network<P> {
     pub fn packet_count(&self) -> usize {
         let links = self.link_indices.iter().map(|&index| &self.links[index]);
         links
-            .map(|link| link.in_transit().len() + link.blocked().len())
+            .map(|link| link.in_transit().len() + link.blocked_count())
             .sum()
     }
 
@@ -699,7 +699,7 @@ impl<P: Payload> Network<P> {
     fn view(&self, now: u64, index: usize) -> LinkView {
         let (from, to) = endpoints(index);
         let link = &self.links[index];
-        let count = |packets: &[Packet<P>]| u32::try_from(packets.len()).unwrap_or(u32::MAX);
+        let count = |packets: usize| u32::try_from(packets).unwrap_or(u32::MAX);
         LinkView {
             from,
             to,
@@ -711,8 +711,8 @@ impl<P: Payload> Network<P> {
             extra_delay_ticks: link.manual.extra_delay_ticks,
             exact_delay_ticks: link.manual.exact_delay_ticks,
             loss_per_million: link.manual.loss_per_million,
-            travelling: count(link.in_transit()),
-            waiting: count(link.blocked()),
+            travelling: count(link.in_transit().len()),
+            waiting: count(link.blocked_count()),
         }
     }
 

@@ -558,7 +558,8 @@ fn released_packets_stay_on_the_link_and_obey_new_holds_until_they_are_delivered
     net.release(r(0), r(1)).unwrap();
     hold(&mut net, Some(2));
     assert_eq!(net.next_due(101).map(|it| it.packet.number), Some(1));
-    assert_eq!(net.packets().count(), 5);
+    let listed = Vec::from_iter(net.packets().map(|it| it.packet.number));
+    assert_eq!(listed, [3, 4, 5, 6, 2]);
     net.drop_packet(r(0), r(1), 3).unwrap();
     hold(&mut net, Some(5));
     assert_eq!(numbers(drain(&mut net, 101)), [4, 6]);

@@ -232,25 +232,26 @@ impl Record {
         number
     }
 
-    /// Whether nothing keeps the events of packets, as when fuzzing. They are most of all events, and those between
-    /// replicas then need only a number, the counters and the invariant checkers.
+    /// Whether nothing keeps the events of packets, as when fuzzing. They are most of all events, so those that no
+    /// auditor reads are then not built.
     pub(super) fn skips_packet_events(&self) -> bool {
         !self.is_explained() && !self.recorder.may_keep_packets()
     }
 
-    /// Like [`Self::push`] for a [skipped](Self::skips_packet_events) [`EventKind::Sent`].
+    /// Does all that [`Self::push`] would for a message between replicas, without building its [`EventKind::Sent`].
     #[inline]
-    pub(super) fn skip_sent(&mut self, frame: &Frame, due: Tick, is_copy: bool) {
+    pub(super) fn check_sent(&mut self, frame: &Frame, due: Tick, is_copy: bool) {
         self.last_event = self.recorder.skip_event();
         self.oracles.observe_sent(self.tick, frame, due, is_copy);
         self.record_violations();
     }
 
-    /// Like [`Self::push`] for a [skipped](Self::skips_packet_events) [`EventKind::Ended`].
+    /// Does all that [`Self::push`] would for an [`EventKind::Ended`], without building it.
     #[inline]
-    pub(super) fn skip_ended(&mut self, kind: MessageKind, fate: PacketOutcome) {
+    pub(super) fn count_ended(&mut self, kind: MessageKind, fate: PacketOutcome) {
         self.count_packet(kind, fate);
         self.last_event = self.recorder.skip_event();
+        self.record_violations();
     }
 
     fn is_explained(&self) -> bool {
