@@ -14,4 +14,4 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
-      - run: cargo run --locked --release -p cli -- sweep --all --seconds 1800 --coverage
+      - run: cargo run --locked --profile release-lto -p cli -- sweep --all --seconds 1800 --coverage

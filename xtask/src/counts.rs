@@ -51,7 +51,7 @@ const BLESS: &str = "`cargo xtask bench --count --bless`";
 /// to explain its outages and prove a cause.
 pub(crate) fn count(project: &Project) -> Result<Vec<(String, u64)>, Failure> {
     let valgrind = conda::find_or_install(project, "valgrind", VALGRIND_VERSION)?;
-    let program = program::build_current(project)?;
+    let program = program::build_fastest(project)?;
     let count = |arguments: &[&str]| instructions(&valgrind, &program, arguments);
     let mut counts = Vec::new();
     for &(case, link) in RUNS {

@@ -21,8 +21,18 @@ pub(crate) fn path_in(folder: &Path) -> PathBuf {
 
 /// Builds this checkout's binary and returns its path.
 pub(crate) fn build_current(project: &Project) -> Result<PathBuf, Failure> {
+    build_with_profile(project, "release")
+}
+
+/// Like [`build_current`], with fat LTO. The binary is faster, and its instruction counts do not depend on how the
+/// compiler happens to split the engine into codegen units.
+pub(crate) fn build_fastest(project: &Project) -> Result<PathBuf, Failure> {
+    build_with_profile(project, "release-lto")
+}
+
+fn build_with_profile(project: &Project, profile: &str) -> Result<PathBuf, Failure> {
     let mut command = cargo::in_workspace(project);
-    command.args(["build", "--quiet", "--release", "--package", "cli"]);
+    command.args(["build", "--quiet", "--profile", profile, "--package", "cli"]);
     command.args(["--message-format=json-render-diagnostics"]);
     let output = command.stderr(std::process::Stdio::inherit()).output();
     let output = output.map_err(|error| Failure::work(format!("cannot start cargo: {error}")))?;

@@ -33,7 +33,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
         dist::build(project, &tools, address.as_deref())?;
     }
     eprintln!("building the CLI ...");
-    let cli = program::build_current(project)?;
+    let cli = program::build_fastest(project)?;
     let output = project.target().join("downloads");
     files::remove(&output)?;
     let mut package = tools.node(project);
