@@ -1,7 +1,8 @@
 //! Checks each step of a replica against the promises of `docs/protocol.md`. A wrong step is common long before the faults
 //! line up that turn it into a lost write, so this is where a fuzzer finds most bugs.
 //!
-//! The checks read the input, the effects and the replica's memory, and call none of its guards. Like those in
+//! The checks read the input, the effects and the replica's memory, and call none of its guards. The one exception is a
+//! replica's health in a survey, which they take as reported, also when a primary reports to itself. Like those in
 //! `prerequisites/`, they need quorums that intersect and faults within the fault atlas, and most need every rule enabled.
 //!
 //! The promises:
@@ -131,7 +132,11 @@ impl StepContext {
 
 impl Steps {
     pub(super) fn on_down_or_booting(&mut self, replica: ReplicaId) {
-        self.records[usize::from(replica.0)] = Records::default();
+        // Only a fault stops a replica, and the checks begin with the first one.
+        self.records[usize::from(replica.0)] = Records {
+            reasons: reasons::Reasons::at_boot(),
+            ..Records::default()
+        };
     }
 
     /// Returns the invariant that a step violates, and what the replica did.

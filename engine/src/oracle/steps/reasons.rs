@@ -19,9 +19,18 @@ pub(super) struct Reasons {
     votes: [Option<(View, u64)>; REPLICAS_MAX as usize],
     /// The tick of the first checked step. Any peer may have voted before it.
     checked_since: Option<u64>,
+    /// Whether the checks have seen every step since it booted, and so every vote.
+    is_seen_from_boot: bool,
 }
 
 impl Reasons {
+    pub(super) fn at_boot() -> Self {
+        Self {
+            is_seen_from_boot: true,
+            ..Self::default()
+        }
+    }
+
     #[inline]
     pub(super) fn check(
         &mut self,
@@ -84,7 +93,8 @@ impl Reasons {
     /// The peers whose vote against `view` may still count.
     fn count_votes(&self, step: &ReplicaStep, view: View, sizes: Sizes) -> u8 {
         let expiry = u64::from(step.replica.knobs().vote_expiry_ticks);
-        let unseen = self.checked_since.map(|tick| (view, tick));
+        let unseen_until = self.checked_since.filter(|_| !self.is_seen_from_boot);
+        let unseen = unseen_until.map(|tick| (view, tick));
         let peers = sizes.members(view).iter().filter(|&it| it != step.id());
         let votes = peers.filter_map(|it| self.votes[usize::from(it.0)].or(unseen));
         votes

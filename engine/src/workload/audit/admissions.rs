@@ -142,9 +142,8 @@ impl Admissions {
                     _ if grant.is_expired(admission.now_micros) => {
                         (!is_logged_out).then_some(", with a token that has expired")
                     }
-                    Some(Validity::Deleted) => {
-                        (!is_logged_out).then_some(", whose user or token is deleted")
-                    }
+                    Some(Validity::Deleted) => (!is_logged_out)
+                        .then_some(", and that user or the login's token has been deleted"),
                     Some(Validity::Unknown) if is_logged_out => None,
                     _ => contradiction(admission, grant.user, owner),
                 };

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use super::*;
 use crate::ids::{GROUP_PARTITION_0 as GROUP, Process};
-use crate::testing::simulate;
+use crate::testing::{recorded_protocol_events, simulate};
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::{Frame, Header};
@@ -144,4 +144,26 @@ fn a_transfer_follows_the_last_offer_of_its_source() {
         );
     }
     assert!(judge(&[Offer(0, 1), Offer(0, 2), Chunks(0, 1)]).contains("had since offered another"));
+}
+
+/// A stated limit of I13. R2 lacks op 7 until it has repaired its own log, and R0 has it all along.
+#[test]
+fn frequent_start_views_keep_a_backup_asking_one_peer() {
+    let link = "v=1&seed=228&clients=2&load=0&prepare-resend=4&repair-retry=13&slots=1024&durability=replicated\
+                &view-change-quorum=3&act=1.load.1000000_34.mute.0-12_55.join.0-12";
+    let sim = simulate(link, 170);
+    let (mut asked, mut is_filled) = (Vec::new(), false);
+    for event in recorded_protocol_events(&sim) {
+        match event.note {
+            _ if event.replica != ReplicaId(1) => {}
+            ProtocolEvent::RepairRequested {
+                to, from: Op(7), ..
+            } => asked.push(to.0),
+            ProtocolEvent::Filled { op: Op(7), .. } => is_filled = true,
+            _ => {}
+        }
+    }
+    assert_eq!(asked, [2; 7]);
+    assert!(is_filled);
+    assert_eq!(sim.violations().len(), 0);
 }

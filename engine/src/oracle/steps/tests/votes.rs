@@ -68,6 +68,20 @@ fn a_view_change_needs_a_quorum_of_unexpired_votes() {
 }
 
 #[test]
+fn a_replica_that_has_just_restarted_needs_its_votes_too() {
+    let leave = |is_seen: bool| {
+        let backup = Subject::new(&format!("{WARM}&act=200.crash.1_210.restart.1"), 1);
+        let vote = backup.frame(0, 0, Message::StartViewChange);
+        backup.alter(Input::Frame(vote), |step| {
+            step.frame = step.frame.take().filter(|_| is_seen)
+        });
+        backup.receive(2, 0, Message::StartViewChange)
+    };
+    assert_eq!(leave(true), "");
+    assert_says(&leave(false), "without a quorum of unexpired votes");
+}
+
+#[test]
 fn a_replica_is_pulled_no_further_than_its_peers_view() {
     let pull = |view| {
         let backup = Subject::new(WARM, 2);
