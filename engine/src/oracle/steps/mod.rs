@@ -26,14 +26,19 @@
 //! - A replica appends the next entry, acks it once it is stored, and acks it again for a duplicate Prepare.
 //! - A replica follows a newer view, counts acks and votes, and responds to each request of a peer. A primary drops no
 //!   client's request, and replies for each op that it executes.
+//! - A timer ends with its role, and the offer of a snapshot with its history.
+//! - A replica asks for a newer view whose message it refuses, and announces a configuration that it has entered.
 //! - A spare executes nothing in a `replicated` group.
 
 mod acks;
+mod announcements;
 mod catch_up;
 mod clients;
 mod gate;
 mod handover;
+mod histories;
 mod messages;
+mod newer_view;
 mod pings;
 mod queue;
 mod reasons;
@@ -44,6 +49,7 @@ mod survey;
 #[cfg(test)]
 mod tests;
 mod timeouts;
+mod timer_roles;
 mod transfer;
 
 use super::configurations::Sizes;
@@ -81,9 +87,12 @@ pub(super) struct Steps {
 struct Records {
     acks: acks::Acks,
     heartbeats: timeouts::Heartbeats,
+    offer_views: histories::OfferViews,
     reasons: reasons::Reasons,
     rounds: pings::Rounds,
     survey: survey::OpenSurvey,
+    unannounced: announcements::Unannounced,
+    view_requests: newer_view::ViewRequests,
 }
 
 impl Records {
@@ -94,7 +103,16 @@ impl Records {
         let timeouts = self.heartbeats.check(step, context);
         let acks = self.acks.check(step, context);
         let rounds = self.rounds.check(step);
-        reasons.and(survey).and(timeouts).and(acks).and(rounds)
+        let offers = self.offer_views.check(step, context);
+        let announcements = self.unannounced.check(step);
+        let view_requests = self.view_requests.check(step, context);
+        let catching_up = offers.and(announcements).and(view_requests);
+        reasons
+            .and(survey)
+            .and(timeouts)
+            .and(acks)
+            .and(rounds)
+            .and(catching_up)
     }
 }
 
@@ -191,7 +209,8 @@ impl Steps {
         messages::check(step)?;
         responses::check(step, context)?;
         clients::check(step, context)?;
-        recorded
+        recorded?;
+        timer_roles::check(step)
     }
 }
 

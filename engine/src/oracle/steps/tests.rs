@@ -1,5 +1,6 @@
 //! Each test forges a wrong step of a real replica, beside the right step that differs least from it.
 
+mod leftovers;
 mod operator;
 mod responses;
 mod timeouts;

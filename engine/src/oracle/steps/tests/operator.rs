@@ -176,7 +176,19 @@ fn a_stale_message_may_coincide_with_a_handover_but_changes_nothing_else() {
                     first,
                 },
             ];
-            Some(events.map(Effect::Note).into())
+            let (recovering, anyone) = (false, true);
+            let request = Effect::SendReplica {
+                to: ReplicaId(1),
+                view: View(0),
+                message: Message::RequestStartView { recovering, anyone },
+            };
+            Some(
+                events
+                    .into_iter()
+                    .map(Effect::Note)
+                    .chain([request])
+                    .collect(),
+            )
         })
     };
     let ready = || {
