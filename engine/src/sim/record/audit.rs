@@ -21,6 +21,7 @@ impl Record {
             self.auditors.on_fsync_ignored();
         }
         self.auditors.track_logins(self.tick, kind);
+        self.auditors.track_offsets(kind);
         let Some(group) = kind.group().filter(|_| Auditors::is_relevant(kind)) else {
             return;
         };

@@ -8,6 +8,7 @@ use std::rc::Rc;
 use super::accounts::Accounts;
 use super::admissions::Admissions;
 use super::auditor::{AuditFinding, AuditInvariant, Auditor, Refusal};
+use super::offsets::Offsets;
 use crate::collections::{VecMap, sort_by};
 use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick, View};
 use crate::machine::metadata::Command;
@@ -18,6 +19,7 @@ use crate::trace::EventKind;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::Durability;
 use crate::vsr::login::LoginOutcome;
+use crate::vsr::message::Frame;
 use crate::workload::model::metadata::MetadataModel;
 use crate::workload::ops::PartitionSummary;
 use crate::workload::outcome::Coverage;
@@ -47,6 +49,8 @@ pub struct Auditors {
     /// Set when logins are enabled.
     accounts: Option<Accounts>,
     admissions: Admissions,
+    /// For the audited groups that have had a request for an unreplicated offset.
+    offsets: VecMap<GroupId, Offsets>,
     /// Accumulated coverage of the auditors that have been removed.
     removed_coverage: Coverage,
     replies_checked: u64,
@@ -66,6 +70,7 @@ impl Auditors {
             findings: Vec::new(),
             accounts: None,
             admissions: Admissions::default(),
+            offsets: VecMap::new(),
             removed_coverage: Coverage::default(),
             replies_checked: 0,
             unaudited_events: 0,
@@ -211,6 +216,32 @@ impl Auditors {
         }
     }
 
+    /// Checks the unreplicated consumer offsets that each replica serves. It needs every event.
+    #[inline]
+    pub(crate) fn track_offsets(&mut self, event: &EventKind) {
+        match event {
+            EventKind::Sent {
+                frame, copy: false, ..
+            } if frame.group != GROUP_METADATA && Offsets::is_relevant(&frame.message) => {
+                self.check_offsets(frame);
+            }
+            EventKind::Restarted { replica, .. } => {
+                for (_, offsets) in self.offsets.iter_mut() {
+                    offsets.on_restarted(*replica);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn check_offsets(&mut self, frame: &Frame) {
+        if self.groups.contains_key(&frame.group)
+            && let Some(finding) = self.offsets.entry(frame.group).or_default().on_sent(frame)
+        {
+            self.push_finding(frame.group, finding);
+        }
+    }
+
     /// Checks that a replica admitted a request if and only if its client may send it. Returns whether it could.
     pub(crate) fn check_admission(
         &mut self,
@@ -280,6 +311,7 @@ impl Auditors {
 
     pub fn stop_auditing(&mut self, group: GroupId) {
         self.deleted.retain(|&other| other != group);
+        self.offsets.remove(&group);
         if let Some(auditor) = self.groups.remove(&group) {
             self.removed_coverage.add(auditor.coverage());
         }

@@ -6,3 +6,4 @@ pub(super) mod auditor;
 pub(super) mod auditors;
 pub(super) mod contents;
 pub(super) mod history;
+mod offsets;
