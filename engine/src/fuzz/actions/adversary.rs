@@ -509,6 +509,7 @@ impl Adversary {
             }
             Fault::TargetLast => self.target = last_primary,
             Fault::CutPrimary => self.cut(links_from(&[primary], count), 1),
+            Fault::StepDown => self.schedule(0, Verb::StepDown(primary)),
             Fault::CutClients => {
                 let clients = simulator.clients().iter();
                 let from = clients.map(|it| Process::Client(it.id())).collect();

@@ -97,6 +97,8 @@ pub(super) enum Fault {
     TargetLast,
     /// Partition the primary alone.
     CutPrimary,
+    /// Ask the primary to step down. It then takes part in the view change, which can do without one backup of two.
+    StepDown,
     /// Cut every client off from the primary, in one direction or both, and have one of them write.
     CutClients,
     /// Drop the StartViews to all but the target.

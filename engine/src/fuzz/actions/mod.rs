@@ -8,7 +8,7 @@ mod arguments;
 mod fault_mix;
 mod general;
 mod late;
-mod late_logins;
+mod late_duplicates;
 mod operator;
 mod random;
 mod recovery;
@@ -27,7 +27,7 @@ use adversary::{Adversary, Rounds};
 pub(super) use arguments::{Aim, draw_aimed_action};
 pub(super) use general::draw_load;
 use late::LateMessages;
-use late_logins::LateLogins;
+use late_duplicates::LateDuplicates;
 pub(super) use operator::add_spares;
 use random::RandomActions;
 pub(super) use random::undo;
@@ -109,8 +109,8 @@ pub(crate) struct Pacing {
     pub(crate) aims_at_metadata: bool,
     /// Whether single messages are kept in flight and delivered much later.
     pub(crate) has_late_messages: bool,
-    /// Whether a login is delivered again after a newer one, if clients log in.
-    pub(crate) has_late_logins: bool,
+    /// Whether a login, or a request for an unreplicated offset, is delivered again after a newer one.
+    pub(crate) has_late_duplicates: bool,
     /// Whether an operator changes the members.
     pub(crate) changes_members: bool,
 }
@@ -125,7 +125,7 @@ enum Generator {
 pub(super) struct ActionFuzzer {
     generator: Generator,
     late: Option<LateMessages>,
-    late_logins: Option<LateLogins>,
+    late_duplicates: Vec<LateDuplicates>,
     sampler: Sampler,
     pacing: Pacing,
     ticks: u32,
@@ -169,7 +169,10 @@ impl ActionFuzzer {
             late: pacing
                 .has_late_messages
                 .then(|| LateMessages::new(&mut sampler)),
-            late_logins: (pacing.has_late_logins && run.workload.shell).then(LateLogins::default),
+            late_duplicates: match pacing.has_late_duplicates {
+                true => LateDuplicates::for_run(run),
+                false => Vec::new(),
+            },
             sampler,
             pacing,
             ticks,
@@ -198,7 +201,7 @@ impl ActionFuzzer {
             if let Some(late) = self.late.as_mut().filter(|_| !is_frozen) {
                 actions.extend(late.next(simulator, sampler));
             }
-            if let Some(late) = self.late_logins.as_mut().filter(|_| !is_frozen) {
+            for late in self.late_duplicates.iter_mut().filter(|_| !is_frozen) {
                 actions.extend(late.next(simulator, sampler));
             }
             let has_load = simulator.current_settings().workload.load_per_million > 0;

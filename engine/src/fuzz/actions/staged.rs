@@ -24,7 +24,7 @@ pub(in crate::fuzz) enum Staged {
     Outage,
     /// Moves the cluster on by view changes, checkpoints, wipes and data loss, for the messages that are kept meanwhile.
     LateMessages,
-    /// Misleads a lagging replica: a peer serves it a stale entry, or replaces the snapshot that it is fetching.
+    /// Misleads a lagging replica: it gets a stale entry, or the snapshot or the view changes during its transfer.
     CatchUp,
     /// Loses the ops that opened sessions, while their clients keep using them.
     LostSessions,
@@ -251,23 +251,40 @@ const STALE_SOURCE: &[&[Round]] = &[
     &[WAIT; 12],
 ];
 
+const ISOLATE_UNDER_LOAD: Round = (
+    &[
+        (TargetBackup, 100),
+        (FullLoad, 100),
+        (Prolong(3), 100),
+        (IsolateTarget, 100),
+    ],
+    &[LongDelay],
+    0,
+);
+
 /// The target's chunks are held while checkpoints pass. Then their sources restart, and offer newer snapshots.
 const REPLACE_SNAPSHOT: &[&[Round]] = &[
-    &[(
-        &[
-            (TargetBackup, 100),
-            (FullLoad, 100),
-            (Prolong(3), 100),
-            (IsolateTarget, 100),
-        ],
-        &[LongDelay],
-        0,
-    )],
+    &[ISOLATE_UNDER_LOAD],
     &[OUTRUN_TRANSFER; 3],
     &[(&[(Prolong(7), 100), (HoldChunks, 100)], &[LongDelay], 0)],
     &[OUTRUN_TRANSFER; 2],
     &[(&[(RebootSource, 100)], &[LongDelay], 0)],
     &[WAIT; 5],
+];
+
+/// The target has offers of a snapshot, but gets no chunk until views have changed. Each view is a new history. It
+/// learns of the first from a StartView alone, and takes part in the change to the second.
+const INTERRUPT_TRANSFER: &[&[Round]] = &[
+    &[ISOLATE_UNDER_LOAD],
+    &[OUTRUN_TRANSFER; 3],
+    &[
+        (&[(Prolong(8), 100), (HoldChunks, 100)], &[LongDelay], 0),
+        WAIT,
+    ],
+    &[(&[(IsolateTarget, 100), (StepDown, 100)], &[ViewStarted], 0)],
+    &[WAIT; 4],
+    &[(&[(CutPrimary, 100)], &[ViewStarted], 0)],
+    &[WAIT; 3],
 ];
 
 const REGISTER: Round = (&[(RespawnClients, 100)], &[ShortDelay, LongDelay], 50);
@@ -332,6 +349,9 @@ impl Staged {
             // The replicas of a `replicated` group exchange entries only within one view.
             Self::CatchUp if run.workload.durability != Replicated && sampler.percent(60) => {
                 STALE_SOURCE.concat()
+            }
+            Self::CatchUp if run.workload.durability == Replicated && sampler.percent(60) => {
+                INTERRUPT_TRANSFER.concat()
             }
             Self::CatchUp => REPLACE_SNAPSHOT.concat(),
             Self::LostSessions => LOSE_SESSIONS.concat().repeat(2),

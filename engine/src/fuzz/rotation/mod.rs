@@ -122,7 +122,7 @@ static LATE_MESSAGES: SweepStrategy = SweepStrategy {
 
 static CATCH_UP: SweepStrategy = SweepStrategy {
     name: "catch-up",
-    weight: 6,
+    weight: 8,
     ticks: 5_000,
     packets: 4_000,
     configure: settings::catch_up,
@@ -144,6 +144,15 @@ static LOGINS: SweepStrategy = SweepStrategy {
     ticks: 10_000,
     packets: 8_000,
     configure: settings::logins,
+    source: Source::None,
+};
+
+static OFFSETS: SweepStrategy = SweepStrategy {
+    name: "offsets",
+    weight: 3,
+    ticks: 3_000,
+    packets: 3_000,
+    configure: settings::offsets,
     source: Source::None,
 };
 
@@ -175,6 +184,7 @@ impl SweepStrategy {
             &CATCH_UP,
             &LOGINS,
             &LOST_SESSIONS,
+            &OFFSETS,
         ])
     }
 
@@ -214,7 +224,8 @@ impl SweepStrategy {
             Source::General => sampler.percent(2 * LATE_MESSAGES_PERCENT),
             _ => sampler.percent(LATE_MESSAGES_PERCENT),
         };
-        pacing.has_late_logins = pacing.has_late_messages || std::ptr::eq(self, &LOGINS);
+        pacing.has_late_duplicates =
+            pacing.has_late_messages || std::ptr::eq(self, &LOGINS) || std::ptr::eq(self, &OFFSETS);
         // The staged sources turn the load on to fill a WAL or a pipeline, which takes every client.
         if !matches!(self.source, Source::Staged(_)) {
             settings::draw_own_client(&mut run, sampler);

@@ -138,6 +138,9 @@ pub(super) fn catch_up(seed: u64) -> Run {
     (run.knobs.journal_slots, run.knobs.pipeline_max) = (16, 4);
     run.knobs.abdicate_ticks = 500;
     run.workload.retry_ticks = 100;
+    if Sampler::for_aim(!seed).percent(30) {
+        run.workload.durability = Durability::Replicated;
+    }
     run
 }
 
@@ -170,6 +173,26 @@ pub(super) fn logins(seed: u64) -> Run {
     let values = [
         (Setting::Load, 20_000),
         (Setting::Crash, sampler.one_of([0, 0, 300])),
+        (Setting::CrashPrimary, 1),
+        (Setting::Restart, 20_000),
+    ];
+    set(&mut run, &values);
+    run
+}
+
+/// Consumers that mostly keep their offsets in the primary's memory, which a crash now and then erases.
+pub(super) fn offsets(seed: u64) -> Run {
+    let sampler = &mut Sampler::for_aim(seed);
+    let mut run = staged(seed);
+    run.set_profile(sampler.one_of([Profile::None, Profile::Light]));
+    run.cluster.replicas = sampler.one_of([1, 2, 3]);
+    run.cluster.clients = sampler.one_of([2, 4]);
+    run.workload.plane = sampler.one_of([Plane::Partition, Plane::Consumer]);
+    let values = [
+        (Setting::Load, sampler.one_of([100_000, MILLION])),
+        (Setting::OffsetQuorum, sampler.one_of([0, 0, 200_000])),
+        (Setting::Retry, 30),
+        (Setting::Crash, sampler.one_of([0, 0, 1_000])),
         (Setting::CrashPrimary, 1),
         (Setting::Restart, 20_000),
     ];

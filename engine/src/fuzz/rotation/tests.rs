@@ -10,10 +10,10 @@ use crate::machine::metadata::Command;
 use crate::scenario::{Plane, Setting, Verb, decode, encode};
 use crate::testing::{PlantedBug, filter_map_events, simulation_from_url};
 use crate::trace::{EventKind, Recorder, Recording};
-use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::kind::MessageKind;
-use crate::vsr::message::{Operation, Rejection};
+use crate::vsr::message::{Message, Operation, Rejection};
 
 fn flags(given: &[(Flag, &str)]) -> RunFlags {
     let mut flags = RunFlags::default();
@@ -347,6 +347,48 @@ fn a_registration_takes_an_op_that_a_lost_session_had() {
                 prepare.header.operation == Operation::Register && prepare.header.request.0 > 0
             }
             _ => false,
+        })
+    });
+}
+
+#[test]
+fn a_request_for_an_unreplicated_offset_is_served_again_after_a_later_one() {
+    let has_late_requests = |&seed: &u64| {
+        let plan = OFFSETS.plan(seed, Some(3));
+        let recorder = Recorder::new(Recording::Everything, 1 << 20);
+        let mut run = FuzzRun::begin(plan.run.clone(), plan.phases(), recorder).unwrap();
+        run.follow(&plan);
+        while !run.advance() {}
+        let sim = run.simulation();
+        assert_eq!(sim.violations(), [], "{}", sim.link());
+        let replies = filter_map_events(sim, |event| match &event.kind {
+            EventKind::Sent {
+                frame, copy: false, ..
+            } => match &frame.message {
+                Message::Reply(it) if it.op.0 == 0 && it.client.0 == 0 => Some(it.request),
+                _ => None,
+            },
+            _ => None,
+        });
+        replies.windows(2).filter(|it| it[1] < it[0]).count() >= 3
+    };
+    assert!((1..=10).filter(has_late_requests).nth(2).is_some());
+}
+
+#[test]
+fn a_replica_misses_a_view_change_during_its_state_transfer() {
+    assert_is_common(&CATCH_UP, |notes| {
+        let mut is_fetching = [false; 3];
+        notes.iter().any(|(replica, _, note)| {
+            let is_fetching = &mut is_fetching[usize::from(replica.0)];
+            match note {
+                ProtocolEvent::State(SnapshotEvent::TransferStarted { .. }) => *is_fetching = true,
+                ProtocolEvent::State(SnapshotEvent::SnapshotWritten { .. }) => *is_fetching = false,
+                ProtocolEvent::ViewEntered { .. } => *is_fetching = false,
+                ProtocolEvent::LogAdopted { view, .. } => return *is_fetching && view.count() > 0,
+                _ => {}
+            }
+            false
         })
     });
 }
