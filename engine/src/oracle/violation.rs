@@ -159,6 +159,22 @@ impl Report<'_> {
         text: String,
         summary: impl FnOnce(&RequestOwners) -> String,
     ) {
+        let mut summary = Some(summary);
+        let mut summarize =
+            |owners: &RequestOwners| summary.take().map_or(String::new(), |it| it(owners));
+        self.record(invariant, op, replicas, text, &mut summarize);
+    }
+
+    /// Compiled once for all checkers.
+    #[cold]
+    fn record(
+        &mut self,
+        invariant: Invariant,
+        op: Option<Op>,
+        replicas: ReplicaSet,
+        text: String,
+        summary: &mut dyn FnMut(&RequestOwners) -> String,
+    ) {
         let (owners, causes) = (self.owners, self.causes);
         self.violation_log.has_lost_request |=
             invariant.reports_lost_op() && !op.is_some_and(|op| owners.is_registration(op));

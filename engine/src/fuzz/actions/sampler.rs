@@ -67,14 +67,24 @@ impl Sampler {
 
     /// Returns a random item, or `None` if there are none.
     pub(in crate::fuzz) fn pick<T>(&mut self, items: impl IntoIterator<Item = T>) -> Option<T> {
-        let mut items = Vec::from_iter(items);
-        let count = u32::try_from(items.len()).ok().filter(|&count| count > 0)?;
-        Some(items.swap_remove(self.0.below(count) as usize))
+        self.pick_among(&mut items.into_iter())
+    }
+
+    /// Compiled once for each type of item, not of iterator, which keeps the wasm small.
+    #[inline(never)]
+    fn pick_among<T>(&mut self, items: &mut dyn Iterator<Item = T>) -> Option<T> {
+        let mut all = Vec::new();
+        for item in items {
+            all.push(item);
+        }
+        let count = u32::try_from(all.len()).ok().filter(|&count| count > 0)?;
+        Some(all.swap_remove(self.0.below(count) as usize))
     }
 
     pub(in crate::fuzz) fn one_of<T, const N: usize>(&mut self, items: [T; N]) -> T {
         const { assert!(N > 0) };
-        self.pick(items).expect("the array is not empty")
+        let index = self.0.below(N as u32) as usize;
+        items.into_iter().nth(index).expect("the index is below N")
     }
 
     /// Draws `count` items, which may repeat.
