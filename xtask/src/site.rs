@@ -37,7 +37,7 @@ const JOBS_MIN: usize = 6;
 /// compiler's queue. While workers fill that queue with hot functions, the page would freeze.
 const RELEASE_FLAGS: [&str; 9] = [
     // Inline less than the default: browsers inline hot calls themselves.
-    "-Cllvm-args=-inline-threshold=50",
+    "-Cllvm-args=-inline-threshold=40",
     "-Cllvm-args=-inlinehint-threshold=150",
     "-Cllvm-args=-inlinecold-threshold=0",
     "-Cllvm-args=-inline-cold-callsite-threshold=0",
