@@ -7,7 +7,7 @@ import { branchOf } from "../store.js";
 import { Examiner } from "./examiner.js";
 
 /** @import { FaultMode, Survival } from "../../pure/analysis/fuzzing.js" */
-/** @import { Finding } from "../../pure/types.js" */
+/** @typedef {import("../../pure/types.js").Finding & { isHang?: boolean }} Finding */
 /** @import { Store } from "../store.js" */
 /** @import { Result } from "./examiner.js" */
 /** @import { Jobs } from "./jobs.js" */
@@ -47,6 +47,11 @@ export function seedResult(sweep, seed) {
   const { run, found, isAll, mutations, ticks } = sweep;
   const finding = found.find((each) => each.seed === seed);
   const result = { name: `seed ${seed}`, number: seed, hasFailed: Boolean(finding), isUnchecked: !hasRunSeed(sweep, seed) };
+  if (finding?.isHang) {
+    // The page runs ahead of the tick that it shows, so it must not get this link.
+    const command = `workload-fuzz replay --link '${finding.link}'`;
+    return { ...result, link: "", text: `${finding.words} Its run would freeze this page. To reproduce it: ${command}` };
+  }
   if (finding) return { ...result, link: finding.link, invariant: finding.property?.[0], text: finding.words };
   if (!isAll) return { ...result, link: `${run}&seed=${seed}&at=${ticks}` };
   const verdict = result.isUnchecked ? "The search has not reached it." : "It passed.";
@@ -168,10 +173,10 @@ function engineFault({ run, isAll }, seed, trap) {
   if (!position?.link || position.seed !== String(seed)) {
     // It failed before its first tick, or on the main thread. The actions of a strategy are then lost with the engine.
     const words = trapText({ ...trap, position: undefined });
-    return { ...finding, words, tick: 0, link: isAll ? "" : `${run}&seed=${seed}` };
+    return { ...finding, words, tick: 0, link: isAll || trap.isHang ? "" : `${run}&seed=${seed}` };
   }
+  const { tick, link } = position;
+  if (trap.isHang) return { ...finding, words: trapText(trap), tick, link: `${link}&at=${tick}`, isHang: true };
   // The page itself replays the link, so that must end before the tick.
-  const link = `${position.link}&at=${position.tick - 1}`;
-  const warning = trap.isHang ? ` Playing the run into tick ${position.tick} will freeze this page.` : "";
-  return { ...finding, words: trapText(trap) + warning, tick: position.tick, link };
+  return { ...finding, words: trapText(trap), tick, link: `${link}&at=${tick - 1}` };
 }

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { trapText, WorkerPool } from "../../sim/jobs.js";
-import { Fuzzer } from "../../state/analysis/fuzzer.js";
+import { Fuzzer, seedResult } from "../../state/analysis/fuzzer.js";
 import { JobsSlice } from "../../state/slices/jobs.js";
 
 const LIMIT_SECONDS = 15;
@@ -52,7 +52,7 @@ test("a slow worker, a hidden page and the linearizability search are no hang", 
   assert.equal(reports[0].position.seed, "8");
 });
 
-test("fuzzing retries a hang, lists its run up to the tick before, and continues", (t) => {
+test("fuzzing retries a hang, gives a command in place of a link that would freeze the page, and continues", (t) => {
   const started = [];
   t.mock.method(WorkerPool.prototype, "start", (order, report) => started.push({ order, report }));
   const jobs = new JobsSlice(() => {});
@@ -65,9 +65,11 @@ test("fuzzing retries a hang, lists its run up to the tick before, and continues
   hang(null);
   assert.deepEqual(jobs.value.sweep.found, []);
   hang("v=1&seed=7&act=30.crash.0");
-  const [{ seed, verdict, link, words }] = jobs.value.sweep.found;
-  assert.deepEqual([seed, verdict, link], [7, "engine-fault", "v=1&seed=7&act=30.crash.0&at=39"]);
-  assert.match(words, /hung in seed 7.*tick 40/);
+  const [{ seed, verdict }] = jobs.value.sweep.found;
+  assert.deepEqual([seed, verdict], [7, "engine-fault"]);
+  const { link, text } = seedResult(jobs.value.sweep, 7);
+  assert.equal(link, "");
+  assert.match(text, /hung in seed 7.*: workload-fuzz replay --link 'v=1&seed=7&act=30.crash.0&at=40'$/);
   assert.deepEqual(
     started.map(({ order }) => [order.first, order.isSingle]),
     [
