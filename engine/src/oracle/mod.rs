@@ -706,16 +706,25 @@ impl Oracles {
     }
 
     /// Records a violation found by an external checker, such as the auditor of client replies.
-    pub fn report(&mut self, mut violation: Violation) {
+    pub fn report(&mut self, violation: Violation) {
         let executed = self.executed_max(violation.group);
         let no_owners = RequestOwners::default();
         let index = self.find_group(violation.group);
         let owners = index.map_or(&no_owners, |index| &self.owners[index]);
         let latest = self.audited_event.as_ref();
         let summary = explain::audit_findings::summarize(&violation, latest, executed, owners);
+        self.report_with_summary(violation, &summary);
+    }
+
+    /// Records that the linearizability search found no order for a history.
+    pub(crate) fn report_failed_search(&mut self, violation: Violation) {
+        self.report_with_summary(violation, explain::audit_findings::NOT_LINEARIZABLE);
+    }
+
+    fn report_with_summary(&mut self, mut violation: Violation, summary: &str) {
         violation.text = self.causes.with_assumptions(violation.text);
         self.violation_log
-            .report(violation, || self.causes.format_summary(&summary));
+            .report(violation, || self.causes.format_summary(summary));
     }
 
     /// Adds to an invariant's check count for an external checker, such as the reply auditor.

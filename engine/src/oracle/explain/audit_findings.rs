@@ -49,6 +49,10 @@ impl AuditedEvent {
     }
 }
 
+/// The summary of a violation that the linearizability search found.
+pub(in crate::oracle) const NOT_LINEARIZABLE: &str =
+    "the client history is not linearizable: no order of the requests explains the replies";
+
 /// Summarizes an auditor's violation in plain language, stating only what is certain. `executed` is
 /// the highest op that any replica has executed.
 pub(in crate::oracle) fn summarize(
@@ -92,15 +96,13 @@ pub(in crate::oracle) fn summarize(
             "a request that C{} never sent was executed",
             prepare.header.client
         ),
-        (Invariant::Linearizability, None) if violation.op.is_none() => {
-            "the client history is not linearizable: no order of the requests explains the replies"
-                .to_string()
-        }
+        // A login, an admission or an unreplicated offset.
+        (Invariant::Linearizability, None) if violation.op.is_none() => violation.text.clone(),
         (Invariant::NoGaps, Some(AuditedEvent::Executed { prepare, .. })) => format!(
             "{} was executed, but an earlier op was skipped",
             request_owners::describe_prepare(prepare)
         ),
-        (Invariant::EqualState, _) => "a replica's state does not match its log".to_string(),
+        (Invariant::EqualState, _) => violation.text.clone(),
         (invariant, _) => generic_summary(invariant),
     }
 }

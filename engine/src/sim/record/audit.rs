@@ -78,7 +78,7 @@ impl Record {
                 }
             }
             if let Some(text) = finding.text {
-                self.oracles.report(Violation {
+                self.oracles.report_failed_search(Violation {
                     property: Invariant::Linearizability,
                     tick: self.tick,
                     group: finding.group,

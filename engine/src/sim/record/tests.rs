@@ -119,3 +119,35 @@ fn skipping_the_events_of_packets_changes_no_check_counter_or_number() {
         assert_eq!(skipped, kept, "seed {seed}");
     }
 }
+
+#[test]
+fn only_the_search_says_that_no_order_explains_the_replies() {
+    let violation = |property, text: &str| Violation {
+        property,
+        tick: Tick(1),
+        group: GROUP_PARTITION_0,
+        op: None,
+        replicas: ReplicaSet::NONE,
+        text: text.to_owned(),
+    };
+    let oracles = &mut record().oracles;
+    oracles.report(violation(
+        Invariant::Linearizability,
+        "R0 admitted request #1 of C0",
+    ));
+    oracles.report(violation(Invariant::EqualState, "R1 has 2 of 3 messages"));
+    oracles.report_failed_search(violation(Invariant::Linearizability, "3 operations"));
+    let summaries = oracles.summaries();
+    assert!(
+        summaries[0].starts_with("R0 admitted request #1 of C0"),
+        "{summaries:?}"
+    );
+    assert!(
+        summaries[1].starts_with("R1 has 2 of 3 messages"),
+        "{summaries:?}"
+    );
+    assert!(
+        summaries[2].contains("no order of the requests"),
+        "{summaries:?}"
+    );
+}
