@@ -172,7 +172,9 @@ fn the_innermost_supervisor_reports_a_spinning_thread() {
             reported.store(hang.run.seed, Relaxed)
         })
     };
-    watchdog.supervise(short, short, inner, |_| reported.store(u64::MAX, Relaxed));
+    // A real report ends the process, so only the first counts.
+    let outer = |_| _ = reported.compare_exchange(0, u64::MAX, Relaxed, Relaxed);
+    watchdog.supervise(short, short, inner, outer);
     assert_eq!(reported.into_inner(), 7);
 }
 
