@@ -330,6 +330,13 @@ impl Auditor {
         // Mirror the replica even if it was wrong to apply the entry, so that one bug is reported
         // once.
         self.sessions.record_execution(header);
+        if self.model.misreads(&prepare.body) {
+            let text = format!(
+                "op {} was decoded as another command than its client sent",
+                header.op
+            );
+            self.report_entry(AuditInvariant::I9, header, text);
+        }
         let expected = self.model.apply(prepare);
         self.match_request(prepare, status, expected);
     }

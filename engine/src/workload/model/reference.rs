@@ -3,7 +3,8 @@
 use super::difference;
 use super::metadata::MetadataModel;
 use super::partition::{self, PartitionModel};
-use crate::machine::metadata::Answer;
+use crate::machine::codec;
+use crate::machine::metadata::{self, Answer};
 use crate::vsr::message::Prepare;
 
 /// The reference model of one consensus group.
@@ -29,6 +30,16 @@ impl ReferenceModel {
             }
             Self::Partition(model) => Expected::Partition(model.apply(&prepare.body)),
         }
+    }
+
+    /// Whether a body decodes to a command that has another encoding. The models share the state machines' decoders,
+    /// so both would misread it alike.
+    pub(in crate::workload) fn misreads(&self, body: &[u8]) -> bool {
+        let encoded = match self {
+            Self::Metadata(_) => metadata::Command::decode(body).map(metadata::Command::encode),
+            Self::Partition(_) => codec::Command::decode(body).map(codec::Command::encode),
+        };
+        encoded.is_ok_and(|it| *it != *body)
     }
 
     pub(in crate::workload) fn metadata(&self) -> Option<&MetadataModel> {
