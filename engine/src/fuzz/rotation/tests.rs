@@ -231,8 +231,8 @@ fn each_staged_strategy_finds_a_bug_of_its_kind() {
 
 type Note = (ReplicaId, GroupId, ProtocolEvent);
 
-/// The protocol events of a seed's run, which must pass.
-fn notes(strategy: &'static SweepStrategy, seed: u64) -> Vec<Note> {
+/// A seed's run with all its events. It must pass.
+fn recorded(strategy: &'static SweepStrategy, seed: u64) -> FuzzRun {
     let plan = strategy.plan(seed, Some(3));
     let recorder = Recorder::new(Recording::Everything, 1 << 20);
     let mut run = FuzzRun::begin(plan.run.clone(), plan.phases(), recorder).unwrap();
@@ -240,7 +240,12 @@ fn notes(strategy: &'static SweepStrategy, seed: u64) -> Vec<Note> {
     while !run.advance() {}
     let sim = run.simulation();
     assert_eq!(sim.violations(), [], "{}", sim.link());
-    filter_map_events(sim, |event| match &event.kind {
+    run
+}
+
+fn notes(strategy: &'static SweepStrategy, seed: u64) -> Vec<Note> {
+    let run = recorded(strategy, seed);
+    filter_map_events(run.simulation(), |event| match &event.kind {
         EventKind::Noted {
             replica,
             group,
@@ -354,13 +359,8 @@ fn a_registration_takes_an_op_that_a_lost_session_had() {
 #[test]
 fn a_request_for_an_unreplicated_offset_is_served_again_after_a_later_one() {
     let has_late_requests = |&seed: &u64| {
-        let plan = OFFSETS.plan(seed, Some(3));
-        let recorder = Recorder::new(Recording::Everything, 1 << 20);
-        let mut run = FuzzRun::begin(plan.run.clone(), plan.phases(), recorder).unwrap();
-        run.follow(&plan);
-        while !run.advance() {}
+        let run = recorded(&OFFSETS, seed);
         let sim = run.simulation();
-        assert_eq!(sim.violations(), [], "{}", sim.link());
         let replies = filter_map_events(sim, |event| match &event.kind {
             EventKind::Sent {
                 frame, copy: false, ..

@@ -69,17 +69,21 @@ fn ignores_whole_message(step: &ReplicaStep) -> bool {
 fn has_only_unrelated_changes(step: &ReplicaStep, context: StepContext) -> bool {
     // An operator's request is carried out with whichever input comes next.
     let mut expected = step.before.clone();
+    // That may end a vote, but a stale message gets no such allowance.
+    let keeps_vote = context.is_stale;
     for event in step.events() {
         match *event {
             ProtocolEvent::HandoverPrepared { op, .. } => expected.head = op,
-            ProtocolEvent::VoteWithdrawn { .. } if context.has_orders => expected.has_voted = false,
+            ProtocolEvent::VoteWithdrawn { .. } if context.has_orders => {
+                expected.has_voted &= keeps_vote
+            }
             ProtocolEvent::ViewEntered {
                 view,
                 cause: EnterCause::StepDown,
                 ..
             } => {
                 (expected.view, expected.status) = (view, Status::ViewChange);
-                expected.has_voted = false;
+                expected.has_voted &= keeps_vote;
                 expected.queue.clear();
             }
             _ => {}

@@ -101,3 +101,24 @@ fn only_a_backup_that_catches_up_postpones_an_abdication() {
     );
     assert_says(&receive(Message::PONG), "reset its abdication timeout");
 }
+
+#[test]
+fn a_stale_message_ends_no_vote_even_with_a_step_down() {
+    let is_blamed_on_the_message = |had_voted| {
+        let backup = Subject::new(&format!("{WARM}_a0.step-down.0"), 2);
+        let violation = backup.forge(Input::Frame(backup.frame(0, 0, HEARTBEAT)), |step| {
+            let (from, view) = (View(1), View(2));
+            let cause = crate::vsr::events::protocol::EnterCause::StepDown;
+            step.before.has_voted = had_voted;
+            (step.after.view, step.after.status) = (view, Status::ViewChange);
+            let events =
+                step.events()
+                    .cloned()
+                    .chain([ProtocolEvent::ViewEntered { from, view, cause }]);
+            Some(events.map(Effect::Note).collect())
+        });
+        violation.contains("acted on a stale message")
+    };
+    assert!(is_blamed_on_the_message(true));
+    assert!(!is_blamed_on_the_message(false));
+}
