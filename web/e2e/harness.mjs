@@ -11,6 +11,7 @@ import { createRequire } from "node:module";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { dist, serve } from "../tools/server.mjs";
+import { downloadDelayMs, injectDelays } from "./delays.mjs";
 
 /** `import` would first scan the whole bundle for its exports, which costs each test file half a second. @type {typeof import("playwright-core")} */
 const { chromium } = createRequire(import.meta.url)("playwright-core");
@@ -86,7 +87,7 @@ export async function openSite(options) {
   if (!existsSync(join(dist, "index.html"))) {
     throw new Error("the page is not built: run `cargo xtask test site` first");
   }
-  const server = await serve(options);
+  const server = await serve({ delayMs: downloadDelayMs, ...options });
   // Chromium refuses to start its sandbox as root.
   const chromiumSandbox = process.getuid?.() !== 0;
   const args = [...quietFlags, `--disable-features=${disabledFeatures}`, ...(isTest ? testFlags : [])];
@@ -101,6 +102,7 @@ export async function openSite(options) {
       await server.close();
       throw error;
     });
+  injectDelays(browser);
   browser.on("context", (context) => context.on("page", ignoreLiveRegion));
   return {
     url: server.url,

@@ -167,10 +167,17 @@ export class Person {
     await this.loaded();
   }
 
-  /** @returns {Promise<Place>} */
+  /** Waits until every command has run, and the page has rendered the result. Call this before asserting that nothing changed. */
+  async idle() {
+    await this.page.evaluate(() => /** @type {any} */ (document.querySelector("vsr-app")).idle());
+    await this.loaded();
+  }
+
+  /** @returns {Promise<Place>} once every command has run */
   async place() {
-    const place = await this.page.evaluate(() => {
+    const place = await this.page.evaluate(async () => {
       const app = /** @type {any} */ (document.querySelector("vsr-app"));
+      await app.idle?.();
       return { tick: app.tick, live: app.liveTick, hash: app.runHash, link: app.link };
     });
     const acts = /[#&]act=([^&]*)/.exec(`#${place.link}`)?.[1];

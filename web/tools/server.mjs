@@ -10,6 +10,7 @@ import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { createServer } from "node:http";
 import { basename, extname, join, normalize, relative, resolve, sep } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { createGzip } from "node:zlib";
 import { buildWith, epochsOnDemand } from "./epochs.mjs";
@@ -49,6 +50,7 @@ export const dist = process.env.VSR_SITE ? resolve(process.env.VSR_SITE) + sep :
  *   may make the file, or say what to answer
  * @property {boolean} [compresses] gzips for clients that accept it; tests leave this off to save time
  * @property {Record<string, string>} [headers] added to every response, as a host that reads `_headers` does
+ * @property {() => number} [delayMs] the latency of the next response
  */
 
 /**
@@ -56,8 +58,10 @@ export const dist = process.env.VSR_SITE ? resolve(process.env.VSR_SITE) + sep :
  * @param {Options} [options]
  * @returns {Promise<{url: string, port: number, close: () => Promise<void>}>}
  */
-export async function serve({ root = dist, port = 0, bring = async () => null, compresses = false, headers = {} } = {}) {
-  const server = createServer((request, response) => {
+export async function serve({ root = dist, port = 0, bring = async () => null, compresses = false, headers = {}, delayMs = () => 0 } = {}) {
+  const server = createServer(async (request, response) => {
+    const ms = delayMs();
+    if (ms > 0) await sleep(ms);
     response.setHeaders(new Map(Object.entries(headers)));
     answer({ root, bring, compresses }, request, response).catch((error) => {
       if (!response.headersSent) response.writeHead(500);
