@@ -191,4 +191,5 @@ async function main() {
   process.stdin.resume().on("end", () => process.exit(0));
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) await main();
+// A top-level `await` would delay the modules that import this one until after their siblings.
+if (process.argv[1] === fileURLToPath(import.meta.url)) void main();

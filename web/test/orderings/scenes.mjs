@@ -1,0 +1,129 @@
+/** The runs on which sequences start, and the inputs that a visitor has in each. */
+
+import { makeParts, named } from "../state/node-page.mjs";
+import "./scheduler.mjs";
+import { Address } from "../../browser/address.js";
+import { Lesson } from "../../state/challenge/lesson.js";
+import { EditorSession } from "../../state/editor/session.js";
+import { addSpares, restartWith } from "../../state/resize.js";
+import { enterFragment, openTab } from "./tab.mjs";
+
+const at = (tick) => ({ tick, step: 0 });
+const paste = (text) => (page) => page.commands.open(text, { isCalm: true, isGiven: true });
+
+/** Goes on from the shown position. */
+const step = (send) => ({ send, isMove: true });
+/** Goes to a position, which makes the moves before it pointless. */
+const goTo = (send) => ({ send, isMove: true, supersedesMoves: true });
+/** Is never left out. */
+const edit = (send) => ({ send });
+/** Of several in a row from the same control, only the last must count. */
+const drag = (control, send) => ({ send, control });
+const open = (send) => ({ send, isOpen: true, supersedesMoves: true });
+/** An open that shows an error. It cancels the download of an earlier one, and nothing else. */
+const rejected = (send) => ({ send, isOpen: true });
+
+const COMMON = {
+  "seek far": goTo(({ commands }) => commands.seek(at(900))),
+  "seek to 50": goTo(({ commands }) => commands.seek(at(50))),
+  "return to live": goTo(({ commands }) => commands.returnToLive()),
+  "step one event": step(({ commands }) => commands.stepEvent()),
+  "step back": step(({ commands }) => commands.stepEventBack()),
+  "step one tick": step(({ commands }) => commands.stepTicks(1)),
+  "play or pause": step(({ commands }) => commands.togglePlay()),
+  "crash R1": edit(({ commands }) => commands.act("crash.1")),
+  "refused action": edit(({ commands }) => commands.act("crash.8")),
+  heal: edit(({ tools }) => tools.heal()),
+  undo: edit(({ commands }) => commands.undo()),
+  redo: edit(({ commands }) => commands.redo()),
+  "paste a URL": open(paste("v=1&seed=2&load=0&at=400")),
+  "paste a bad URL": rejected(paste("v=1&replicas=99")),
+};
+
+const NAVIGATION = {
+  "paste an old URL": open(paste("v=1&seed=4&load=0&epoch=3&at=20")),
+  "enter a URL": open(() => enterFragment("v=1&seed=3&load=0&act=30.crash.0&at=300")),
+};
+
+const CARDS = {
+  next: edit(({ audience }) => audience.goOn()),
+  back: step(({ audience }) => audience.back()),
+  "card 1": goTo(({ audience }) => audience.showCard(1)),
+  "card 4": goTo(({ audience }) => audience.showCard(4)),
+  replay: goTo(({ audience }) => audience.again()),
+  "close the story": edit(({ audience }) => audience.dismiss()),
+  "open a story": open(({ audience }) => audience.open(named("one-write"))),
+};
+
+const story = (tick, text) => `# Draft\n\nSettings: \`seed=1&load=0\`\n\n## A\n\n    ${tick}.crash.2\n\n${text}\n\n## B\n\n    400.restart.2\n\nIt is back.\n`;
+const LINE_OF = { firstCard: 6, secondCard: 12 };
+const DECISION = named("late-prepare").alternatives[0];
+
+export const SCENES = {
+  "free play": {
+    link: "v=1&seed=1&load=0&act=101.crash.2&at=200",
+    inputs: {
+      ...COMMON,
+      ...NAVIGATION,
+      "insert an action": edit(({ commands }) => commands.send("edit", ({ actions }) => actions.insert("150.luck.1", "reseed"))),
+      "first branch": { ...goTo(({ commands }) => commands.switchBranch(1)), isSwitch: true },
+      "new seed": edit(({ commands }) => commands.send("edit", (controls) => restartWith(controls, { seed: 7 }))),
+      "add a spare": edit(({ commands }) => commands.send("edit", (controls) => addSpares(controls, 1))),
+    },
+  },
+  lesson: {
+    link: named("view-change-lesson").link,
+    inputs: {
+      ...COMMON,
+      ...NAVIGATION,
+      ...CARDS,
+      "slider to 3 s": drag("slider", ({ audience }) => audience.replayWith(2, { "heartbeat-wait": "300" })),
+      "slider to 2 s": drag("slider", ({ audience }) => audience.replayWith(2, { "heartbeat-wait": "200" })),
+    },
+  },
+  decision: {
+    link: named("late-prepare").link,
+    setUp: ({ audience }) => audience.showCard(DECISION.card),
+    inputs: {
+      ...COMMON,
+      ...CARDS,
+      answer: edit(({ audience }) => audience.decide(DECISION.card, DECISION.answer)),
+      "ask again": edit(({ audience }) => audience.decide(DECISION.card, null)),
+    },
+  },
+  challenge: {
+    link: "challenge=fix-commit",
+    inputs: {
+      ...COMMON,
+      "skip ahead": edit((page) => new Lesson(page).skip()),
+      "undo the move": edit((page) => new Lesson(page).undo()),
+      "start over": edit((page) => new Lesson(page).startOver()),
+    },
+  },
+  editor: {
+    link: "v=1&seed=1&load=0&at=10",
+    setUp(page) {
+      page.store.route.openEditor({ kind: "new" });
+      page.editor = new EditorSession(page, () => {});
+      return page.editor.create(story(100, "It is down."));
+    },
+    inputs: {
+      ...COMMON,
+      next: CARDS.next,
+      back: CARDS.back,
+      "type a caption": drag("editor", ({ editor }) => editor.edit(story(100, "R2 is down."))),
+      "type an action": drag("editor", ({ editor }) => editor.edit(story(200, "It is down."))),
+      "type an error": drag("editor", ({ editor }) => editor.edit(story("x", "It is down."))),
+      "cursor to card 1": drag("editor", ({ editor }) => editor.moveTo(LINE_OF.firstCard)),
+      "cursor to card 2": drag("editor", ({ editor }) => editor.moveTo(LINE_OF.secondCard)),
+    },
+  },
+};
+
+/** Loads the page at a URL, as `app.js` does. @returns {Promise<object>} its `app`, once the run is shown */
+export function loadPage(link) {
+  openTab(link);
+  const { app } = makeParts();
+  app.places.follow();
+  return new Promise((resolve) => new Address(app).follow(() => resolve(app)));
+}

@@ -1,0 +1,22 @@
+/** The address bar and history of a browser tab, which Node lacks. */
+
+const PAGE = "http://localhost/";
+
+/** Replaces the last tab. @param {string} fragment without `#` */
+export function openTab(fragment) {
+  const events = new EventTarget();
+  const show = (state, _title, url) => {
+    globalThis.history.state = structuredClone(state);
+    globalThis.location = new URL(url, PAGE);
+  };
+  globalThis.history = { pushState: show, replaceState: show };
+  globalThis.addEventListener = events.addEventListener.bind(events);
+  globalThis.dispatchEvent = events.dispatchEvent.bind(events);
+  show(null, "", `#${fragment}`);
+}
+
+/** As if the visitor had typed it into the address bar. @param {string} fragment without `#` */
+export function enterFragment(fragment) {
+  history.pushState(null, "", `#${fragment}`);
+  for (const type of ["popstate", "hashchange"]) dispatchEvent(new Event(type));
+}
