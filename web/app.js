@@ -20,6 +20,7 @@ import { limitCheckpoints } from "./sim/engine.js";
 import { isReturning } from "./state/course/progress-keys.js";
 import { draftBeforeReload } from "./state/editor/draft-keys.js";
 import { makeParts } from "./state/parts.js";
+import { goOn, goToCard } from "./state/story/moves.js";
 import { followTheme } from "./browser/theme.js";
 import { lazy } from "./panels/lazy.js";
 import "./panels/shell/page.js";
@@ -44,13 +45,16 @@ class App extends HTMLElement {
 
   connectedCallback() {
     const app = this.#app;
-    const { store, opener } = app;
+    const { store, commands } = app;
     const query = new URLSearchParams(location.search);
     const calm = matchMedia("(prefers-reduced-motion: reduce)");
     const pressNextIfAsked = async () => {
       if (!document.documentElement.hasAttribute("data-next")) return;
       document.documentElement.removeAttribute("data-next");
-      if ((await app.audience.showCard(1)) && !calm.matches) await app.audience.goOn();
+      await commands.send("edit", async (controls) => {
+        await goToCard(controls, 1);
+        if (!calm.matches) await goOn(controls);
+      });
     };
     // embed.html loads the chunk that defines vsr-embed before it creates this element.
     const draw = () => {
@@ -86,7 +90,7 @@ class App extends HTMLElement {
       preventDragSelection(),
       followTheme(store, query.get("theme")),
       listenToGifts(store, (text) => {
-        void opener.open(text, { isCalm: true, isGiven: true });
+        void commands.open(text, { isCalm: true, isGiven: true });
       }),
       ...(isEmbed ? [] : [listenToKeys(app), app.places.follow(), new Address(app).follow(pressNextIfAsked)]),
       store.subscribe(wake),
@@ -116,7 +120,12 @@ class App extends HTMLElement {
 
   /** @returns {boolean} whether it is on its way to another run or place */
   get isSeeking() {
-    return this.#app.now.isBusy;
+    return !this.#app.commands.isIdle;
+  }
+
+  /** Resolves once every command has run. */
+  idle() {
+    return this.#app.commands.idle();
   }
 
   /** @returns {string} the link of what is shown */
@@ -126,12 +135,12 @@ class App extends HTMLElement {
 
   /** @returns {{ memory: number, checkpoints: number, lastMs: number } | null} bytes that the run holds */
   get footprint() {
-    return this.#parts.travel.sim?.footprint ?? null;
+    return this.#parts.seeker.sim?.footprint ?? null;
   }
 
   /** @returns {number[]} ticks at which a memory checkpoint stands */
   get checkpointTicks() {
-    return this.#parts.travel.sim?.checkpointTicks ?? [];
+    return this.#parts.seeker.sim?.checkpointTicks ?? [];
   }
 
   /**
@@ -153,7 +162,7 @@ function animate({ app, recorder }) {
   return onFrame((time) => {
     recorder.fade(time);
     const isShown = isSeen() && (isEmbed || SCREENS[app.store.state.route.screen].hasRun);
-    if (isShown) app.time.animate(time, !isMoving);
+    if (isShown) app.commands.animate(time, !isMoving);
     const { isPlaying } = app.store.state.playback;
     const { caption } = app.store.state.story;
     const { dialog } = app.store.state.route;

@@ -10,7 +10,8 @@ import { PANEL_NAMES } from "../pure/routes.js";
 import { openLayers } from "../state/navigation/layers.js";
 import { pausedCard } from "../state/navigation/places.js";
 import { branchOf } from "../state/store.js";
-import { pageUrl, showRoute, showView, viewQuery } from "./view-query.js";
+import { goToCard } from "../state/story/moves.js";
+import { pageUrl, showExtras, showRoute, showView, viewQuery } from "./view-query.js";
 
 /** @import { App } from "../state/parts.js" */
 /** @import { State } from "../state/store.js" */
@@ -76,8 +77,10 @@ export class Address {
 
   /** The bare address stays bare while the opening plays, since a visitor may want to copy or bookmark it. @param {State} state */
   #linkOf({ run, story }) {
-    const isReading = this.#known.hash !== "" && (story.caption?.told.number ?? 0) > 0;
-    return run.hasActed || isReading ? this.#app.now.link() : this.#known.hash;
+    const { hash } = this.#known;
+    // Back at the cover, the address must not keep the position of a later card.
+    const isReading = hash !== "" && story.caption !== null && (story.caption.told.number > 0 || valueIn(hash, "at") !== null);
+    return run.hasActed || isReading ? this.#app.now.link() : hash;
   }
 
   /** @param {State} state */
@@ -94,7 +97,7 @@ export class Address {
     }
     if (this.#restoring > 0) return;
     const depth = openLayers(state).length;
-    if (this.#app.opener.isBusy || earlier) {
+    if (state.run.isOpening || earlier) {
       if (this.#position.isFirst) this.#position.depth = depth;
     } else if (screenOf(state) !== screenOf(previous)) {
       this.#push(previous, state, { ...newVisit(), depth });
@@ -161,10 +164,11 @@ export class Address {
 
   #navigated() {
     if (location.href === this.#known.href && JSON.stringify(history.state) === this.#known.entry) return;
-    const { store, opener, now } = this.#app;
-    const isSettled = this.#restoring === 0 && !opener.isBusy && !store.state.run.earlier;
+    const { store, commands, now } = this.#app;
+    const isSettled = this.#restoring === 0 && !commands.hasPendingOpen && !store.state.run.isOpening && !store.state.run.earlier;
     if (isSettled && history.state?.visit === this.#position.visit) return this.#moveWithinVisit(history.state);
-    const isSameRun = isSettled && history.state !== null && location.hash === (store.state.run.hasActed ? `#${now.link()}` : this.#known.hash);
+    const isSameRun =
+      isSettled && commands.isIdle && history.state !== null && location.hash === (store.state.run.hasActed ? `#${now.link()}` : this.#known.hash);
     const restored = this.#restore(isSameRun);
     store.route.showDialog(null);
     store.route.closeEditor();
@@ -192,24 +196,36 @@ export class Address {
 
   /** Shows the current history entry. @param {boolean} isSameRun whether its run is already loaded */
   async #restore(isSameRun) {
-    const { store, opener, audience } = this.#app;
+    const { store, commands } = this.#app;
     /** @type {Partial<Entry> | null} */
     const entry = history.state;
-    const [link, query] = [location.hash.slice(1), new URLSearchParams(location.search)];
+    const { href, hash } = location;
+    const [link, query] = [hash.slice(1), new URLSearchParams(location.search)];
     const position = entry?.visit ? { visit: entry.visit, depth: entry.depth ?? 0, isFirst: entry.isFirst ?? true } : newVisit();
     this.#position = position;
     this.#accept();
     this.#restoring += 1;
-    try {
-      const onShown = () => showRoute(this.#app, query, entry === null && valueIn(link, "at") === null);
-      const how = { isCalm: store.state.preferences.isCalm, reusesBranch: true, words: entry?.words ?? null, onShown };
+    const panel = PANEL_NAMES.find((name) => name === entry?.panel);
+    const onShown = () => {
+      // A command that went first, during the download, may have added an entry.
+      if (this.#position !== position) {
+        this.#position = position;
+        this.#put("pushState", store.state, href);
+      }
+      showRoute(this.#app, query, entry === null && valueIn(link, "at") === null);
+    };
+    const showEntry = async (/** @type {import("../state/run/commands.js").Controls} */ controls) => {
       if (isSameRun) onShown();
-      else if (!(await opener.open(link, how))) return;
-      const panel = PANEL_NAMES.find((name) => name === entry?.panel);
       if (panel) store.route.showPanel(panel);
       else if (entry) store.route.closePanel();
-      if (entry?.pausedCard && store.state.story.caption) void audience.showCard(entry.pausedCard);
-      await showView(this.#app, query);
+      if (entry?.pausedCard && store.state.story.caption) await goToCard(controls, entry.pausedCard);
+      await showView(controls, query);
+      return true;
+    };
+    try {
+      const how = { isCalm: store.state.preferences.isCalm, reusesBranch: true, words: entry?.words ?? null, onShown };
+      if (!(await (isSameRun ? commands.send("edit", showEntry) : commands.open(link, how, showEntry)))) return;
+      await showExtras(this.#app, query);
       // A history in the URL has taken the place of the panel that was open over it.
       if (panel && query.has("follow")) store.route.showPanel(panel);
       if (entry?.target?.kind === "verdict") store.selection.select(entry.target);

@@ -12,6 +12,7 @@ import { PACES } from "../pure/format.js";
 import { keyOf, undoCommandOf } from "../pure/keyboard.js";
 import { paceIndex } from "../pure/speed.js";
 import { hasPower } from "../pure/replica-state.js";
+import { actOrAdvance } from "../state/story/moves.js";
 
 /** As the dialog lists them. */
 export const KEYS = [
@@ -65,13 +66,13 @@ export function listenToKeys(app) {
 }
 
 /** A text field keeps its own undo. @param {KeyboardEvent} event @param {App} app @returns {boolean} whether the key was Undo or Redo */
-function undoByKey(event, { store, hand }) {
+function undoByKey(event, { store, commands }) {
   const command = undoCommandOf(event);
   const [target] = event.composedPath();
   const isTyping = target instanceof Element && target.matches(":read-write");
   if (!command || isTyping || event.defaultPrevented || store.state.route.dialog !== null) return false;
   event.preventDefault();
-  if (!event.repeat) void (command === "redo" ? hand.redo() : hand.undo());
+  if (!event.repeat) void (command === "redo" ? commands.redo() : commands.undo());
   return true;
 }
 
@@ -94,21 +95,21 @@ function isTaken(event) {
  * @returns {boolean} whether the key is ours
  */
 function press(key, { shiftKey, repeat }, app) {
-  const { store, time, tools } = app;
+  const { store, commands, tools } = app;
   const count = store.state.run.frame?.replica_count ?? 0;
   const replica = /^[1-9]$/.test(key) && Number(key) <= count ? Number(key) - 1 : null;
   /** @type {Record<string, () => unknown>} */
   const table = {
-    " ": () => time.togglePlay(),
-    ArrowRight: () => (shiftKey ? time.stepTicks(SECOND_TICKS) : time.stepEvent()),
-    ArrowLeft: () => (shiftKey ? time.stepTicks(-SECOND_TICKS) : time.stepEventBack()),
-    Home: () => time.seek({ tick: 0, step: 0 }),
-    End: () => time.returnToLive(),
+    " ": () => commands.togglePlay(),
+    ArrowRight: () => (shiftKey ? commands.stepTicks(SECOND_TICKS) : commands.stepEvent()),
+    ArrowLeft: () => (shiftKey ? commands.stepTicks(-SECOND_TICKS) : commands.stepEventBack()),
+    Home: () => commands.seek({ tick: 0, step: 0 }),
+    End: () => commands.returnToLive(),
     ",": () => changePace(app, -1),
     ".": () => changePace(app, 1),
     "[": () => changePace(app, -1),
     "]": () => changePace(app, 1),
-    l: () => time.returnToLive(),
+    l: () => commands.returnToLive(),
     c: () => stopOrRestart(app, "crash", hasPower),
     k: () => stopOrRestart(app, "kill", ({ up }) => up),
     p: () => partition(app),
@@ -122,7 +123,8 @@ function press(key, { shiftKey, repeat }, app) {
   };
   const work = replica === null ? table[key] : () => tools.pickNode(String(replica), shiftKey);
   if (!work) return false;
-  if (!repeat || REPEATED.has(key)) work();
+  // A key that is held down must not pile up steps, which would go on after its release.
+  if (!repeat || (REPEATED.has(key) && commands.isIdle)) work();
   return true;
 }
 
@@ -130,10 +132,10 @@ function press(key, { shiftKey, repeat }, app) {
  * @param {App} app
  * @param {number} by
  */
-function changePace({ store, time }, by) {
+function changePace({ store }, by) {
   const index = paceIndex(store.state.playback.pace);
   const pace = PACES[Math.min(PACES.length - 1, Math.max(0, index + by))];
-  if (pace !== undefined) time.setPace(pace);
+  if (pace !== undefined) store.playback.setPace(pace);
 }
 
 /**
@@ -141,12 +143,14 @@ function changePace({ store, time }, by) {
  * @param {"crash" | "kill"} verb
  * @param {(replica: import("../pure/types.js").Replica) => boolean} canStop
  */
-async function stopOrRestart({ store, hand, tools }, verb, canStop) {
+async function stopOrRestart({ store, commands, tools }, verb, canStop) {
   const { target: selection } = store.state.selection;
-  const { frame } = store.state.run;
   if (selection.kind === "none") tools.toggle(verb);
-  if (selection.kind !== "replicas" || !frame) return;
-  for (const replica of frame.replicas) if (selection.ids.includes(replica.id)) await hand.act(`${canStop(replica) ? verb : "restart"}.${replica.id}`);
+  if (selection.kind !== "replicas") return;
+  await commands.send("edit", async (controls) => {
+    const selected = store.state.run.frame?.replicas.filter(({ id }) => selection.ids.includes(id)) ?? [];
+    for (const replica of selected) await actOrAdvance(controls, [`${canStop(replica) ? verb : "restart"}.${replica.id}`]);
+  });
 }
 
 /** Opens the partition builder, or applies its draft. @param {App} app */
@@ -159,12 +163,12 @@ function partition({ store, tools }) {
 /**
  * @param {App} app
  */
-function cut({ store, hand }) {
+function cut({ store, commands }) {
   const { target: selection } = store.state.selection;
   const { frame } = store.state.run;
   if (!frame) return;
-  if (selection.kind === "wire" && !selection.a.startsWith("c")) void hand.act(`cut.${selection.a}-${selection.b}`);
+  if (selection.kind === "wire" && !selection.a.startsWith("c")) void commands.act(`cut.${selection.a}-${selection.b}`);
   if (selection.kind !== "replicas") return;
   const rest = restOf(selection.ids, frame.replica_count);
-  if (rest.length > 0) void hand.act(sidesAct("cut", selection.ids, rest));
+  if (rest.length > 0) void commands.act(sidesAct("cut", selection.ids, rest));
 }

@@ -18,6 +18,7 @@ import { linkOf } from "../state/branches.js";
 import { branchOf } from "../state/store.js";
 import { cardFollow } from "../state/story/cued-history.js";
 import { hasClosedStory } from "../state/story/exit.js";
+import { goToCard } from "../state/story/moves.js";
 
 const KEYS = [
   "view",
@@ -126,12 +127,13 @@ export function showRoute({ store, audience }, query, isFromStart) {
 
 /**
  * Applies the rest of the query. Unknown values are ignored: they must not keep the run from opening.
- * @param {import("../state/parts.js").App} app
+ * @param {import("../state/run/commands.js").Controls} controls
  * @param {URLSearchParams} query
  */
-export async function showView({ store, now, beside, audience }, query) {
+export async function showView(controls, query) {
+  const { store, now } = controls;
   const card = Number(query.get("card"));
-  if (branchOf(store.state)?.telling?.cards[card - 1]) await audience.showCard(card);
+  if (branchOf(store.state)?.telling?.cards[card - 1]) await goToCard(controls, card);
   store.selection.selectPoll(parseCursor(query.get("poll"), store.state.run.shown));
   store.route.setRange(parseRange(query.get("range")));
   store.playback.setSpeed(speedIn(query));
@@ -140,6 +142,14 @@ export async function showView({ store, now, beside, audience }, query) {
   const group = store.state.run.frame?.groups.find(({ name }) => name === query.get("group"));
   if (group) now.showGroup(group.name);
   store.selection.showHistory(parseFollow(query) ?? cardFollow(store.state));
+}
+
+/**
+ * Applies the keys that need a download of their own, and so must not hold up the queue.
+ * @param {import("../state/parts.js").App} app
+ * @param {URLSearchParams} query
+ */
+export async function showExtras({ store, beside }, query) {
   if (query.has("panels") || query.has("select")) {
     const panels = await onDemand("the panels", () => import("./panel-query.js")).catch(() => null);
     panels?.showPanels(store, query);

@@ -30,6 +30,7 @@ export class Panel extends LitElement {
   #place = { tick: -1, step: 0 };
   #drawnAt = 0;
   #timer = 0;
+  #awaitsSeek = false;
 
   constructor() {
     super();
@@ -74,8 +75,14 @@ export class Panel extends LitElement {
     this.#timer = 0;
   }
 
+  /** The engine cannot be read during a seek. If one is in flight, this renders again once it has ended. */
+  updateAfterSeek() {
+    this.#awaitsSeek = this.app.now.isBusy;
+  }
+
   /** @param {Readonly<State>} state */
   #consider(state) {
+    if (this.#awaitsSeek && !this.app.now.isBusy) this.requestUpdate();
     if (this.#timer !== 0) return;
     const now = this.watched(state);
     if (now.length === this.#seen.length && now.every((value, index) => value === this.#seen[index])) return;

@@ -13,9 +13,8 @@ import { viewingOf } from "./story/viewing.js";
 
 /**
  * @typedef {object} Parts the state modules of the second run
- * @property {{ store: import("./store.js").Store, opener: import("./opener.js").Opener, now: import("./now.js").Now,
+ * @property {{ store: import("./store.js").Store, commands: import("./run/commands.js").Commands, now: import("./now.js").Now,
  *   copies: import("./copies.js").Copies }} app
- * @property {import("./travel.js").Travel} travel
  */
 
 /**
@@ -43,22 +42,22 @@ const LEAD_TICKS = 12;
 /** Opens and closes the side-by-side view. */
 export class Beside {
   #store;
-  #time;
+  #commands;
   #copies;
   #makeParts;
   /** @type {(() => void) | null} */
   #unsubscribe = null;
-  #generation = 0;
+  #opening = new AbortController();
 
   /**
    * @param {import("./store.js").Store} store
-   * @param {import("./time.js").Time} time
+   * @param {import("./run/commands.js").Commands} commands
    * @param {import("./copies.js").Copies} copies
    * @param {() => Parts} makeParts
    */
-  constructor(store, time, copies, makeParts) {
+  constructor(store, commands, copies, makeParts) {
     this.#store = store;
-    this.#time = time;
+    this.#commands = commands;
     this.#copies = copies;
     this.#makeParts = makeParts;
   }
@@ -131,13 +130,14 @@ export class Beside {
    */
   async #open({ other, names, since = 1, until, isGood }, replays = true) {
     this.close();
-    const generation = this.#generation;
-    const isWanted = () => generation === this.#generation;
+    this.#opening = new AbortController();
+    const { signal } = this.#opening;
+    const isWanted = () => !signal.aborted;
     if (this.#shownLink() === null) return;
     const parts = this.#makeParts();
     const [parting] = await Promise.all([
       findDivergence(this.#copies, other, since, until, isWanted).catch(ignoreTrap),
-      parts.app.opener.open(other, { isCalm: true }),
+      parts.app.commands.open(other, { isCalm: true }),
     ]);
     if (!isWanted() || !isGood()) return;
     this.#store.run.set({ beside: { app: parts.app, names, parting } });
@@ -146,13 +146,15 @@ export class Beside {
     if (!replays) return;
     if (this.#store.state.route.level !== "messages") this.#store.route.showView("overview");
     if (parting === null) return;
-    await this.#time.seek({ tick: Math.max(0, parting.tick - LEAD_TICKS), step: 0 });
-    if (isWanted()) this.#store.playback.play();
+    await this.#commands.send("step", async ({ moves }) => {
+      const at = { tick: Math.max(0, parting.tick - LEAD_TICKS), step: 0 };
+      if (isWanted() && (await moves.seek(at))) this.#store.playback.play();
+    });
   }
 
   /** Closes the second run. */
   close() {
-    this.#generation += 1;
+    this.#opening.abort();
     this.#unsubscribe?.();
     this.#unsubscribe = null;
     if (this.#store.state.run.beside !== null) this.#store.run.set({ beside: null });
@@ -162,7 +164,7 @@ export class Beside {
    * @param {Parts} parts
    * @param {() => boolean} isGood
    */
-  #follow({ app, travel }, isGood) {
+  #follow({ app }, isGood) {
     let seen = "";
     const go = () => {
       app.store.playback.shareViewing(viewingOf(this.#store.state));
@@ -171,7 +173,8 @@ export class Beside {
       seen = positionText(shown);
       // The runs have different events within a tick, so the second run waits at the start of the tick.
       const tick = shown.step > 0 ? shown.tick - 1 : shown.tick;
-      void travel.go(app.store.state.run.branch, { tick: Math.max(0, tick), step: 0 });
+      const at = { tick: Math.max(0, tick), step: 0 };
+      void app.commands.send("move", ({ seeker }) => seeker.go(app.store.state.run.branch, at));
     };
     this.#unsubscribe = this.#store.subscribe(() => {
       // Opening another run, or acting in this one, invalidates the comparison.

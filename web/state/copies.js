@@ -14,17 +14,17 @@ import { branchOf } from "./store.js";
  * @import { Sim } from "../sim/engine.js"
  * @import { IsWanted, OpenRun } from "../sim/replay.js"
  * @import { Store } from "./store.js"
- * @import { Travel } from "./travel.js"
+ * @import { Seeker } from "./run/seeker.js"
  */
 
 export class Copies {
   #store;
-  #travel;
+  #seeker;
 
-  /** @param {Store} store @param {Travel} travel */
-  constructor(store, travel) {
+  /** @param {Store} store @param {Seeker} seeker */
+  constructor(store, seeker) {
     this.#store = store;
-    this.#travel = travel;
+    this.#seeker = seeker;
   }
 
   /**
@@ -38,7 +38,7 @@ export class Copies {
     const at = typeof position === "number" ? { tick: Math.max(0, position), step: 0 } : position;
     const { branch: id, frame } = this.#store.state.run;
     const isCurrent = () => this.#store.state.run.branch === id && isWanted();
-    const copy = spare && this.#travel.sim?.canCopyInto(spare) ? spare : (await Engine.make()).blank();
+    const copy = spare && this.#seeker.sim?.canCopyInto(spare) ? spare : (await Engine.make()).blank();
     const wholeTicks = at.step > 0 ? at.tick - 1 : at.tick;
     if (!frame || !isCurrent() || !this.#load(copy, at, wholeTicks)) return null;
     if (!(await replayTo(copy, wholeTicks, isCurrent))) return null;
@@ -66,7 +66,7 @@ export class Copies {
    */
   #load(copy, at, wholeTicks) {
     const branch = branchOf(this.#store.state);
-    const { sim, standing, run } = this.#travel;
+    const { sim, standing, run } = this.#seeker;
     if (!sim || branch?.run !== run) return false;
     const lineage = lineageOf(this.#store.state.run.branches, branch.id);
     const checkpointTick = sim.nearest(wholeTicks, lineage) ?? 0;

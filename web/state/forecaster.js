@@ -32,7 +32,7 @@ const QUESTIONS = ["timeline", "sides", "remedy"];
 
 export class Forecaster {
   #store;
-  #travel;
+  #seeker;
   #copies;
   /** The last copy, whose instance the next one reuses. @type {import("../sim/engine.js").Sim | null} */
   #spare = null;
@@ -46,10 +46,10 @@ export class Forecaster {
   /** Counts changes to the branch's actions. The length of the list would not detect an undo followed by another action. */
   #revision = 0;
 
-  /** @param {import("./store.js").Store} store @param {import("./travel.js").Travel} travel @param {import("./copies.js").Copies} copies */
-  constructor(store, travel, copies) {
+  /** @param {import("./store.js").Store} store @param {import("./run/seeker.js").Seeker} seeker @param {import("./copies.js").Copies} copies */
+  constructor(store, seeker, copies) {
     this.#store = store;
-    this.#travel = travel;
+    this.#seeker = seeker;
     this.#copies = copies;
     store.subscribe((state) => {
       const seen = [state.run.frame, state.selection.tool, state.playback.isPlaying, branchOf(state)?.acts];
@@ -135,7 +135,7 @@ export class Forecaster {
 
   async #run() {
     this.#timer = 0;
-    const sim = this.#travel.standing;
+    const sim = this.#seeker.standing;
     if (!sim || !this.#nextQuestion()) return;
     this.#isRunning = true;
     let costMs = 0;
@@ -150,7 +150,7 @@ export class Forecaster {
   async #answerNext(sim) {
     const { frame, shown } = this.#store.state.run;
     const question = this.#nextQuestion();
-    const isWanted = () => this.#travel.standing === sim && (this.#store.state.playback.isPlaying || this.#store.state.run.frame === frame);
+    const isWanted = () => this.#seeker.standing === sim && (this.#store.state.playback.isPlaying || this.#store.state.run.frame === frame);
     if (!question || !frame || !isWanted()) return 0;
     const [key, faults] = [this.#keyOf(question), this.#faultsKey()];
     const isCurrent = () => isWanted() && key === this.#keyOf(question);

@@ -11,22 +11,19 @@ import { branchOf, linkShown } from "./store.js";
 /** One for the page. */
 export class Now {
   #store;
-  #opener;
-  #travel;
+  #seeker;
   #player;
   #recorder;
 
   /**
    * @param {import("./store.js").Store} store
-   * @param {import("./opener.js").Opener} opener
-   * @param {import("./travel.js").Travel} travel
+   * @param {import("./run/seeker.js").Seeker} seeker
    * @param {import("./player.js").Player} player
    * @param {import("./recorder.js").Recorder} recorder
    */
-  constructor(store, opener, travel, player, recorder) {
+  constructor(store, seeker, player, recorder) {
     this.#store = store;
-    this.#opener = opener;
-    this.#travel = travel;
+    this.#seeker = seeker;
     this.#player = player;
     this.#recorder = recorder;
   }
@@ -46,18 +43,18 @@ export class Now {
 
   /** @returns {boolean} whether it is on its way to another run or place */
   get isBusy() {
-    return this.#travel.isUnderWay || this.#opener.isBusy;
+    return this.#seeker.isAway || this.#store.state.run.isOpening;
   }
 
   /** @returns {string} the link of what is shown, with the text of a custom story */
   link() {
     const { state } = this.#store;
-    return withSource(this.#travel.standing?.link() ?? linkShown(state), branchOf(state)?.telling);
+    return withSource(this.#seeker.standing?.link() ?? linkShown(state), branchOf(state)?.telling);
   }
 
   /** @returns {Promise<{command: string, realRefusal: string}>} the shell command that replays the run up to the shown tick, and why vsr-node cannot play it, if so */
   async commandLine() {
-    const link = this.#travel.standing?.link() ?? linkShown(this.#store.state);
+    const link = this.#seeker.standing?.link() ?? linkShown(this.#store.state);
     const engine = await Engine.make();
     return { command: engine.commandLine(link), realRefusal: engine.realRefusal(link) };
   }
@@ -102,7 +99,7 @@ export class Now {
    * @returns {import("../pure/types.js").ViewChangeTable | null | undefined} null if none is remembered; undefined while seeking
    */
   viewChange(view) {
-    return this.#travel.standing ? this.#query((sim) => sim.viewChange(view)) : undefined;
+    return this.#seeker.standing ? this.#query((sim) => sim.viewChange(view)) : undefined;
   }
 
   /**
@@ -175,7 +172,7 @@ export class Now {
 
   /** @template T @param {(sim: import("../sim/engine.js").Sim) => T} read @returns {T | null} null while seeking, or after a trap */
   #query(read) {
-    const { standing } = this.#travel;
+    const { standing } = this.#seeker;
     return standing && guarded(this.#store, () => read(standing));
   }
 
@@ -185,6 +182,6 @@ export class Now {
    */
   showGroup(group) {
     this.#store.run.set({ group });
-    if (!this.#travel.isUnderWay) guarded(this.#store, () => this.#travel.show(false));
+    if (!this.#seeker.isAway) guarded(this.#store, () => this.#seeker.show(false));
   }
 }

@@ -10,20 +10,19 @@ import { Beside } from "./beside.js";
 import { Copies } from "./copies.js";
 import { Course } from "./course/course.js";
 import { Forecaster } from "./forecaster.js";
-import { Hand } from "./hand.js";
 import { Places } from "./navigation/places.js";
 import { Now } from "./now.js";
-import { Opener } from "./opener.js";
 import { Player } from "./player.js";
 import { Reader } from "./reader.js";
 import { Recorder } from "./recorder.js";
+import { Commands } from "./run/commands.js";
+import { CommandQueue } from "./run/queue.js";
+import { Seeker } from "./run/seeker.js";
 import { Store } from "./store.js";
 import { openCuedHistories } from "./story/cued-history.js";
 import { playAhead } from "./story/lookahead.js";
 import { StoryPlayback } from "./story/playback.js";
-import { Time } from "./time.js";
 import { Tools } from "./tools.js";
-import { Travel } from "./travel.js";
 
 /** @typedef {ReturnType<typeof makeParts>["app"]} App what panels, keys and the address bar speak to */
 
@@ -42,20 +41,19 @@ export function makeParts(clock = null) {
   openCuedHistories(store);
   announceStatus(store);
   const reader = new Reader(store, player, recorder, teller);
-  const travel = new Travel(store, recorder, reader);
-  const copies = new Copies(store, travel);
-  const forecaster = new Forecaster(store, travel, copies);
-  const opener = new Opener(store, travel);
-  const time = new Time(store, opener, travel, player, teller);
-  const hand = new Hand(store, opener, travel, player);
-  const tools = new Tools(store, hand);
-  const now = new Now(store, opener, travel, clock ?? player, recorder);
-  const audience = new StoryNavigation(store, opener, travel, hand, teller, now);
+  const queue = new CommandQueue();
+  const seeker = new Seeker(store, recorder, reader, queue.wait);
+  const copies = new Copies(store, seeker);
+  const forecaster = new Forecaster(store, seeker, copies);
+  const now = new Now(store, seeker, clock ?? player, recorder);
+  const commands = new Commands(queue, player, { store, now, seeker, story: teller });
+  const tools = new Tools(store, commands);
+  const audience = new StoryNavigation(store, commands, teller, now);
   /** @type {() => import("./beside.js").Parts} */
   const makeOthers = () => makeParts(player);
-  const beside = new Beside(store, time, copies, makeOthers);
-  const places = new Places({ store, opener, now, audience });
+  const beside = new Beside(store, commands, copies, makeOthers);
+  const places = new Places({ store, commands, now, audience });
   const course = new Course(store, audience, places);
   const jobs = new Jobs(store);
-  return { app: { store, opener, time, hand, tools, now, copies, audience, beside, places, course, jobs }, travel, recorder, forecaster };
+  return { app: { store, commands, tools, now, copies, audience, beside, places, course, jobs }, seeker, recorder, forecaster };
 }

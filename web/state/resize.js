@@ -5,17 +5,17 @@ import { profileKey } from "../pure/new-run.js";
 import { belongsToProfile } from "../pure/settings/random-faults.js";
 import { branchOf, linkShown } from "./store.js";
 
-/** @typedef {import("./parts.js").App} App */
+/** @import { Controls } from "./run/commands.js" */
 
 export const MACHINES_MAX = 9;
 
 /**
  * Starts a new run that keeps the settings and rules which the user changed during this one.
- * @param {App} app
+ * @param {Controls} controls
  * @param {Record<string, string | number>} changes by URL key
  * @param {{ leavesStory?: boolean }} how
  */
-export function restartWith({ store, now, opener }, changes, { leavesStory = false } = {}) {
+export function restartWith({ store, now, runs }, changes, { leavesStory = false } = {}) {
   const { state } = store;
   const acts = actsUpTo(branchOf(state)?.acts ?? [], state.run.shown.tick).map((act) => act.split("."));
   const settings = now.catalog()?.settings ?? [];
@@ -39,23 +39,23 @@ export function restartWith({ store, now, opener }, changes, { leavesStory = fal
   }
   // The loss of actions is then announced even if they came from a URL.
   store.run.setActed(true);
-  return opener.start({ ...kept, ...changes }, { isPaused: state.preferences.isCalm, leavesStory });
+  return runs.start({ ...kept, ...changes }, { isPaused: state.preferences.isCalm, leavesStory });
 }
 
 /**
  * The number of machines is fixed when a run starts, so this replays the same actions with spares, up to the shown tick.
- * @param {App} app
+ * @param {Controls} controls
  * @param {number} count
  * @returns {Promise<boolean>} whether that run is now shown
  */
-export async function addSpares({ store, now, opener }, count) {
+export async function addSpares({ store, now, runs }, count) {
   const { frame, shown, group } = store.state.run;
   const { isPlaying } = store.state.playback;
   if (!frame) return false;
   const first = now.catalog()?.settings.find(({ key }) => key === "members")?.value ?? "all";
   const members = first === "all" ? frame.replicas.map(({ id }) => id).join("") : first;
   const link = mergeLink(linkShown(store.state), { replicas: frame.replica_count + count, members, at: shown.tick });
-  if (!(await opener.open(link, { isCalm: true, isGiven: true }))) return false;
+  if (!(await runs.open(link, { isCalm: true, isGiven: true }))) return false;
   if (group !== null) now.showGroup(group);
   if (isPlaying) store.playback.play();
   return true;

@@ -11,6 +11,7 @@ import { captionMarks } from "../pure/story/card-marks.js";
 import { askedAction, isWalkthrough, questionAt } from "../pure/story/outcomes.js";
 import { cardInMotion, isReaderLed } from "../pure/story/playback.js";
 import { branchOf, lessonOf } from "./store.js";
+import { actOrAdvance } from "./story/moves.js";
 
 /**
  * @typedef {import("../pure/stage/sides.js").Split} Split
@@ -23,7 +24,7 @@ export const DELAY_TICKS = 20;
 
 export class Tools {
   #store;
-  #hand;
+  #commands;
   /** The run in which the tool was armed. @type {number | undefined} */
   #run;
   #order = new SideOrder();
@@ -32,11 +33,11 @@ export class Tools {
 
   /**
    * @param {import("./store.js").Store} store
-   * @param {import("./hand.js").Hand} hand
+   * @param {import("./run/commands.js").Commands} commands
    */
-  constructor(store, hand) {
+  constructor(store, commands) {
     this.#store = store;
-    this.#hand = hand;
+    this.#commands = commands;
     store.subscribe((state) => {
       // A panel would hide the tool's prompt on a phone.
       const isCovered = !SCREENS[state.route.screen].hasRun || state.route.panel !== null;
@@ -152,8 +153,8 @@ export class Tools {
     const acts = this.useOf(fault, id)?.acts ?? [];
     this.cancel();
     // The engine checks a batch against the state before it, so the crash must be a step of its own.
-    if (fault.crashesFirst) for (const act of acts) await this.#hand.act(act);
-    else await this.#hand.act(...acts);
+    const batches = fault.crashesFirst ? acts.map((act) => [act]) : [acts];
+    await Promise.all(batches.map((batch) => this.#commands.act(...batch)));
   }
 
   /**
@@ -232,7 +233,7 @@ export class Tools {
     if (!frame) return;
     this.#order.prefer(drop.split);
     this.cancel();
-    const refusal = await this.#hand.actAs(drop.label, ...dropActs(frame, drop));
+    const refusal = await this.#commands.actAs(drop.label, ...dropActs(frame, drop));
     if (refusal) this.#store.notices.notify(refusal, "warn");
   }
 
@@ -244,17 +245,20 @@ export class Tools {
 
   /** Undoes every active fault: heals the network, and restarts or resumes replicas. */
   heal() {
-    const { state, notices } = this.#store;
-    const acts = state.run.frame?.heal ?? [];
-    // Any action ends a lesson's script, and on a phone this button is right under Next.
-    const isAtLessonCard = isReaderLed(branchOf(state)?.telling) && state.story.caption?.step === "card";
-    if (isAtLessonCard && this.faults.length === 0) notices.notify("There is nothing to heal.");
-    else this.#finish(acts.length > 0 ? acts : ["heal"]);
+    this.cancel();
+    return this.#commands.send("edit", async (controls) => {
+      const { state, notices } = this.#store;
+      const acts = state.run.frame?.heal ?? [];
+      // Any action ends a lesson's script, and on a phone this button is right under Next.
+      const isAtLessonCard = isReaderLed(branchOf(state)?.telling) && state.story.caption?.step === "card";
+      if (isAtLessonCard && this.faults.length === 0) notices.notify("There is nothing to heal.");
+      else await actOrAdvance(controls, acts.length > 0 ? acts : ["heal"]);
+    });
   }
 
   /** @param {string[]} acts @param {string} [name] for Undo */
   #finish(acts, name) {
     this.cancel();
-    void this.#hand.actNamed(name, acts);
+    void this.#commands.send("edit", (controls) => actOrAdvance(controls, acts, name));
   }
 }

@@ -11,14 +11,14 @@ export const UNTIL_TICKS_MAX = 60_000;
 
 /**
  * Throws the engine's message if the goal is invalid. Playing, seeking or acting meanwhile cancels the search.
- * @param {Pick<import("./parts.js").App, "store" | "time" | "copies">} app
+ * @param {Pick<import("./parts.js").App, "store" | "commands" | "copies">} app
  * @param {string} goal see docs/page.md
  * @param {AbortSignal} signal
  * @param {(ticks: number) => void} onProgress
  * @returns {Promise<{ is: "reached", text: string } | { is: "already" | "never" | "cancelled" }>}
  */
-export async function runUntil({ store, time, copies }, goal, signal, onProgress) {
-  store.takeOver();
+export async function runUntil({ store, commands, copies }, goal, signal, onProgress) {
+  await commands.send("edit", () => store.takeOver());
   const { shown, frame } = store.state.run;
   const branch = branchOf(store.state);
   if (!branch || !frame) return { is: "cancelled" };
@@ -36,7 +36,7 @@ export async function runUntil({ store, time, copies }, goal, signal, onProgress
   if (!reached || reached === true) return { is: reached ? "never" : "cancelled" };
   const at = sim.place();
   if (comparePositions(at, shown) === 0) return { is: "already" };
-  await time.seek(at);
+  await commands.send("step", ({ moves }) => isWanted() && moves.seek(at));
   if (comparePositions(store.state.run.shown, at) !== 0) return { is: "cancelled" };
   return { is: "reached", text: `${secondsText(at.tick)}: ${reached.row ? rowText(reached.row) : `${goal} is true`}.` };
 }

@@ -42,7 +42,7 @@ export async function measureCauses(site) {
 
 /** Runs in the page. Measures frames of playback in real time, and then single steps. @param {any} timeline @param {number} count */
 async function redraw(timeline, count) {
-  const { now, time, store } = timeline.app;
+  const { now, commands, store } = timeline.app;
   let [totalMs, render] = [0, timeline.performUpdate.bind(timeline)];
   timeline.performUpdate = () => {
     const start = performance.now();
@@ -60,7 +60,7 @@ async function redraw(timeline, count) {
   store.playback.setSpeed({ isAutoPace: false, pace: 100, skipsQuiet: false });
   const frameMs = await meanMs(() => store.playback.play());
   store.takeOver();
-  const stepMs = await meanMs(() => time.stepTicks(1));
+  const stepMs = await meanMs(() => commands.stepTicks(1));
   const { tick } = timeline.state.run.shown;
   return { frameMs, stepMs, bytes: JSON.stringify(now.strip(tick - 6000, tick, 670)).length + timeline.renderRoot.innerHTML.length };
 }

@@ -32,7 +32,7 @@ export async function measureSeeks(site, { ticks = TICKS, seeks = SEEKS } = {}) 
         for (let seek = 0; seek < seeks; seek += 1) {
           place = (place * 48_271) % 2_147_483_647;
           const start = performance.now();
-          await app.time.seek({ tick: place % ticks, step: 0 });
+          await app.commands.seek({ tick: place % ticks, step: 0 });
           took.push(performance.now() - start);
           // Wait for the paint before the next seek.
           await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));

@@ -4,6 +4,7 @@ import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { Engine } from "../../sim/engine.js";
 import { messageOf } from "../../state/errors.js";
 import { branchOf } from "../../state/store.js";
+import { act } from "../../state/story/moves.js";
 
 /** The engine reads 16 KiB, and the position and hash are still to be added. */
 const LINK_MAX = 16_000;
@@ -12,11 +13,12 @@ const LINK_MAX = 16_000;
 export const shownPrimary = (frame) => frame?.groups.find(({ name }) => name === frame.group)?.primary ?? null;
 
 /**
- * @param {import("../../state/parts.js").App} app
+ * @param {import("../../state/run/commands.js").Controls} controls
  * @param {string} script actions, each of which may begin with a tick (`300.`) or a delay after the one before (`a50.`)
  * @returns {Promise<string>} why none of them was applied, or else an empty string
  */
-export async function actForHost({ store, hand }, script) {
+export async function actForHost(controls, script) {
+  const { store, actions } = controls;
   const { frame, shown } = store.state.run;
   const { isPlaying } = store.state.playback;
   const branch = branchOf(store.state);
@@ -39,13 +41,16 @@ export async function actForHost({ store, hand }, script) {
   const acts = [...branch.acts, ...timed.map((it) => `${it.tick}.${it.action}`)].sort((a, b) => tickOf(a) - tickOf(b));
   const link = mergeLink(branch.cluster, { act: acts.join("_") || null });
   if (link.length > LINK_MAX) return "The run has as many actions as a link can hold. Reset it, or set an attribute instead.";
-  if (timed.every((it) => it.tick === next)) return hand.actAndFinishTick(...timed.map(({ action }) => action));
+  if (timed.every((it) => it.tick === next)) {
+    const untimed = timed.map(({ action }) => action);
+    return act(controls, untimed, { finishesTick: true });
+  }
   try {
     (await Engine.make()).read(link);
   } catch (error) {
     return messageOf(error);
   }
-  await hand.continueWith({ parent: branch.id, at: shown, acts, name: script }, { tick: next, step: 0 });
+  await actions.continueWith({ parent: branch.id, at: shown, acts, name: script }, { tick: next, step: 0 });
   if (isPlaying) store.playback.play();
   return "";
 }

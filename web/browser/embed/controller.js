@@ -1,4 +1,4 @@
-/** Runs an embed: opens the run in the frame's URL with the build for its engine epoch, and executes the host page's commands in order. */
+/** Runs an embed: opens the run in the frame's URL with the build for its engine epoch, and turns the host page's messages into commands. */
 
 import { LEVELS, parseView } from "../../pure/routes.js";
 import { parseFollow } from "../../pure/analysis/history.js";
@@ -14,11 +14,13 @@ import { setModuleLoader } from "../../sim/compile.js";
 import { preparsed } from "../../sim/stories.js";
 import { branchOf, challengeOf } from "../../state/store.js";
 import { cardFollow } from "../../state/story/cued-history.js";
+import { goOn, goToCard } from "../../state/story/moves.js";
 import { showExercise, showExperiment, showPlanted } from "../view-query.js";
 import { actForHost } from "./act.js";
 import { ArchivedEmbed, FIRST_EMBED_EPOCH } from "./archived.js";
 import { openComparison } from "./comparison.js";
 import { FigurePlayer } from "./figure.js";
+import { Inbox, isRepeatable } from "./inbox.js";
 import { listenToEmbedKeys } from "./keys.js";
 import { isChallenge, posterTick, showPoll } from "./opening.js";
 import { LISTENING, report, runInUrl } from "./parent.js";
@@ -28,12 +30,16 @@ import { Reveal } from "./reveal.js";
 import { sharedModule, sharedModuleForFigure } from "./shared-modules.js";
 
 /** @typedef {import("../../pure/messages.js").Command} Command */
+/** @typedef {import("../../state/run/commands.js").Controls} Controls */
 
 /** The messages that reveal.js posts to a slide's iframes, and the commands that they map to. @type {Map<unknown, Command>} */
 const SLIDE_MESSAGES = new Map([
   ["slide:start", { type: "visible", isVisible: true }],
   ["slide:stop", { type: "visible", isVisible: false }],
 ]);
+
+/** The messages that may open a run, or download something. */
+const LOADS = ["load", "start", "restore", "reset", "configure"];
 
 export class EmbedController {
   /** The original link, if the run's epoch has no embeddable build and it plays on the current engine instead. */
@@ -45,9 +51,10 @@ export class EmbedController {
   #onChange;
   #figure;
   #reveal = new Reveal();
-  /** @type {Command[]} */
-  #queue = [];
-  #isWorking = false;
+  #inbox = new Inbox(
+    (command) => this.#execute(command),
+    () => this.#finishOpening(),
+  );
   #query = location.search;
   /** The run that Reset reopens. */
   #source = { run: runInUrl(), settings: "" };
@@ -132,18 +139,11 @@ export class EmbedController {
 
   /** @param {Command} command */
   enqueue(command) {
-    // Coalesce commands: a host that seeks on scroll sends many, and only the last one matters.
-    if (command.type !== "act" && this.#queue.at(-1)?.type === command.type) this.#queue.pop();
-    // A press on the poster applies to the run that the host has set by the time the engine starts.
-    const precedesPress = this.#queue.at(-1)?.type === "start" && /^(load|configure|theme|visible)$/.test(command.type);
-    this.#queue.splice(precedesPress ? -1 : this.#queue.length, 0, command);
-    if (!this.#isWorking) void this.#work();
+    this.#inbox.receive(command);
   }
 
-  async #work() {
-    this.#isWorking = true;
-    for (let next = this.#queue.shift(); next; next = this.#queue.shift()) await this.#execute(next).catch(reportError);
-    this.#isWorking = false;
+  async #finishOpening() {
+    await this.#app.commands.idle();
     if (this.hasOpened) return;
     this.hasOpened = true;
     this.#onChange();
@@ -151,9 +151,11 @@ export class EmbedController {
     this.#reveal.hold("drawing", false);
   }
 
-  /** @param {Command} command */
+  /** @param {Command} command @returns {Promise<void>} resolves once the host's next message may follow it into the queue */
   async #execute(command) {
-    const { store } = this.#app;
+    const { store, commands } = this.#app;
+    // These decide by the state, so the commands before them must have run.
+    if (LOADS.includes(command.type)) await commands.send("edit", () => {});
     switch (command.type) {
       case "load": {
         const source = { run: sourceText(command.run), settings: command.settings ?? "" };
@@ -162,13 +164,13 @@ export class EmbedController {
         const playsOn = store.state.playback.isPlaying && isOn(this.options, "autoplay");
         await this.#open(source);
         if (store.state.notices.broken?.isRunKept) this.#source = kept;
-        else if (playsOn && !(await this.#waitsForReader())) store.playback.play();
+        else if (playsOn && !(await this.#waitsForReader())) await commands.send("edit", () => store.playback.play());
         return this.#onChange();
       }
       case "start":
         if (store.state.playback.figure) {
           // Without reduced motion, it is playing already.
-          if (store.state.preferences.isCalm && !(await this.#waitsForReader())) await this.#control({ type: "play" });
+          if (store.state.preferences.isCalm && !(await this.#waitsForReader())) await this.#send({ type: "play" });
           return;
         }
         if (!(await this.#waitsForReader()) && !this.#isMomentUnseen()) await this.#playFromPoster();
@@ -180,7 +182,7 @@ export class EmbedController {
       case "reset": {
         const { isPlaying } = store.state.playback;
         await this.#open(this.#source);
-        if (isPlaying && !(await this.#waitsForReader())) await this.#control({ type: "play" });
+        if (isPlaying && !(await this.#waitsForReader())) await this.#send({ type: "play" });
         return;
       }
       case "configure": {
@@ -192,7 +194,7 @@ export class EmbedController {
         this.#onChange();
         if (comparison() !== before.comparison || this.options.get("poll") !== before.poll || mode() !== before.mode) return this.#open(this.#source);
         if (JSON.stringify(speedIn(this.options)) !== before.speed) store.playback.setSpeed(speedIn(this.options));
-        if (store.state.playback.figure) await this.#figure.configure(this.options);
+        if (store.state.playback.figure) await commands.send("edit", (controls) => this.#figure.configure(controls, this.options));
         break;
       }
       case "theme":
@@ -202,20 +204,22 @@ export class EmbedController {
         this.#reveal.hold("host", !command.isVisible);
         break;
       default:
-        if (!this.#archived) await this.#control(command);
+        if (!this.#archived) this.#send(command).catch(reportError);
     }
     this.#archived?.send(command);
   }
 
   async #playFromPoster() {
-    const { store } = this.#app;
+    const { store, commands } = this.#app;
     const { earlier, shown } = store.state.run;
     const tick = earlier || shown.tick > 0 || this.options.get("still") ? 0 : await posterTick(branchOf(store.state)?.cluster ?? "");
     // An empty embed's poster does not show the story, so there is no tick to match.
-    if (tick === 0 || this.isEmpty) return this.#execute({ type: "play" });
-    await this.#execute({ type: "seek", tick });
-    // Playback first holds the card at that tick for its reading time, and then continues.
-    store.playback.play();
+    if (tick === 0 || this.isEmpty) return this.#archived ? this.#archived.send({ type: "play" }) : this.#send({ type: "play" });
+    await commands.send("edit", async (controls) => {
+      await this.#control(controls, { type: "seek", tick });
+      // Playback first holds the card at that tick for its reading time, and then continues.
+      store.playback.play();
+    });
   }
 
   /**
@@ -250,7 +254,7 @@ export class EmbedController {
 
   /** @param {{ run: string, settings: string }} source @param {boolean} isRestored */
   async #open({ run, settings }, isRestored = false) {
-    const { store, opener, beside, now } = this.#app;
+    const { store, commands, beside, now } = this.#app;
     const how = { isCalm: true, isGiven: run !== "", changes: Object.fromEntries(pairsOf(settings)) };
     this.#archived?.close();
     this.#archived = null;
@@ -262,7 +266,7 @@ export class EmbedController {
     // The actions of the last run were its author's, or are discarded on purpose, so the reader gets no offer to return to them.
     store.playback.setFigure(null);
     store.run.setActed(false);
-    if (!(await opener.open(run, how))) return store.playback.setFigure(figure);
+    if (!(await commands.open(run, how))) return store.playback.setFigure(figure);
     beside.close();
     store.playback.setSpeed(speedIn(this.options));
     const { earlier } = store.state.run;
@@ -276,22 +280,31 @@ export class EmbedController {
     } else {
       if (earlier) {
         this.exactReplay = earlier.link;
-        await opener.open(mergeLink(earlier.link, { epoch: null, hash: null }), { isCalm: true });
+        await commands.open(mergeLink(earlier.link, { epoch: null, hash: null }), { isCalm: true });
       }
       const group = store.state.run.frame?.groups.find(({ name }) => name === this.options.get("group"));
       if (group) now.showGroup(group.name);
       if (this.#hasSecondRun) await openComparison(this.#app, this.options.get("compare") ?? "");
-      this.#showView();
-      if (this.isFigure) await this.#figure.open(this.options, isRestored);
-      await showPoll(this.#app, this.options.get("poll"));
-      if (this.isFigure && !isRestored && !(await this.#waitsForReader())) await this.#figure.playOn();
+      await commands.send("edit", async (controls) => {
+        this.#showView();
+        if (this.isFigure) await this.#figure.open(controls, this.options, isRestored);
+        await showPoll(controls, this.options.get("poll"));
+        if (this.isFigure && !isRestored && !(await this.#waitsForReader())) await this.#figure.playOn(controls);
+      });
     }
     this.#onChange();
   }
 
-  /** @param {Command} command */
-  async #control(command) {
-    const { store, time, audience } = this.#app;
+  /** @param {Command} command that needs no download */
+  async #send(command) {
+    // A host that seeks or steps on scroll sends many, and only the last one matters.
+    const key = isRepeatable(command) ? undefined : command.type;
+    await this.#app.commands.send("edit", (controls) => this.#control(controls, command), key);
+  }
+
+  /** @param {Controls} controls @param {Command} command */
+  async #control(controls, command) {
+    const { store, moves, story } = controls;
     const { caption } = store.state.story;
     const { isPlaying } = store.state.playback;
     const isAtCard = caption?.step === "card" || caption?.step === "end";
@@ -301,26 +314,26 @@ export class EmbedController {
     switch (command.type) {
       case "play":
         this.#reveal.hold("reader", false);
-        if (store.state.playback.figure) await this.#figure.play();
+        if (store.state.playback.figure) await this.#figure.play(controls);
         else if (!isAtCard) store.playback.play();
-        else if (!isFresh) time.togglePlay();
+        else if (!isFresh) moves.togglePlay();
         return;
       case "pause":
-        audience.touch();
+        story.touch();
         if (isPlaying) store.takeOver();
         return;
       case "seek":
-        return time.seek({ tick: command.tick, step: 0 });
+        return moves.seek({ tick: command.tick, step: 0 });
       case "act": {
-        const reason = await actForHost(this.#app, command.action);
+        const reason = await actForHost(controls, command.action);
         if (reason) report({ type: "refused", action: command.action, reason });
         return;
       }
       case "step":
-        if (caption === null || caption.step === "challenge") return time.stepEvent();
+        if (caption === null || caption.step === "challenge") return moves.stepEvent();
         // Jump straight to a numbered card, because it belongs to the text that the reader is looking at now.
-        if (command.to === null) return audience.goOn();
-        return audience.showCard(Math.min(command.to, caption.told.count));
+        if (command.to === null) return goOn(controls);
+        return goToCard(controls, Math.min(command.to, caption.told.count));
     }
   }
 }

@@ -7,9 +7,15 @@ import { figureViews } from "../../pure/share/embed-views.js";
 import { figureOf } from "../../pure/share/figure.js";
 import { hasStoryEnded } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
+import { goOn, goToCard } from "../../state/story/moves.js";
+
+/** @import { Controls } from "../../state/run/commands.js" */
 
 /** How long the last picture of a loop stays. */
 const LOOP_REST_MS = 2500;
+
+/** @param {Controls} controls @param {number} tick */
+const seek = ({ moves }, tick) => moves.seek({ tick, step: 0 });
 
 export class FigurePlayer {
   #app;
@@ -27,8 +33,8 @@ export class FigurePlayer {
     app.store.subscribe(() => queueMicrotask(() => this.#follow()));
   }
 
-  /** Call this once a run has opened. @param {URLSearchParams} options @param {boolean} isRestored keep the tick at which it opened */
-  async open(options, isRestored) {
+  /** Call this once a run has opened. @param {Controls} controls @param {URLSearchParams} options @param {boolean} isRestored keep the tick at which it opened */
+  async open(controls, options, isRestored) {
     const { store, audience } = this.#app;
     const { hasSteps } = figureOf(options);
     if (!hasSteps) audience.hide();
@@ -39,40 +45,39 @@ export class FigurePlayer {
     // A picture with a time axis would otherwise be drawn at one scale, and then jump to another.
     if (figureViews(options).join() !== "cluster") await range;
     if (isRestored) return;
-    if (hasSteps) await audience.showCard(1);
-    else await this.#seek(store.state.preferences.isCalm && Number.isFinite(this.#given.to) ? this.#given.to : this.#from);
+    if (hasSteps) await goToCard(controls, 1);
+    else await seek(controls, store.state.preferences.isCalm && Number.isFinite(this.#given.to) ? this.#given.to : this.#from);
   }
 
-  /** @param {URLSearchParams} options */
-  async configure(options) {
+  /** @param {Controls} controls @param {URLSearchParams} options */
+  async configure(controls, options) {
     const before = this.#given;
     this.#apply(options);
     const { from, to } = this.#given;
-    if (from !== before.from) await this.#seek(this.#from);
-    if (from !== before.from || to !== before.to) await this.playOn();
+    if (from !== before.from) await seek(controls, this.#from);
+    if (from !== before.from || to !== before.to) await this.playOn(controls);
   }
 
-  /** Goes to the end of the range, by playing if that is ahead. */
-  async playOn() {
+  /** Goes to the end of the range, by playing if that is ahead. @param {Controls} controls */
+  async playOn(controls) {
     const { figure } = this.#app.store.state.playback;
     const { shown } = this.#app.store.state.run;
     const { isCalm } = this.#app.store.state.preferences;
     if (!figure) return;
     if (!isCalm && shown.tick < figure.to) this.#app.store.playback.play();
-    else if (Number.isFinite(figure.to)) await this.#seek(figure.to);
+    else if (Number.isFinite(figure.to)) await seek(controls, figure.to);
   }
 
-  /** At the end of the range, this replays it. */
-  async play() {
-    const { store, audience } = this.#app;
+  /** At the end of the range, this replays it. @param {Controls} controls */
+  async play(controls) {
+    const { store } = controls;
     const { figure, isPlaying } = store.state.playback;
     const { shown } = store.state.run;
     const { caption } = store.state.story;
     if (figure?.hasSteps && caption) {
-      if (hasStoryEnded(caption)) {
-        if (!(await audience.showCard(1))) return;
-      } else if (!isPlaying && caption.step !== "outcome") return audience.goOn();
-    } else if (figure && shown.tick >= figure.to) await this.#seek(this.#from);
+      if (hasStoryEnded(caption)) await goToCard(controls, 1);
+      else if (!isPlaying && caption.step !== "outcome") return goOn(controls);
+    } else if (figure && shown.tick >= figure.to) await seek(controls, this.#from);
     store.playback.play();
   }
 
@@ -102,13 +107,8 @@ export class FigurePlayer {
     this.#setRange(this.#stepRange);
   }
 
-  /** @param {number} tick */
-  #seek(tick) {
-    return this.#app.time.seek({ tick, step: 0 });
-  }
-
   #follow() {
-    const { store, now } = this.#app;
+    const { store, now, commands } = this.#app;
     const { figure, isPlaying } = store.state.playback;
     const { shown } = store.state.run;
     const { isCalm } = store.state.preferences;
@@ -130,8 +130,9 @@ export class FigurePlayer {
       this.#acts = acts;
       const to = shown.tick + this.#given.to - this.#from;
       store.playback.setFigure({ ...figure, loops: false, to, range: { from: this.#from, to } });
-      void this.playOn();
-    } else if (isAtEnd && figure.loops && !isCalm) this.#timer ||= setTimeout(() => this.play(), LOOP_REST_MS);
-    else if (isAtEnd) store.takeOver();
+      void commands.send("step", (controls) => this.playOn(controls));
+    } else if (isAtEnd && figure.loops && !isCalm) {
+      this.#timer ||= setTimeout(() => commands.send("step", (controls) => this.play(controls)), LOOP_REST_MS);
+    } else if (isAtEnd) store.takeOver();
   }
 }

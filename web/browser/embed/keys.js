@@ -8,7 +8,7 @@ import { report } from "./parent.js";
 const HOST_KEYS = ["PageUp", "PageDown", "Escape"];
 
 /** @param {import("../../state/parts.js").App} app */
-export function listenToEmbedKeys({ store, time, tools }) {
+export function listenToEmbedKeys({ store, commands, tools }) {
   window.addEventListener("keydown", (event) => {
     const { phase } = store.state.run;
     const { tool, target: selection } = store.state.selection;
@@ -17,7 +17,7 @@ export function listenToEmbedKeys({ store, time, tools }) {
     if (event.key === "Escape" && tool) tools.cancel();
     else if (event.key === "Escape" && selection.kind !== "none") closeCard(store);
     else if (event.key !== " " || target.closest("input, select, button, a, summary, [role=button]")) return;
-    else if (!event.repeat && !cardExercise(store.state)) time.togglePlay();
+    else if (!event.repeat && !cardExercise(store.state)) commands.togglePlay();
     event.preventDefault();
   });
   forwardKeys(window);

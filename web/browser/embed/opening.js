@@ -9,12 +9,12 @@ import { splitChallenge, splitStory, unpackStory } from "../../pure/story/url.js
 import { parseStory } from "../../sim/stories.js";
 
 /**
- * @param {import("../../state/parts.js").App} app
+ * @param {import("../../state/run/commands.js").Controls} controls
  * @param {string | null} poll such as `65.2`; in a run that is still at its start, it also chooses the tick
  */
-export async function showPoll({ store, time }, poll) {
+export async function showPoll({ store, moves }, poll) {
   const tick = Number.parseInt(poll ?? "", 10);
-  if (tick > 1 && store.state.run.shown.tick === 0) await time.seek({ tick: tick - 1, step: 0 });
+  if (tick > 1 && store.state.run.shown.tick === 0) await moves.seek({ tick: tick - 1, step: 0 });
   store.selection.selectPoll(parseCursor(poll, store.state.run.shown));
 }
 

@@ -11,7 +11,6 @@ import { report } from "./parent.js";
 const STATUS_MS = 250;
 /** The link is reported once the run has been paused for this long. */
 const STATE_MS = 400;
-const RETRY_MS = 20;
 
 /**
  * @param {App} app
@@ -49,11 +48,8 @@ export function reportStatus({ store, now }, isDrawing) {
       return;
     }
     const impact = now.impact();
-    if (!impact && !trap) {
-      // The engine cannot be read during a seek.
-      timer = setTimeout(send, RETRY_MS);
-      return;
-    }
+    // The engine cannot be read during a seek, whose arrival changes the store.
+    if (!impact && !trap) return;
     const clients = { acknowledged: impact?.writes ?? null, lost: impact?.lost_ops ?? null, latency: impact?.latency ? impact.latency * TICK_MS : null };
     known = current;
     tick = shown.tick;

@@ -5,10 +5,10 @@
  * @param {import("../panel.js").App} app
  * @param {import("../../pure/analysis/ready-experiments.js").ReadyExperiment} ready
  */
-export async function openReady({ opener, store }, { request }) {
+export async function openReady({ commands, store }, { request }) {
   const onShown = () => {
     store.jobs.requestExperiment(request);
     store.route.showView("experiment");
   };
-  await opener.open(request.base, { isCalm: true, isGiven: true, onShown });
+  await commands.open(request.base, { isCalm: true, isGiven: true, onShown });
 }

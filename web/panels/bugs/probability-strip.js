@@ -96,12 +96,12 @@ export class ProbabilityStrip extends Panel {
   render() {
     const estimate = estimateFor(this.state, linkShown(this.state));
     if (!estimate) return nothing;
-    const { time, jobs } = this.app;
+    const { commands, jobs } = this.app;
     const estimator = jobs.get(FailureEstimator);
     const { moments, jumps, isRunning } = estimate;
     const { at } = answerOf(estimate);
     return html`<section aria-label="Failure probability">
-      <p class="small" role="status">${statusOf(estimate)} ${at && html`<button class="link" @click=${() => time.seek(at)}>Go to tick ${at.tick}</button>`}</p>
+      <p class="small" role="status">${statusOf(estimate)} ${at && html`<button class="link" @click=${() => commands.seek(at)}>Go to tick ${at.tick}</button>`}</p>
       ${isRunning ? html`<button class="quiet" @click=${() => estimator.stop()}>Stop</button>` : html`<button class="quiet" aria-label="Close the estimate" @click=${() => estimator.close()}>×</button>`}
       <div class="strip ${(jumps[0]?.before ?? 0) > endOf(this.state) / 2 ? "left" : ""}">
         <svg viewBox="0 0 ${SIZE.width} ${SIZE.height}" preserveAspectRatio="none" role="img" aria-label=${samplesText(moments)}>${this.#strip(moments, jumps)}</svg>

@@ -90,7 +90,7 @@ export class Probability extends Panel {
   /** @param {Estimate} estimate */
   #result(estimate) {
     const { moments, jumps, end } = estimate;
-    const { time } = this.app;
+    const { commands } = this.app;
     const { at } = answerOf(estimate);
     /** @type {import("./plot.js").Chart} */
     const chart = {
@@ -99,7 +99,7 @@ export class Probability extends Panel {
       max: 100,
       end: Math.max(1, end),
       now: this.#isShown ? this.state.run.shown.tick : end,
-      seek: (tick) => (this.#isShown ? time.seek({ tick, step: 0 }) : this.#show({ tick, step: 0 })),
+      seek: (tick) => (this.#isShown ? commands.seek({ tick, step: 0 }) : this.#show({ tick, step: 0 })),
       read: (tick) => {
         const [nearest] = moments.toSorted((a, b) => Math.abs(a.tick - tick) - Math.abs(b.tick - tick));
         return nearest ? `tick ${nearest.tick}: ${countsOf(nearest)}` : "";
@@ -122,7 +122,7 @@ export class Probability extends Panel {
   #show(position) {
     if (!this.#isShown) return openRun(this.app, mergeLink(this.link, { at: positionText(position), hash: null }));
     this.app.store.route.showView("overview");
-    void this.app.time.seek(position);
+    void this.app.commands.seek(position);
   }
 
   /** @param {SubmitEvent} event */
@@ -136,10 +136,9 @@ export class Probability extends Panel {
   }
 
   async #reseed() {
-    const { hand, store } = this.app;
+    const { audience, store } = this.app;
     store.route.showView("overview");
-    await hand.act(`luck.${this.state.run.branches.length}`);
-    store.playback.play();
+    await audience.perform(`luck.${this.state.run.branches.length}`);
   }
 }
 

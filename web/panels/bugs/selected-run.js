@@ -136,7 +136,7 @@ export class SelectedRun extends Panel {
   #shownRun() {
     const { now } = this.app;
     const soFar = now.strip(0, this.state.run.shown.tick, STRIP_COLUMNS);
-    if (!soFar && now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
+    if (!soFar) this.updateAfterSeek();
     return { ...shownResult(this.state), whole: soFar && { strip: soFar, violator: null } };
   }
 

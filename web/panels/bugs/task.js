@@ -82,6 +82,6 @@ export function thisRun({ store }, job) {
 }
 
 /** The results stay, and Back returns to them. @param {App} app @param {string} link */
-export function openRun({ opener }, link) {
-  void opener.open(link, { isCalm: true, isGiven: true });
+export function openRun({ commands }, link) {
+  void commands.open(link, { isCalm: true, isGiven: true });
 }

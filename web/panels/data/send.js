@@ -138,10 +138,10 @@ export class Send extends Panel {
  * @param {import("../panel.js").App} app
  * @param {string} action
  */
-export function actInTopic({ store, now, hand }, action) {
+export function actInTopic({ store, now, commands }, action) {
   const { group = "g0", groups = [] } = store.state.run.frame ?? {};
   if (group === "meta" && groups.length > 1) now.showGroup("g0");
-  return hand.act(group === "meta" || group === "g0" ? action : `${action}.${group}`);
+  return commands.act(group === "meta" || group === "g0" ? action : `${action}.${group}`);
 }
 
 customElements.define("vsr-send", Send);

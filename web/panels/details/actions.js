@@ -39,7 +39,7 @@ function actionButton({ app }, { label, name = label, hint = "", acts = [], run 
   const press = async (/** @type {MouseEvent} */ event) => {
     if (isDisabled) return;
     const { target } = app.store.state.selection;
-    await (run ? run() : app.hand.act(...acts));
+    await (run ? run() : app.commands.act(...acts));
     // The card gives way to the cluster's reaction. It stays for the keyboard, whose focus it holds.
     const { story, playback, selection, route } = app.store.state;
     const isInTheWay = !matchMedia(wide.cssText).matches || (story.caption !== null && playback.isPlaying);

@@ -126,7 +126,7 @@ export class DetailsCard extends FaultPanel {
    */
   action(control, label, name, ...acts) {
     if (!this.allows(control) || acts.length === 0) return nothing;
-    return html`<button aria-label=${name} @click=${() => this.app.hand.act(...acts)}>${label}</button>`;
+    return html`<button aria-label=${name} @click=${() => this.app.commands.act(...acts)}>${label}</button>`;
   }
 
   /** @param {FaultSpan} fault */

@@ -12,17 +12,17 @@ import { isClient, nodeLabel } from "../../pure/stage/sides.js";
 
 /** @param {DetailsCard} card @param {Wire} wire */
 export function directionForm(card, wire) {
-  const { hand } = card.app;
+  const { commands } = card.app;
   const link = `${wire.from}to${wire.to}`;
   const way = `${nodeLabel(wire.from)} to ${nodeLabel(wire.to)}`;
   /** @param {string} verb @param {(inject: Inject) => unknown} render */
-  const offer = (verb, render) => (card.allows(verb) ? render((argument) => hand.act(`${verb}.${link}.${argument}`)) : nothing);
+  const offer = (verb, render) => (card.allows(verb) ? render((argument) => commands.act(`${verb}.${link}.${argument}`)) : nothing);
   return html`<section class="direction" aria-label="From ${way}">
     <h3>From ${way}</h3>
     ${offer("clog", (inject) => durationForm(`Clog ${way}`, "s (0: until healed)", "2", inject))}
     ${offer("delay", (inject) => durationForm(`Delay ${way}`, "s", "0.2", inject))}
     ${offer("filter", (inject) => filterForm(wire, inject))}
-    ${offer("hold", (inject) => holdForm(wire, way, inject, () => hand.act(`release.${link}`)))}
+    ${offer("hold", (inject) => holdForm(wire, way, inject, () => commands.act(`release.${link}`)))}
   </section>`;
 }
 

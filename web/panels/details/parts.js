@@ -27,14 +27,14 @@ export function fieldTable(fields) {
  * @param {Line[]} lines
  * @param {() => void} [beforeSeek]
  */
-export function momentList({ store, time }, lines, beforeSeek) {
+export function momentList({ store, commands }, lines, beforeSeek) {
   const { shown } = store.state.run;
   const current = lines.findLast((line) => comparePositions(line, shown) === 0);
   const item = (/** @type {Line} */ line) => {
     const { tick, step, text, tone, note } = line;
     const seek = () => {
       beforeSeek?.();
-      void time.seek({ tick, step });
+      void commands.seek({ tick, step });
     };
     return html`<li class="${tone ?? ""} ${comparePositions(line, shown) > 0 ? "ahead" : ""}">
       <button aria-current=${line === current ? "step" : nothing} title="Go to ${secondsText(tick)}" @click=${seek}>

@@ -120,7 +120,7 @@ export class PollCard extends SubjectCard {
   #bugs() {
     return Object.entries(BUGS).map(([id, label]) => {
       const isOn = this.state.run.frame?.mutations.some((rule) => rule.id === id && rule.on) ?? false;
-      const toggle = () => this.app.hand.actAndFinishTick(`mutate.${id}${isOn ? ".off" : ""}`);
+      const toggle = () => this.app.commands.actAndFinishTick(`mutate.${id}${isOn ? ".off" : ""}`);
       return html`<p><label class="check">
         <input type="checkbox" .checked=${live(isOn)} @change=${toggle} />${label} <span class="soft">${id}</span>
       </label></p>`;

@@ -6,6 +6,7 @@ import { hasPower } from "../../pure/replica-state.js";
 import { memberActions, membersAct, targetMembers } from "../../pure/stage/membership.js";
 import { hasCut } from "../../pure/wires.js";
 import { addSpares, MACHINES_MAX } from "../../state/resize.js";
+import { actOrAdvance } from "../../state/story/moves.js";
 
 /** @import { Frame, Replica } from "../../pure/types.js" */
 /** @import { Action } from "./actions.js" */
@@ -117,7 +118,7 @@ function membershipActions({ app, offered }, frame, { id, up }) {
     label: `Replace with R${added}`,
     isReplacement: true,
     hint: "Replays the run with one more machine, and changes the members",
-    run: async () => (await addSpares(app, 1)) && app.hand.act(act),
+    run: () => app.commands.send("edit", async (controls) => (await addSpares(controls, 1)) && actOrAdvance(controls, [act])),
   };
   return [replace, ...changes];
 }

@@ -123,7 +123,7 @@ export class Runs extends Panel {
   /** @param {Branch} branch */
   #branch({ id, name, fork, live, telling, cluster }) {
     const origin = telling?.title ?? `seed ${valueIn(cluster, "seed")}`;
-    const { time, beside, store } = this.app;
+    const { commands, beside, store } = this.app;
     const isShown = id === this.state.run.branch;
     const openBeside = () => {
       // On a small screen, this panel would cover the second run.
@@ -133,7 +133,7 @@ export class Runs extends Panel {
     const compare = html`<button class="small" aria-label="Side by side with ${name}"
       @click=${openBeside}>Side by side</button>`;
     return html`<li>
-      <button class="quiet branch" aria-current=${isShown} @click=${() => time.switchBranch(id)}>
+      <button class="quiet branch" aria-current=${isShown} @click=${() => commands.switchBranch(id)}>
         <span>${name}</span>
         <span class="soft small num">${origin} · ${secondsText(fork.tick)} to ${secondsText(live.tick)}</span>
       </button>
@@ -227,7 +227,7 @@ export class Runs extends Panel {
 
   /** @param {string} text */
   #open(text) {
-    void this.app.opener.open(text, { isCalm: true, isGiven: true });
+    void this.app.commands.open(text, { isCalm: true, isGiven: true });
   }
 }
 

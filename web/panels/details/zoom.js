@@ -31,11 +31,11 @@ export function showMessages(app, span, { look = "", prepare } = {}) {
 }
 
 /** Moves the playhead to the card's subject. It stays once pressed, to keep the focus. @param {App} app */
-export function goToButton({ store, time }) {
+export function goToButton({ store, commands }) {
   const at = timeOf(store.state.selection.target);
   if (!at) return nothing;
   const isThere = comparePositions(at, store.state.run.shown) === 0;
-  return html`<button aria-disabled=${isThere} @click=${() => time.seek(at)}>Go to ${secondsText(at.tick)}</button>`;
+  return html`<button aria-disabled=${isThere} @click=${() => commands.seek(at)}>Go to ${secondsText(at.tick)}</button>`;
 }
 
 /** @param {App} app */

@@ -12,14 +12,14 @@ import { DRAFT_LENGTH_MAX } from "../../state/editor/drafts.js";
  * @param {import("../../state/editor/session.js").EditorSession} session
  * @param {import("../panel.js").App} app
  */
-export async function openFiles(files, session, { store, opener }) {
+export async function openFiles(files, session, { store, commands }) {
   for (const file of files) {
     const text = await textOfFile(file, store).catch(() => null);
     // A warning would be dismissed as soon as another of the files had opened.
     const refuse = (/** @type {string} */ reason) => store.notices.notify(`${file.name} was not opened: ${reason}.`, "bad");
     if (text === null) refuse("it could not be read");
     else if (text.trim() === "") refuse("it is empty");
-    else if (!isTitled(text) && hasRun(text)) await opener.open(text, { isCalm: true, isGiven: true });
+    else if (!isTitled(text) && hasRun(text)) await commands.open(text, { isCalm: true, isGiven: true });
     else if (isBinary(text)) refuse("it is not text. Save the story as Markdown");
     else if (text.length > DRAFT_LENGTH_MAX) refuse(`a story can have at most ${STORY_BYTES_MAX / 1024} KiB`);
     else await session.create(text.replace(/\r\n?/g, "\n"));

@@ -7,6 +7,7 @@ import { decisionAt } from "../../pure/story/playback.js";
 import { messageOf } from "../../state/errors.js";
 import { loadAnswers } from "../../state/find-run.js";
 import { branchOf } from "../../state/store.js";
+import { goToCard } from "../../state/story/moves.js";
 import { Panel, shared } from "../panel.js";
 
 /** @import { State } from "../panel.js" */
@@ -42,9 +43,6 @@ export class FigureAnswers extends Panel {
     `,
   ];
 
-  /** Presses take effect in order. @type {Promise<unknown>} */
-  #deciding = Promise.resolve();
-
   /** @override @param {Readonly<State>} state */
   watched(state) {
     return [state.story.caption, branchOf(state)?.telling];
@@ -72,13 +70,13 @@ export class FigureAnswers extends Panel {
   /** @param {number} card @param {number} answer */
   #decide(card, answer) {
     const { app } = this;
-    const play = async () => {
+    const play = async (/** @type {import("../../state/run/commands.js").Controls} */ controls) => {
       const { decide } = await loadAnswers();
       // The last answer's run is discarded on purpose, so the reader gets no offer to return to it.
       app.store.run.setActed(false);
-      if ((await decide(app, card, answer)) && this.state.preferences.isCalm) await app.audience.showCard(card + 1);
+      if ((await decide(controls, card, answer)) && this.state.preferences.isCalm) await goToCard(controls, card + 1);
     };
-    this.#deciding = this.#deciding.then(play).catch((error) => app.store.notices.notify(messageOf(error), "warn"));
+    app.commands.send("edit", play).catch((error) => app.store.notices.notify(messageOf(error), "warn"));
   }
 }
 

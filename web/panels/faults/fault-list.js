@@ -78,11 +78,11 @@ function targetedFaults(frame) {
 
 /** @param {App} app @param {Frame} frame @returns {Fault[]} by topic */
 export function faultsOf(app, frame) {
-  const { hand, tools, store } = app;
+  const { commands, tools, store } = app;
   /** @type {(topic: string, control: string, label: string, hint: string, run: () => unknown) => Fault} */
   const row = (topic, control, label, hint, run) => ({ key: label, topic, control, label, hint, run, keywords: control });
   const regions = regionActions(frame).map(({ region, label, hint, act }) => ({
-    ...row("Cluster", "fail-region", label, hint, () => hand.act(act)),
+    ...row("Cluster", "fail-region", label, hint, () => commands.act(act)),
     key: `region ${region.name}`,
   }));
   const faults = [
@@ -90,7 +90,7 @@ export function faultsOf(app, frame) {
     ...targetedFaults(frame),
     row("Cluster", "members", "Change members…", "Adds, removes or replaces replicas", () => store.route.showDialog("members")),
     ...regions,
-    row("Cluster", "settle", "Quiesce", "Stops fault injection and heals at least a quorum, which must then converge", () => hand.act("settle")),
+    row("Cluster", "settle", "Quiesce", "Stops fault injection and heals at least a quorum, which must then converge", () => commands.act("settle")),
     row("Random faults", "set", "Packet loss and other rates…", "Opens Settings", () => store.route.showPanel("settings")),
   ];
   const rank = (/** @type {Fault} */ { control }) => COMMON.indexOf(control);

@@ -120,7 +120,7 @@ export class Playback extends Transport {
     const { isFolded, state } = this;
     const { shown } = state.run;
     const isPast = comparePositions(shown, liveOf(state)) < 0;
-    const past = html`<button class="link" @click=${() => this.app.time.returnToLive()}>Return to live</button>
+    const past = html`<button class="link" @click=${() => this.app.commands.returnToLive()}>Return to live</button>
       <span class="past">Acting here forks the run.</span>`;
     return html`<div class="frame ${isFolded ? "folded" : ""}">
         <div class="bar" role="group" aria-label="Playback">${this.playButton()} ${this.stepButtons()}</div>

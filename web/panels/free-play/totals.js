@@ -35,7 +35,7 @@ export class Totals extends Panel {
   /** @override */
   render() {
     this.#headline = this.app.now.strip(0, 0, 1)?.headline ?? this.#headline;
-    if (this.app.now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
+    this.updateAfterSeek();
     if (!this.#headline) return nothing;
     const { acknowledged, lost, is_harmed: isHarmed } = this.#headline;
     return html`<h2 class="num">${acknowledged}, <span class=${isHarmed ? "harmed" : ""}>${lost}</span></h2>`;

@@ -51,17 +51,17 @@ export class Undo extends Panel {
 
   /** @override */
   watched() {
-    const { undoable, redoable } = this.app.hand;
+    const { undoable, redoable } = this.app.commands;
     return [undoable?.words, redoable?.words];
   }
 
   /** Undo stays focusable when there is nothing left to undo. @override */
   render() {
-    const { hand } = this.app;
-    const { undoable, redoable } = hand;
+    const { commands } = this.app;
+    const { undoable, redoable } = commands;
     const action = undoable ? `: ${undoable.words}` : "";
     return html`<button class="undo" aria-label="Undo${action}" aria-disabled=${!undoable}
-        title="Undo${action}. Rewinds to just before it (Ctrl+Z)" @click=${() => hand.undo()}>Undo<span>${action}</span></button>
+        title="Undo${action}. Rewinds to just before it (Ctrl+Z)" @click=${() => commands.undo()}>Undo<span>${action}</span></button>
       <button class="reset" title="Starts again without your actions. This run stays in Runs and branches"
         @click=${this.#reset}>Reset</button>
       <button class="redo" ?hidden=${!redoable} title="Redo: ${redoable?.words} (Ctrl+Shift+Z)" @click=${this.#redo}>Redo</button>`;
@@ -70,12 +70,13 @@ export class Undo extends Panel {
   #reset() {
     // The loss of actions is then announced even if they came from a URL.
     this.app.store.run.setActed(true);
-    void this.app.opener.start({}, { isPaused: !this.state.playback.isPlaying });
+    const isPaused = !this.state.playback.isPlaying;
+    void this.app.commands.send("switch", ({ runs }) => runs.start({}, { isPaused }));
   }
 
   async #redo() {
-    await this.app.hand.redo();
-    if (!this.app.hand.redoable) this.renderRoot.querySelector("button")?.focus();
+    await this.app.commands.redo();
+    if (!this.app.commands.redoable) this.renderRoot.querySelector("button")?.focus();
   }
 }
 

@@ -117,17 +117,12 @@ export class Steps extends Panel {
     if (input) this.style.setProperty("--done", `${(100 * input.valueAsNumber) / Math.max(1, Number(input.max))}%`);
   }
 
-  /** A drag asks for steps faster than they are reached, so only the latest request counts. @param {Step[]} steps @param {number} index */
+  /** The thumb stays where it was put until its step is shown. @param {Step[]} steps @param {number} index */
   async #go(steps, index) {
-    const isSeeking = this.#wanted !== null;
     this.#wanted = index;
     this.requestUpdate();
-    if (isSeeking) return;
-    for (let reached = -1; reached !== this.#wanted; ) {
-      reached = this.#wanted;
-      await this.app.audience.showStep(steps[reached]);
-    }
-    this.#wanted = null;
+    await this.app.audience.showStep(steps[index]);
+    if (this.#wanted === index) this.#wanted = null;
     this.requestUpdate();
   }
 }

@@ -67,9 +67,9 @@ export class EntryCard extends HistoryCard {
 
   /** @param {Frame} frame @param {number} id a replica @param {number} op @param {OpCopies} copies that replica's */
   #faults(frame, id, op, { in_wal: isInWal, in_snapshot: isInSnapshot }) {
-    const { hand, store } = this.app;
+    const { commands, store } = this.app;
     const corrupt = () => {
-      if (isInWal) void hand.act(inGroup(`corrupt.${id}.op${op}.prepare`, frame));
+      if (isInWal) void commands.act(inGroup(`corrupt.${id}.op${op}.prepare`, frame));
       else store.notices.notify(`R${id} has no intact copy on disk.`);
     };
     const offersCorrupt = this.allows("corrupt") && (isInWal || !isInSnapshot);

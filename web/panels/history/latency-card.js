@@ -125,7 +125,7 @@ export class LatencyCard extends DetailsCard {
 
   /** @param {number} tick */
   #jump(tick) {
-    const seek = () => this.app.time.seek({ tick, step: 0 });
+    const seek = () => this.app.commands.seek({ tick, step: 0 });
     return html`<button class="link small" @click=${seek}>Go to ${secondsText(tick)}</button>`;
   }
 

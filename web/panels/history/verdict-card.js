@@ -128,7 +128,7 @@ export class VerdictCard extends HistoryCard {
 
   /** @param {Frame} frame @param {Violated} violated */
   #violation(frame, { property, first: { words, text, tick, replicas }, count }) {
-    const { store, time } = this.app;
+    const { store, commands } = this.app;
     const check = frame.checks.find(({ id }) => id === property);
     const times = check?.found ?? count;
     const isChosen = property === this.state.selection.follow;
@@ -139,7 +139,7 @@ export class VerdictCard extends HistoryCard {
       <p class="soft small">${text}</p>
       <div class="row">
         ${isChosen ? nothing : link("Show history", () => this.#choose(property))}
-        ${link(`Go to ${secondsText(tick)}`, () => time.seek({ tick, step: 0 }))}
+        ${link(`Go to ${secondsText(tick)}`, () => commands.seek({ tick, step: 0 }))}
         ${replicas.length > 0 ? link(`Select ${names}`, () => store.selection.selectReplicas(replicas)) : nothing}
       </div>
     </li>`;

@@ -7,6 +7,7 @@ import { findStep } from "../../state/milestone-steps.js";
 import { hasChosenCard } from "../../state/navigation/layers.js";
 import { showsTable } from "../../state/store.js";
 import { cardExercise } from "../../state/story/exercise.js";
+import { back, goOn } from "../../state/story/moves.js";
 import { RENDER } from "../shell/views.js";
 import { cardSheet } from "../details/sheet.js";
 import { guidedScreen, guidedStyles, isOnSteps, scrubber } from "../guided/screen.js";
@@ -28,8 +29,6 @@ export class Presenter extends Panel {
 
   /** The step that a key last went to. @type {import("../../state/milestone-steps.js").Step | null} */
   #step = null;
-  /** Presses are handled in order, since a step takes a while. */
-  #presses = Promise.resolve();
   #listeners = new AbortController();
 
   /** @override */
@@ -152,15 +151,15 @@ export class Presenter extends Panel {
 
   /** @param {1 | -1} direction */
   #press(direction) {
-    this.#presses = this.#presses.then(() => this.#go(direction));
+    void this.app.commands.send("edit", (controls) => this.#go(controls, direction));
   }
 
-  /** @param {1 | -1} direction */
-  async #go(direction) {
-    const { store, audience, time } = this.app;
+  /** @param {import("../../state/run/commands.js").Controls} controls @param {1 | -1} direction */
+  async #go(controls, direction) {
+    const { store, moves } = controls;
     const step = this.state.story.caption?.step ?? "";
-    if (direction < 0 && AFTER_CARD.includes(step)) return audience.back();
-    if (BEFORE_CARD.includes(step)) return audience.goOn();
+    if (direction < 0 && AFTER_CARD.includes(step)) return back(controls);
+    if (BEFORE_CARD.includes(step)) return goOn(controls);
     // One press too many must not take the last card off the screen.
     if (step === "end") return;
     store.takeOver();
@@ -168,7 +167,7 @@ export class Presenter extends Panel {
     if (found === "none") store.notices.notify("No milestone in the next minute. Inject a fault, or press Space to play.");
     if (typeof found !== "object") return;
     this.#step = found;
-    await time.seek(found.at);
+    await moves.seek(found.at);
   }
 
   #leave() {

@@ -238,7 +238,7 @@ export class WriteRule extends Panel {
     if (isEmbed || this.exercise) {
       return html`<a href="${FRONT_PAGE}#${link}" target="_blank" rel="noopener" @click=${openInNewTab}>Open this run</a>`;
     }
-    const open = () => this.app.opener.open(link, { isCalm: true, isGiven: true });
+    const open = () => this.app.commands.open(link, { isCalm: true, isGiven: true });
     return html`<button class="link" @click=${open}>Open this run</button>`;
   }
 
@@ -268,9 +268,9 @@ export class WriteRule extends Panel {
   }
 
   async #replayAttack() {
-    const { opener, store } = this.app;
+    const { commands, store } = this.app;
     const link = mergeLink(this.#exercise.replay ?? "", this.#checker.compile(this.#exercise)?.keys ?? {});
-    if (await opener.open(link, { isCalm: true, isGiven: true })) store.playback.play();
+    await commands.open(link, { isCalm: true, isGiven: true }, () => store.playback.play());
   }
 
   /** @param {CustomEvent<string>} event */

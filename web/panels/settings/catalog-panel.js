@@ -69,7 +69,7 @@ export class CatalogPanel extends Panel {
   willUpdate() {
     const catalog = this.app.now.catalog();
     if (catalog) this.catalog = catalog;
-    if (this.app.now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
+    this.updateAfterSeek();
   }
 
   /**

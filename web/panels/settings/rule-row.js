@@ -53,8 +53,8 @@ export function rulesOf({ rules }, { mutations, checks }) {
 }
 
 /** @param {App} app @param {Rule} rule */
-export function ruleRow({ audience, hand, store }, { id, on, hits, rule, instead, protects }) {
-  const toggle = (/** @type {Event} */ event) => hand.act(/** @type {HTMLInputElement} */ (event.target).checked ? `mutate.${id}` : `mutate.${id}.off`);
+export function ruleRow({ audience, commands, store }, { id, on, hits, rule, instead, protects }) {
+  const toggle = (/** @type {Event} */ event) => commands.act(/** @type {HTMLInputElement} */ (event.target).checked ? `mutate.${id}` : `mutate.${id}.off`);
   const story = store.state.story.stories.find(({ rules }) => rules.includes(id));
   const others = story?.rules.filter((other) => other !== id) ?? [];
   const times = hits === 1 ? "once" : `${countText(hits)} times`;

@@ -135,7 +135,7 @@ export class RunControls extends Panel {
   willUpdate() {
     const { now } = this.app;
     const { frame } = this.state.run;
-    if (now.isBusy && this.isConnected) requestAnimationFrame(() => this.requestUpdate());
+    this.updateAfterSeek();
     const settings = now.catalog()?.settings;
     if (!frame || !settings) return;
     const preset = frame.faults.profile === "none" ? null : this.#preset.of(profileLink(frame));
@@ -157,7 +157,7 @@ export class RunControls extends Panel {
     const type = (/** @type {Event} */ event) => {
       this.#typedSeed = valueOfField(event);
     };
-    const start = (/** @type {string} */ next) => this.#finish(restartWith(this.app, { seed: next }, { leavesStory: true }));
+    const start = (/** @type {string} */ next) => this.#change((controls) => restartWith(controls, { seed: next }, { leavesStory: true }));
     return html`<span class="seed" title="Another seed starts a new run">
       <label for="seed" class="soft">seed</label>
       <input id="seed" class="num" type="text" inputmode="numeric" autocomplete="off" .value=${live(this.#typedSeed ?? String(seed))}
@@ -181,7 +181,7 @@ export class RunControls extends Panel {
       html`<optgroup label=${description}><option value=${name} .selected=${live(name === chosen)}>${text}</option></optgroup>`;
     const choose = (/** @type {Event} */ event) => {
       const name = valueOfField(event);
-      if (name in PROFILES) void this.#finish(chooseProfile(this.app, name));
+      if (name in PROFILES) void this.#change((controls) => chooseProfile(controls, name));
     };
     return html`<select name="faults" aria-label="Random faults" @change=${choose}>
       ${this.#custom ? option("custom", this.#custom, "The rates are in Settings, under Changed") : nothing}
@@ -198,9 +198,9 @@ export class RunControls extends Panel {
       @click=${() => (isOpen ? route.closePanel() : route.showPanel("settings"))}>Settings<span class="size"> · ${size}</span></button>`;
   }
 
-  /** A rejected value is reported, and reverts to the run's. @param {Promise<unknown>} change */
-  async #finish(change) {
-    await change;
+  /** A rejected value is reported, and reverts to the run's. @param {(controls: import("../../state/run/commands.js").Controls) => unknown} change */
+  async #change(change) {
+    await this.app.commands.send("edit", change);
     this.app.store.notices.notifyRunError();
     this.#forgetSeed();
     this.requestUpdate();

@@ -8,7 +8,7 @@ import { exerciseOf } from "../../pure/rule/exercise.js";
 /** @import { App } from "../panel.js" */
 
 /** @param {App} app @param {WrittenRule} rule */
-export function writtenRuleRow({ store, opener, now }, { name, key, text, sentence }) {
+export function writtenRuleRow({ store, commands, now }, { name, key, text, sentence }) {
   const edit = () => {
     const { exercise } = store.state.jobs;
     store.jobs.draftRule(name, text);
@@ -18,7 +18,7 @@ export function writtenRuleRow({ store, opener, now }, { name, key, text, senten
   // A rule is fixed for its run, so the same actions are replayed without it.
   const remove = () => {
     const link = mergeLink(now.link(), { [key]: null, at: store.state.run.shown.tick, hash: null });
-    return opener.open(link, { isCalm: true, isGiven: true });
+    return commands.open(link, { isCalm: true, isGiven: true });
   };
   return html`<li class="rule disabled">
     <p><b>Written ${name} rule.</b> ${sentence}</p>

@@ -129,7 +129,7 @@ export class Earlier extends Panel {
     const at = placeOf(this.#frame);
     if (at === null) return;
     const link = at.hash.slice(1);
-    if (new URL(".", at.href).href !== earlier.address) void this.app.opener.open(link, { isCalm: true, isGiven: true });
+    if (new URL(".", at.href).href !== earlier.address) void this.app.commands.open(link, { isCalm: true, isGiven: true });
     else if (link !== "" && link !== earlier.now) this.app.store.run.followEarlier(link);
   }
 }

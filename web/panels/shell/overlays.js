@@ -7,6 +7,7 @@ import { css, html, nothing } from "lit";
 import { reloadPage } from "../../browser/address.js";
 import { copyText } from "../../browser/clipboard.js";
 import { isEmbed } from "../../browser/host.js";
+import { mergeLink } from "../../pure/link.js";
 import { proofText } from "../../pure/proof.js";
 import { isTitled } from "../../pure/story/playback.js";
 import { shared, Panel } from "../panel.js";
@@ -130,7 +131,7 @@ export class Banners extends Panel {
   render() {
     const { broken, epoch, problems, commandSeed } = this.state.notices;
     const { trap, proof } = this.state.run;
-    const { store, opener } = this.app;
+    const { store, commands } = this.app;
     return html`
       ${
         broken
@@ -148,7 +149,7 @@ export class Banners extends Panel {
                 <b>The engine crashed after tick ${trap.tick}.</b> This is a bug in the playground. Please report it with the URL below.
                 <code>${trap.text}</code><code>#${trap.link}</code>
               </p>
-              <button class="main" @click=${() => opener.reloadBefore()}>Reload before the crash</button>
+              <button class="main" @click=${() => commands.open(mergeLink(trap.link, { at: Math.max(0, trap.tick) }), { isCalm: true })}>Reload before the crash</button>
               <button @click=${() => this.#copy(trap.link)}>Copy URL</button>
             </div>`
           : nothing

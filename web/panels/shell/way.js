@@ -58,7 +58,7 @@ export class Way extends Panel {
       <progress max=${to - from} value=${at - from} aria-label="Replayed"></progress>
       <div class="row">
         <span class="soft num">at tick ${countText(at)}</span>
-        <button class="main" @click=${() => this.app.time.endSeek()}>Stop here</button>
+        <button class="main" @click=${() => this.app.commands.endSeek()}>Stop here</button>
       </div>
     </section>`;
   }

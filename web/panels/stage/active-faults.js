@@ -110,7 +110,7 @@ export class ActiveFaults extends FaultPanel {
     const remove = () => {
       // Move the focus first, because the button is about to disappear.
       /** @type {HTMLElement} */ (this.renderRoot.querySelector("[role=group]")).focus({ preventScroll: true });
-      void this.app.hand.act(...undo);
+      void this.app.commands.act(...undo);
     };
     return html`<span class="chip">
       ${incident === null ? html`<b>${label}</b>` : this.#opener(label, incident)}

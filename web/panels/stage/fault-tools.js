@@ -119,7 +119,7 @@ export class FaultTools extends FaultPanel {
     const { tools, store } = this.app;
     const buttons = (this.offered?.filter((id) => !TOOLBAR.includes(id)) ?? []).map((id) => {
       if (id === "fail-region")
-        return this.regionActions.map(({ label, hint, act }) => html`<button title=${hint} @click=${() => this.app.hand.act(act)}>${label}</button>`);
+        return this.regionActions.map(({ label, hint, act }) => html`<button title=${hint} @click=${() => this.app.commands.act(act)}>${label}</button>`);
       if (id === "members" && !isEmbed) return html`<button @click=${() => store.route.showDialog("members")}>Change members…</button>`;
       if (MENU_HINTS[id]) return html`<small>${MENU_HINTS[id]}</small>`;
       const tool = tools.describe(id === "one-way" ? "cut" : id);

@@ -110,7 +110,7 @@ export class MembersDialog extends Dialog {
     const submit = (/** @type {SubmitEvent} */ event) => {
       event.preventDefault();
       this.close();
-      void this.app.hand.act(membersAct(chosen));
+      void this.app.commands.act(membersAct(chosen));
     };
     return html`<p>Only members store the log and count in quorums. The other machines are spares.</p>
       ${members.length === frame.replica_count ? this.#offerSpares(frame) : nothing}
@@ -136,7 +136,7 @@ export class MembersDialog extends Dialog {
     if (spares === 0 || challengeOf(this.state)) return nothing;
     const add = async () => {
       this.#chosen = null;
-      if (!(await addSpares(this.app, spares))) this.close();
+      if (!(await this.app.commands.send("edit", (controls) => addSpares(controls, spares)))) this.close();
       await this.updateComplete;
       this.renderRoot.querySelector("input")?.focus();
     };

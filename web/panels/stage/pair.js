@@ -148,7 +148,7 @@ export class Pair extends Panel {
     // The line keeps its room before the runs diverge, so that nothing moves when they do.
     const first =
       parting && !this.state.playback.figure
-        ? html`<p class="first ${frame.tick < parting.tick ? "later" : ""}">The runs diverge at <button class="link" @click=${() => this.app.time.seek({ tick: parting.tick, step: 0 })}>tick ${parting.tick}</button>: ${eventText(parting.here)} in the first run, ${eventText(parting.there)} in the second.</p>`
+        ? html`<p class="first ${frame.tick < parting.tick ? "later" : ""}">The runs diverge at <button class="link" @click=${() => this.app.commands.seek({ tick: parting.tick, step: 0 })}>tick ${parting.tick}</button>: ${eventText(parting.here)} in the first run, ${eventText(parting.there)} in the second.</p>`
         : nothing;
     return html`
       <section aria-label=${here}>

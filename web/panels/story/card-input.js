@@ -6,7 +6,6 @@ import { durationText } from "../../pure/format.js";
 import { changesOf, inputValue, parseSeed, stopsOf } from "../../pure/story/input.js";
 import { markedAt } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
-import { replayWith } from "../../state/story/input.js";
 
 /** @import { CardInput, CardSlider } from "../../pure/engine-types.js" */
 /** @import { Telling } from "../../pure/types.js" */
@@ -55,8 +54,6 @@ export class InputControl {
   #panel;
   /** What the reader entered, until the run has it or the card changes. */
   #draft = { card: -1, text: "", error: "" };
-  /** Resolves once the run has the latest value. */
-  settled = Promise.resolve();
 
   /** @param {Panel} panel */
   constructor(panel) {
@@ -79,20 +76,16 @@ export class InputControl {
   }
 
   /** @param {CardInput} input @param {number} card @param {string} text */
-  #enter(input, card, text) {
+  async #enter(input, card, text) {
     const value = input.slider ? text : parseSeed(text);
     const draft = { card, text, error: value === null && text !== "" ? "Type a whole number, of up to 19 digits." : "" };
     this.#draft = draft;
     this.#panel.requestUpdate();
     if (value === null) return;
-    this.settled = this.settled.then(async () => {
-      // A drag gives values faster than they are replayed, so only the latest counts.
-      if (this.#draft !== draft) return;
-      const isReached = await replayWith(this.#panel.app, card, changesOf(input, value)).catch(() => false);
-      if (!isReached) draft.error = "With this value, the story never gets here.";
-      else if (value === text) draft.card = -1;
-      this.#panel.requestUpdate();
-    });
+    const isReached = await this.#panel.app.audience.replayWith(card, changesOf(input, value)).catch(() => false);
+    if (isReached === false) draft.error = "With this value, the story never gets here.";
+    else if (value === text) draft.card = -1;
+    this.#panel.requestUpdate();
   }
 }
 

@@ -145,16 +145,18 @@ export class ChallengeContent extends CardSource {
 
   /** @param {string} link */
   #open(link) {
-    return this.app.opener.open(link, { isCalm: true, isGiven: true });
+    return this.app.commands.open(link, { isCalm: true, isGiven: true });
   }
 
-  async #skip() {
-    const { ruling } = this.state.story;
-    const { shown } = this.state.run;
-    const { isPlaying } = this.state.playback;
-    const left = ticksToVerdict(ruling, shown.tick);
-    await this.app.time.seek({ tick: shown.tick + Math.min(SKIP_TICKS, left), step: 0 });
-    if (isPlaying && left > SKIP_TICKS) this.app.store.playback.play();
+  #skip() {
+    return this.app.commands.send("step", async ({ store, story, moves, wait }) => {
+      await wait(story.judged);
+      const { shown } = this.state.run;
+      const { isPlaying } = this.state.playback;
+      const left = ticksToVerdict(this.state.story.ruling, shown.tick);
+      await moves.seek({ tick: shown.tick + Math.min(SKIP_TICKS, left), step: 0 });
+      if (isPlaying && left > SKIP_TICKS) store.playback.play();
+    });
   }
 }
 

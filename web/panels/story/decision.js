@@ -29,7 +29,6 @@ export class Decision extends Panel {
   /** As of the decision, so that the compared values stay in view. @type {DecisionFacts | null} */
   #facts = null;
   #factsKey = "";
-  #isDeciding = false;
   #hadButtons = false;
   #showsCode = false;
   #warn = (/** @type {unknown} */ error) => this.app.store.notices.notify(messageOf(error), "warn");
@@ -181,17 +180,14 @@ export class Decision extends Panel {
 
   /** @param {number | null} answer null rewinds */
   async #decide(answer) {
-    if (this.#isDeciding) return;
-    this.#isDeciding = true;
     this.#showsCode = false;
     const card = this.#card;
     if (answer === null) this.#focus();
     try {
-      await (await loadAnswers()).decide(this.app, card, answer);
+      await this.app.audience.decide(card, answer);
     } catch (error) {
       this.#warn(error);
     }
-    this.#isDeciding = false;
   }
 }
 

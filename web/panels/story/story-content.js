@@ -148,7 +148,7 @@ export class StoryContent extends CardSource {
     const { audience } = this.app;
     const { beside } = this.state.run;
     const { isPlaying } = this.state.playback;
-    const goOn = () => this.#input.settled.then(() => audience.goOn());
+    const goOn = () => audience.goOn();
     const back = number > 0 ? [{ label: "Back", work: () => audience.back() }] : [];
     const story = branchOf(this.state)?.telling;
     const again = { label: "Replay", work: () => audience.again() };

@@ -446,12 +446,12 @@ export class Events extends Panel {
 
   /** @param {EventRow} row */
   #detail(row) {
-    const { store, time } = this.app;
+    const { store, commands } = this.app;
     const op = isShown(row, this.state.run.frame) ? row.op : null;
     return html`<div class="detail">
       <vsr-rule .app=${this.app} .event=${row.number} .tick=${row.tick}></vsr-rule>
       <p class="row">
-        <button class="small" @click=${() => time.seek({ tick: row.tick, step: row.step })}>Go to this event</button>
+        <button class="small" @click=${() => commands.seek({ tick: row.tick, step: row.step })}>Go to this event</button>
         ${op ? html`<button class="small" @click=${() => store.selection.followOp(op)}>Follow op ${op}</button>` : nothing}
       </p>
     </div>`;

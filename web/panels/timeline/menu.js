@@ -69,7 +69,7 @@ export class TimelineMenu {
     const toggleCharts = inOverview(() => route.setCharts(!hasCharts));
     const toggleWhole = inOverview(() => route.setRange(isWhole ? null : WHOLE_RUN));
     const hidesMetadata = !showsGroups(state) && state.run.frame?.groups.length === 2;
-    const stepTick = html`<button class="quiet" @click=${() => app.time.stepTicks(1)}>Step one tick</button>`;
+    const stepTick = html`<button class="quiet" @click=${() => app.commands.stepTicks(1)}>Step one tick</button>`;
     return html`${this.#item("As a list", () => route.showPanel("list"))}
       ${this.#item("Charts", toggleCharts, hasCharts)}
       ${hidesMetadata ? this.#item("Metadata group", () => app.now.showGroup("meta")) : nothing}

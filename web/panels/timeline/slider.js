@@ -19,8 +19,8 @@ export function slider(app, content) {
 }
 
 /** Never goes beyond what has been played. @param {App} app @param {number} tick */
-export function scrubTo({ store, time }, tick) {
-  return time.seek({ tick: Math.min(liveOf(store.state).tick, Math.max(0, Math.round(tick))), step: 0 });
+export function scrubTo({ store, commands }, tick) {
+  return commands.seek({ tick: Math.min(liveOf(store.state).tick, Math.max(0, Math.round(tick))), step: 0 });
 }
 
 /** @param {Readonly<State>} state @returns {number[]} */
@@ -30,14 +30,20 @@ export function violationTicks({ run: { branches, branch, frame } }) {
 
 /** @param {App} app @param {KeyboardEvent} event */
 function seekByKey(app, event) {
-  const live = liveOf(app.store.state);
-  const { shown } = app.store.state.run;
-  const far = Math.max(10, Math.round(live.tick / 20));
+  const far = Math.max(10, Math.round(liveOf(app.store.state).tick / 20));
   const steps = { ArrowLeft: -1, ArrowDown: -1, ArrowRight: 1, ArrowUp: 1, PageDown: -far, PageUp: far };
-  const step = { ...steps, Home: -shown.tick, End: 0 }[event.key];
+  const step = { ...steps, Home: -Infinity, End: 0 }[event.key];
   if (event.shiftKey || step === undefined) return;
   event.preventDefault();
   event.stopPropagation();
-  if (event.key === "End") void app.time.returnToLive();
-  else if (step <= 0 || comparePositions(shown, live) < 0) void scrubTo(app, shown.tick + step);
+  if (event.key === "End") void app.commands.returnToLive();
+  else if (!event.repeat || app.commands.isIdle) void app.commands.send("step", (controls) => stepWithin(controls, step));
+}
+
+/** @param {import("../../state/run/commands.js").Controls} controls @param {number} ticks */
+async function stepWithin({ store, moves }, ticks) {
+  const live = liveOf(store.state);
+  const { shown } = store.state.run;
+  if (ticks > 0 && comparePositions(shown, live) >= 0) return;
+  await moves.seek({ tick: Math.min(live.tick, Math.max(0, shown.tick + ticks)), step: 0 });
 }

@@ -102,7 +102,7 @@ export class Level {
     const isOpen = this.#app.store.state.selection.target.kind === "poll";
     const toggleCard = () => selection.select({ kind: isOpen ? "none" : "poll" });
     const isFreePlay = !isEmbed && this.#app.store.state.route.screen === "free";
-    const stepTick = html`<button @click=${() => this.#app.time.stepTicks(1)}>Step one tick</button>`;
+    const stepTick = html`<button @click=${() => this.#app.commands.stepTicks(1)}>Step one tick</button>`;
     return html`<button @click=${() => this.#stepper.step(-1)}>Previous poll</button>
       <button @click=${() => this.#stepper.step(1)}>Next poll</button> ${isFreePlay ? stepTick : nothing}
       <button aria-expanded=${isOpen} @click=${toggleCard}>Explain poll</button>`;

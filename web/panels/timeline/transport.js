@@ -135,7 +135,7 @@ export class Transport extends Panel {
   playButton() {
     const isRunning = this.state.playback.isPlaying || this.#countsDown;
     const [name, drawing] = isRunning ? ["Pause", ICONS.pause] : ["Play", ICONS.play];
-    const press = () => (this.#countsDown ? this.app.audience.touch() : this.app.time.togglePlay());
+    const press = () => (this.#countsDown ? this.app.audience.touch() : this.app.commands.togglePlay());
     return icon(name, drawing, press, "main play-pause");
   }
 
@@ -146,12 +146,12 @@ export class Transport extends Panel {
   }
 
   stepButtons() {
-    const { time } = this.app;
+    const { commands } = this.app;
     const { tick, step } = this.state.run.shown;
     const isAtStart = tick === 0 && step === 0;
-    return html`${icon("One event back", ICONS.event, () => time.stepEventBack(), "quiet step flip", isAtStart)}
+    return html`${icon("One event back", ICONS.event, () => commands.stepEventBack(), "quiet step flip", isAtStart)}
       <span class="step-name" aria-hidden="true">Step</span>
-      ${icon("Step one event", ICONS.event, () => time.stepEvent(), "quiet step")}`;
+      ${icon("Step one event", ICONS.event, () => commands.stepEvent(), "quiet step")}`;
   }
 
   /** @param {Event} event a press on the button of a popover */
@@ -175,7 +175,7 @@ export class Transport extends Panel {
     // An author writes ticks into the script.
     const clock = this.state.route.screen === "editor" ? `tick ${positionText(shown)}` : secondsText(shown.tick);
     const controls = html`<div class="bar" role="group" aria-label="Playback">
-      ${this.stepButtons()} ${icon("Step one tick", ICONS.tick, () => this.app.time.stepTicks(1), "quiet")}
+      ${this.stepButtons()} ${icon("Step one tick", ICONS.tick, () => this.app.commands.stepTicks(1), "quiet")}
       ${this.runUntilButton("icon")} ${this.speedMenu()} <span class="tick soft num">${clock}</span>
     </div>`;
     if (this.stepping === "inline") return controls;

@@ -6,7 +6,7 @@
  * @typedef {import("../types.js").ChallengeRules} Terms
  * @typedef {{ terms: () => Terms, progress: () => import("../types.js").GoalProgress,
  *   advance: (ticks: number) => Ruling | null }} Judge
- * @typedef {{ watch: () => void, ticksLeft: (tick: number) => number, end: () => void }} Referee
+ * @typedef {{ watch: () => void, ticksLeft: (tick: number) => number, end: () => void, judged: Promise<void> }} Referee
  * @typedef {Terms & { idle: Ruling, fix: import("./attack.js").Fix | null,
  *   next: { name: string | null, title: string } | null, makeReferee: (store: any) => Referee }} Challenge
  *   idle: the judge's result for an attempt with no actions; next: the following built-in challenge; makeReferee: a factory, so that the

@@ -110,12 +110,11 @@ export function watchBoth({ store, beside }, removal) {
 }
 
 /** Opens the run without the faults as a branch, at the same length. @param {App} app @param {Removal} removal */
-export function removeFault({ store, hand }, removal) {
+export function removeFault({ store, commands }, removal) {
   const { branch } = store.state.run;
   const acts = actsIn(removal);
   store.selection.inspect(null);
-  return hand.continueWith(
-    { parent: branch, at: { tick: removal.start - 1, step: 0 }, acts, name: nameOf(removal) },
-    { tick: liveOf(store.state).tick, step: 0 },
-  );
+  const continuation = { parent: branch, at: { tick: removal.start - 1, step: 0 }, acts, name: nameOf(removal) };
+  const end = { tick: liveOf(store.state).tick, step: 0 };
+  return commands.send("edit", ({ actions }) => actions.continueWith(continuation, end));
 }

@@ -4,7 +4,7 @@ import { cursorOf } from "../../pure/analysis/poll-cursor.js";
 import { cuedEntry, cursorAt, entryAt, placesOf } from "../../pure/executor/schedule.js";
 import { placeHeadline } from "../../pure/executor/text.js";
 import { isActive } from "../../pure/executor/trace.js";
-import { comparePositions, tickOf } from "../../pure/link.js";
+import { tickOf } from "../../pure/link.js";
 import { pictureCueAt } from "../../pure/story/picture-cue.js";
 import { messageOf } from "../errors.js";
 import { timeOf } from "../slices/selection.js";
@@ -16,6 +16,7 @@ import { ScheduleReplay } from "./schedule-replay.js";
  * @import { Place } from "../../pure/executor/schedule.js"
  * @import { Range } from "../../pure/timeline/types.js"
  * @import { App } from "../parts.js"
+ * @import { Controls } from "../run/commands.js"
  */
 
 /** In ticks: what is drawn around the playhead, just over a heartbeat interval, and where a search gives up. */
@@ -34,7 +35,8 @@ export class PollStepper {
   /** @type {Set<() => void>} */
   #listeners = new Set();
   #unsubscribe;
-  #queue = Promise.resolve();
+  /** The replay serves one job at a time. */
+  #tracing = Promise.resolve();
   #isRefreshQueued = false;
   /** @type {unknown[]} */
   #seen = [];
@@ -84,7 +86,7 @@ export class PollStepper {
    * @param {Range | null} span
    */
   open(span) {
-    return this.#enqueue(async () => {
+    return this.#trace(async () => {
       const { store } = this.#app;
       const { state } = store;
       if (state.playback.isPlaying) return;
@@ -102,13 +104,13 @@ export class PollStepper {
   /** @param {1 | -1} direction 1 for the next poll, -1 for the previous one; idle ticks are skipped */
   step(direction) {
     const { store } = this.#app;
-    store.takeOver();
-    this.#enqueue(async () => {
+    this.#send(async (controls) => {
+      store.takeOver();
       await this.#load();
       const place = this.selected && (await this.#pollBeyond(this.selected, direction));
       if (place) {
         if (this.#isBrowsing(place)) this.#select(place);
-        else await this.#show(place);
+        else await this.#show(controls, place);
         store.notices.say(placeHeadline(place));
       } else if (!this.#replay.isClosed) {
         store.notices.notify(`No task runs in the ${direction > 0 ? "next" : "previous"} 10 seconds.`);
@@ -117,8 +119,8 @@ export class PollStepper {
   }
 
   goToSelected() {
-    this.#enqueue(async () => {
-      if (this.selected) await this.#show(this.selected);
+    this.#send(async (controls) => {
+      if (this.selected) await this.#show(controls, this.selected);
     });
   }
 
@@ -130,29 +132,32 @@ export class PollStepper {
    * @param {string} label the task's display name
    */
   pick(tick, poll, position, label) {
-    this.#enqueue(async () => {
-      const { hand } = this.#app;
+    this.#send(async (controls) => {
       // Drop later `pick` actions, which refer to ready sets that no longer exist.
       const isOutdated = (/** @type {string} */ act) => {
         const [, verb, number] = act.split(".");
         return verb === "pick" && (tickOf(act) - tick || Number(number) - poll) >= 0;
       };
-      if (!(await hand.insert(`${tick}.pick.${poll}.${position}`, `run ${label} at poll ${poll}`, isOutdated))) return;
+      if (!(await controls.actions.insert(`${tick}.pick.${poll}.${position}`, `run ${label} at poll ${poll}`, isOutdated))) return;
       const place = (await this.#polls(tick, tick)).find(({ entry }) => entry.poll?.number === poll);
-      if (place) await this.#show(place);
+      if (place) await this.#show(controls, place);
     });
   }
 
   /** @param {string} stream the PRNG stream to reseed in a new branch, which then opens beside the original */
   async reseed(stream) {
-    const { store, hand, beside } = this.#app;
-    const { branch, branches, shown } = store.state.run;
-    // Clock skew is drawn only once, at the start, so reseed it at tick 1.
-    const tick = stream === "clock" ? 1 : Math.max(1, shown.tick);
-    const used = branches.flatMap(({ acts }) => acts).map((act) => Number(/\.luck\.(\d+)/.exec(act)?.[1]));
-    let number = 1;
-    while (used.includes(number)) number += 1;
-    if (await hand.insert(`${tick}.luck.${number}.${stream}`, `reseed the ${stream} stream`)) await beside.openBranch(branch);
+    const { commands, beside } = this.#app;
+    const original = await commands.send("edit", async ({ store, actions }) => {
+      const { branch, branches, shown } = store.state.run;
+      // Clock skew is drawn only once, at the start, so reseed it at tick 1.
+      const tick = stream === "clock" ? 1 : Math.max(1, shown.tick);
+      const used = branches.flatMap(({ acts }) => acts).map((act) => Number(/\.luck\.(\d+)/.exec(act)?.[1]));
+      let number = 1;
+      while (used.includes(number)) number += 1;
+      const isForked = await actions.insert(`${tick}.luck.${number}.${stream}`, `reseed the ${stream} stream`);
+      return isForked ? branch : undefined;
+    });
+    if (original !== undefined) await beside.openBranch(original);
   }
 
   /** @param {number} from @param {number} to */
@@ -213,20 +218,25 @@ export class PollStepper {
     if (this.#isRefreshQueued) return;
     this.#isRefreshQueued = true;
     const reload = () =>
-      this.#enqueue(async () => {
+      this.#trace(async () => {
         this.#isRefreshQueued = false;
       });
     if (playback.isPlaying && this.selected) setTimeout(reload, REST_MS);
     else void reload();
   }
 
-  /** @param {() => Promise<void>} job queued behind earlier jobs, so that rapid clicks all take effect */
-  #enqueue(job) {
-    this.#queue = this.#queue
+  /** @param {(controls: Controls) => Promise<void>} job that changes the shown run */
+  #send(job) {
+    void this.#app.commands.send("edit", (controls) => this.#trace(() => job(controls)));
+  }
+
+  /** @param {() => Promise<void>} job */
+  #trace(job) {
+    this.#tracing = this.#tracing
       .then(job)
       .then(() => this.#load())
       .catch((error) => void this.#app.store.notices.notify(`Cannot replay this tick: ${messageOf(error)}`, "warn"));
-    return this.#queue;
+    return this.#tracing;
   }
 
   /** Stepping through the polls of another time leaves the playhead alone. @param {Place} next */
@@ -242,14 +252,10 @@ export class PollStepper {
     store.selection.selectPoll({ ...cursorAt(place), at: store.state.run.shown });
   }
 
-  /** Moves the playhead to a poll. @param {Place} place */
-  async #show(place) {
-    const { store, time } = this.#app;
+  /** Moves the playhead to a poll. @param {Controls} controls @param {Place} place */
+  async #show({ store, moves }, place) {
     const cursor = cursorAt(place);
-    await time.seek(cursor.at);
-    // Another seek may have overtaken this one.
-    if (comparePositions(store.state.run.shown, cursor.at) !== 0) return;
-    store.selection.selectPoll(cursor);
+    if (await moves.seek(cursor.at)) store.selection.selectPoll(cursor);
   }
 
   async #load() {

@@ -40,10 +40,10 @@ export class RuleReplay {
 
   /** @param {boolean} isCalm opens paused */
   async open(isCalm) {
-    const { store, opener, now, audience } = this.app;
+    const { store, commands, now, audience } = this.app;
     const { link, decision, tick } = this.#failure;
     store.playback.setFigure(this.#figure);
-    await opener.open(link, { isCalm: true });
+    await commands.open(link, { isCalm: true });
     // A story's cards describe its run with the right rule.
     audience.hide();
     const faults = (now.faultHistory(0) ?? []).map(({ from }) => from);
@@ -56,7 +56,7 @@ export class RuleReplay {
 
   /** @param {number} tick */
   seek(tick) {
-    return this.app.time.seek({ tick, step: 0 });
+    return this.app.commands.seek({ tick, step: 0 });
   }
 
   /** At the end, this starts again. */
@@ -77,7 +77,7 @@ export class RuleReplay {
     const next = this.#keyTicks.find((each) => each > tick) ?? nextStop;
     const pace = paceBetween(SLOW_PACE, 2 * (tick - last), 2 * (next - tick));
     if (pace !== playback.value.pace) playback.setSpeed({ isAutoPace: false, pace, skipsQuiet: false });
-    this.app.time.animate(time);
+    this.app.commands.animate(time);
     if (this.tick >= nextStop) playback.pause();
     return true;
   }

@@ -123,15 +123,17 @@ export class Searcher {
 
 /**
  * Shows the result as a branch of the run that was searched.
- * @param {Pick<import("../parts.js").App, "store" | "hand">} app
+ * @param {Pick<import("../parts.js").App, "store" | "commands">} app
  * @param {boolean} isPlayed whether to play from the start of the search; otherwise it opens at the goal
  */
-export async function openResult({ store, hand }, isPlayed) {
+export async function openResult({ store, commands }, isPlayed) {
   const { search } = store.state.jobs;
   if (!search?.result) return;
   const { branch, from, goal, result } = search;
   store.route.showView("overview");
   const continuation = { parent: branch, at: from, acts: actsOf(result.link), name: `search from tick ${positionText(from)}: ${goal}` };
-  const isShown = await hand.continueWith(continuation, isPlayed ? from : { tick: result.tick, step: 0 });
-  if (isShown && isPlayed) store.playback.play();
+  await commands.send("edit", async ({ actions }) => {
+    const isShown = await actions.continueWith(continuation, isPlayed ? from : { tick: result.tick, step: 0 });
+    if (isShown && isPlayed) store.playback.play();
+  });
 }

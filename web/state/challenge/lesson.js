@@ -13,6 +13,7 @@ import { hasSurvived } from "./lesson-result.js";
 
 /** @import { LessonPlan, Telling } from "../../pure/types.js" */
 /** @import { App } from "../parts.js" */
+/** @import { Controls } from "../run/commands.js" */
 
 /**
  * @typedef {"attacking" | "refused" | "broken" | "fixing" | "replaying" | "still-broken" | "lucky" | "done"} Phase
@@ -98,45 +99,51 @@ export class Lesson {
     this.#showHint(this.hint ? this.#state.story.hint.number + 1 : 1);
   }
 
-  async skip() {
-    const { ruling, goalSpans, isJudging } = this.#state.story;
-    if (!ruling || isJudging) return;
-    await this.#app.time.seek({ tick: skipTarget(goalSpans, ruling, this.fix, this.#state.run.shown.tick), step: 0 });
+  skip() {
+    return this.#send(async ({ story, moves }) => {
+      await story.judged;
+      const { ruling, goalSpans } = this.#state.story;
+      if (ruling) await moves.seek({ tick: skipTarget(goalSpans, ruling, this.fix, this.#state.run.shown.tick), step: 0 });
+    });
   }
 
-  async undo() {
-    const last = this.moves.at(-1);
-    if (last === undefined) return;
-    const at = Math.max(last - 1, this.story.challenge?.idle.start ?? 0);
-    const act = actsUpTo(branchOf(this.#state)?.acts ?? [], last - 1).join("_") || null;
-    await this.#open(mergeLink(this.story.link, { act, at }));
+  undo() {
+    return this.#send(async (controls) => {
+      const last = this.moves.at(-1);
+      if (last === undefined) return;
+      const at = Math.max(last - 1, this.story.challenge?.idle.start ?? 0);
+      const act = actsUpTo(branchOf(this.#state)?.acts ?? [], last - 1).join("_") || null;
+      await this.#open(controls, mergeLink(this.story.link, { act, at }));
+    });
   }
 
-  async startOver() {
-    await this.#open(this.story.link);
+  startOver() {
+    return this.#send((controls) => this.#open(controls, this.story.link));
   }
 
   /** Plays the lesson's own attack from the start, under the last hint, which describes it. */
-  async showMe() {
+  showMe() {
     this.#showHint(this.hints.length);
-    await this.#play(mergeLink(this.story.link, { act: this.story.lesson.attack }));
+    return this.#play(() => mergeLink(this.story.link, { act: this.story.lesson.attack }));
   }
 
   /** Shows the successful attack, or the question of how to fix it. @param {boolean} isFixing */
-  async showStep(isFixing) {
-    const { store } = this.#app;
-    if (this.fix && !(await this.#open(mergeLink(attackLink(this.#state), { at: this.fix.harmTick })))) return;
-    store.batch(() => {
-      store.takeOver();
-      store.selection.clear();
-      this.#app.tools.cancel();
-      store.story.setFixing(isFixing);
+  showStep(isFixing) {
+    return this.#send(async (controls) => {
+      const { store } = controls;
+      if (this.fix && !(await this.#open(controls, mergeLink(attackLink(this.#state), { at: this.fix.harmTick })))) return;
+      store.batch(() => {
+        store.takeOver();
+        store.selection.clear();
+        this.#app.tools.cancel();
+        store.story.setFixing(isFixing);
+      });
     });
   }
 
   /** Replays the attack on a fix. @param {string} setup */
-  async check(setup) {
-    await this.#play(replayLink(this.#state, setup));
+  check(setup) {
+    return this.#play(() => replayLink(this.#state, setup));
   }
 
   /** @param {number} number */
@@ -145,13 +152,20 @@ export class Lesson {
     if (this.hint) this.#app.store.notices.say(this.hint);
   }
 
-  /** @param {string} link */
-  async #play(link) {
-    if (await this.#open(link)) this.#app.store.playback.play();
+  /** An earlier command may open a run that is not a lesson's. @param {(controls: Controls) => unknown} work */
+  async #send(work) {
+    await this.#app.commands.send("edit", (controls) => this.story?.lesson && work(controls));
   }
 
-  /** @param {string} link */
-  #open(link) {
-    return this.#app.opener.open(withSource(link, this.story), { isCalm: true, isGiven: true });
+  /** @param {() => string} link */
+  #play(link) {
+    return this.#send(async (controls) => {
+      if (await this.#open(controls, link())) controls.store.playback.play();
+    });
+  }
+
+  /** @param {Controls} controls @param {string} link */
+  #open({ runs }, link) {
+    return runs.open(withSource(link, this.story), { isCalm: true, isGiven: true });
   }
 }

@@ -30,6 +30,8 @@ export class Referee {
   #store;
   /** The link that was last handed to the judge. */
   #attempt = "";
+  /** Resolves once that attempt has its ruling. */
+  judged = Promise.resolve();
 
   /** @param {import("../store.js").Store} store */
   constructor(store) {
@@ -42,7 +44,7 @@ export class Referee {
     const branch = branchOf(state);
     if (!branch?.telling) return;
     const attempt = linkOf(branch, null);
-    if (attempt !== this.#attempt) void this.#update(branch.telling, attempt);
+    if (attempt !== this.#attempt) this.judged = this.#update(branch.telling, attempt);
     else if (this.ticksLeft(state.run.shown.tick - 1) === 1) this.#store.playback.pause();
   }
 

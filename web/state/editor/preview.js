@@ -4,43 +4,20 @@ import { mergeLink, runOf } from "../../pure/link.js";
 import { isAboutExecutor, isWithoutRules } from "../../pure/story/playback.js";
 import { packStory } from "../../pure/story/url.js";
 import { branchOf } from "../store.js";
+import { goToCard } from "../story/moves.js";
 
 /** @typedef {import("../../pure/types.js").Telling} Telling */
+/** @typedef {import("../run/commands.js").Controls} Controls */
 /** @typedef {import("./check.js").Playable} Playable */
 
 /** @param {Telling} story @returns {string} what determines the run and the ticks of its cards */
 const timingOf = (story) => JSON.stringify([runOf(story.link), story.stops, story.given]);
 
 export class Preview {
-  #app;
   /** The run that the last edit opened. @type {number | null} */
   #run = null;
-  #queue = Promise.resolve();
-  #requests = 0;
   /** The view in which a reader would get the story. The author may then choose another. @type {"executor" | "overview" | null} */
   #level = null;
-
-  /** @param {import("../parts.js").App} app */
-  constructor(app) {
-    this.#app = app;
-  }
-
-  /**
-   * Of several waiting requests, only the last is shown.
-   * @param {Playable} playable
-   * @param {number} card 0 is the cover
-   */
-  show(playable, card) {
-    const request = ++this.#requests;
-    const work = () => (request === this.#requests ? this.#show(playable, card) : undefined);
-    this.#queue = this.#queue.then(work, work);
-    return this.#queue;
-  }
-
-  /** Settles once every request so far has been shown. */
-  get shown() {
-    return this.#queue;
-  }
 
   /** Stops the next preview from replacing the run on screen, which then stays in the browser history and the branch list. */
   release() {
@@ -48,9 +25,9 @@ export class Preview {
     this.#run = null;
   }
 
-  /** @param {Playable} playable @param {number} card */
-  async #show({ story, ticks }, card) {
-    const { store, audience } = this.#app;
+  /** @param {Controls} controls @param {Playable} playable @param {number} card 0 is the cover */
+  async show(controls, { story, ticks }, card) {
+    const { store } = controls;
     const packed = await packStory(story.words);
     if (store.state.route.screen !== "editor") return;
     const branch = branchOf(store.state);
@@ -61,27 +38,34 @@ export class Preview {
     const isCurrent = shown?.words === story.words && isSameAnswer && !(isChallenge && branch?.acts.length);
     const isTextEdit = shown && !isChallenge && branch?.run === this.#run && timingOf(shown) === timingOf(story);
     if (branch && isCurrent && runOf(branch.cluster) === runOf(story.link)) this.#run = branch.run;
-    else if (isTextEdit) audience.revise({ ...story, packed });
-    else if (!(await this.#open(story, story.challenge_fields ? null : ticks[card]))) return;
-    if (store.state.story.caption === null) audience.resume();
+    else if (isTextEdit) this.#revise(controls, { ...story, packed });
+    else if (!(await this.#open(controls, story, story.challenge_fields ? null : ticks[card]))) return;
+    if (store.state.story.caption === null) controls.story.resume();
     const level = isAboutExecutor(story) ? "executor" : "overview";
     if (level !== this.#level) store.route.setLevel(level);
     this.#level = level;
+    await goToCard(controls, card);
     // This updates the address bar, so that a reload shows the same card.
-    if (await audience.showCard(card)) store.takeOver();
+    store.takeOver();
+  }
+
+  /** Replaces the story's text without a replay. @param {Controls} controls @param {Telling} revised with the same timing */
+  #revise({ store, story }, revised) {
+    store.run.reviseStory(branchOf(store.state)?.run, revised);
+    story.revise(revised);
   }
 
   /**
    * Successive edits replace each other in the history and the branch list, unless the author acted in the preview.
+   * @param {Controls} controls
    * @param {Telling} story
    * @param {number | null} tick
    */
-  async #open({ link, words, given }, tick) {
-    const { store, opener } = this.#app;
+  async #open({ store, runs }, { link, words, given }, tick) {
     const previous = this.#run;
     const hasActed = store.state.run.branches.some(({ run, acts, telling }) => run === previous && acts.length > (telling?.given?.length ?? 0));
     const isReplaced = branchOf(store.state)?.run === previous && !hasActed;
-    const isShown = await opener.open(mergeLink(link, { act: given?.join("_") ?? null, at: tick }), { isCalm: true, isGiven: !isReplaced, words });
+    const isShown = await runs.open(mergeLink(link, { act: given?.join("_") ?? null, at: tick }), { isCalm: true, isGiven: !isReplaced, words });
     const run = branchOf(store.state)?.run ?? null;
     if (!isShown || run === previous) return false;
     this.#run = run;

@@ -19,6 +19,12 @@ import { Preview } from "./preview.js";
  *   | { kind: "draft" | "restore", id: string }} EditorRequest restore: opens a draft, but leaves the run on screen
  */
 
+/**
+ * @typedef {object} Check
+ * @property {Promise<import("./check.js").Playable | null>} playable null if the text has errors
+ * @property {boolean} isAwaited a command waits for it, so further typing must not cancel it
+ */
+
 const TYPING_PAUSE_MS = 300;
 /** A quicker check shows no progress. Screen readers announce each update. */
 const PROGRESS_INTERVAL_MS = 1000;
@@ -70,20 +76,19 @@ export class EditorSession {
   #invariants;
   #app;
   #changed;
-  #preview;
+  #preview = new Preview();
   #checker = new StoryChecker();
   /** Incremented by each edit, so that results for older text are dropped. */
   #version = 0;
   #timer = 0;
   #line = 1;
-  /** The latest check, with its preview. */
-  #checking = Promise.resolve();
+  /** The check of the current text, once it has begun. @type {Check | null} */
+  #check = null;
 
   /** @param {import("../parts.js").App} app @param {() => void} changed */
   constructor(app, changed) {
     this.#app = app;
     this.#changed = changed;
-    this.#preview = new Preview(app);
   }
 
   /** Whether the cluster shows this draft, and not a run that was opened since. */
@@ -133,8 +138,8 @@ export class EditorSession {
     this.#line = 1;
     this.#preview.release();
     this.#setDraft(draft);
-    this.#checking = this.#check(shows);
-    this.#app.hand.awaitRun = draft && (() => this.#settle());
+    if (draft) this.#beginCheck(draft);
+    this.#app.commands.postpone(draft && shows ? this.#showCursor : null);
   }
 
   /** Saves at once, and replays after a pause in typing. @param {string} text @param {number} [epoch] */
@@ -143,14 +148,9 @@ export class EditorSession {
     const saved = drafts.save(this.draft, text, epoch);
     if (saved.id !== this.draft.id) this.warning = "Another tab changed this draft, so your version is now a separate copy. Both are under Drafts.";
     this.#setDraft(saved);
-    this.#timer = Number(setTimeout(() => this.#settle(), TYPING_PAUSE_MS));
-  }
-
-  /** Shows the current text without waiting for the pause in typing. An action waits for this, or the preview would replace it. */
-  async #settle() {
-    if (this.#timer !== 0) this.#checking = this.#check(true);
-    await this.#checking;
-    await this.#preview.shown;
+    this.#timer = Number(setTimeout(() => this.#beginCheck(saved), TYPING_PAUSE_MS));
+    // Any input meanwhile is meant for the new text's run, and the preview would replace it.
+    this.#app.commands.postpone(this.#showCursor);
   }
 
   /** Makes an earlier version current, and keeps the current text as a version. @param {Draft} version */
@@ -188,27 +188,41 @@ export class EditorSession {
   moveTo(line) {
     if (line === this.#line) return;
     this.#line = line;
-    if (this.isChecked && this.errors.length === 0) void this.showCursor();
+    if (!this.isChecked) this.#app.commands.postpone(this.#showCursor);
+    else if (this.errors.length === 0) this.#showCursor();
   }
 
-  async showCursor() {
-    const answer = this.playable?.answers?.findLast(({ story }) => (story.answered?.alternative.line ?? 0) <= this.#line);
-    const shown = answer ?? this.playable;
-    if (shown) await this.#preview.show(shown, shown.story.cards.findLastIndex(({ line = 0 }) => line <= this.#line) + 1);
-  }
+  #showCursor = () => void this.#show(this.#line);
 
   /** @returns {Promise<boolean>} whether the current text has no errors and is now shown from its start */
   async rewind() {
-    await this.#check(false);
-    if (!this.isChecked || this.errors.length > 0 || !this.playable) return false;
-    await this.#preview.show(this.playable, 0);
-    return this.isShown;
+    this.#app.commands.postpone(null);
+    await this.#show(0);
+    return this.isChecked && this.errors.length === 0 && this.isShown;
+  }
+
+  /** Previews the current text, without waiting for a pause in typing. @param {number} line whose card is shown */
+  async #show(line) {
+    if (!this.draft) return;
+    const check = this.#check ?? this.#beginCheck(this.draft);
+    check.isAwaited = true;
+    const show = async (/** @type {import("../run/commands.js").Controls} */ controls) => {
+      const playable = await check.playable;
+      const answer = playable?.answers?.findLast(({ story }) => (story.answered?.alternative.line ?? 0) <= line);
+      const shown = (line > 0 && answer) || playable;
+      if (!shown) return;
+      const card = line > 0 ? shown.story.cards.findLastIndex((each) => (each.line ?? 0) <= line) + 1 : 0;
+      await this.#preview.show(controls, shown, card);
+    };
+    await this.#app.commands.send("edit", show, "preview");
+    this.#changed();
   }
 
   /** @param {Draft | null} draft */
   #setDraft(draft) {
     clearTimeout(this.#timer);
     this.#version += 1;
+    this.#check = null;
     this.draft = draft;
     this.isChecked = false;
     this.progress = null;
@@ -216,28 +230,35 @@ export class EditorSession {
     this.#changed();
   }
 
-  /** @param {boolean} shows */
-  async #check(shows) {
+  /** @param {Draft} draft the current one @returns {Check} */
+  #beginCheck(draft) {
     clearTimeout(this.#timer);
-    this.#timer = 0;
-    if (!this.draft) return;
-    const version = ++this.#version;
-    const { draft } = this;
-    const isWanted = () => version === this.#version;
+    /** @type {Check} */
+    const check = { isAwaited: false, playable: this.#runCheck(draft, () => check.isAwaited) };
+    this.#check = check;
+    return check;
+  }
+
+  /** @param {Draft} draft @param {() => boolean} isAwaited */
+  async #runCheck(draft, isAwaited) {
+    const version = this.#version;
+    const isCurrent = () => version === this.#version;
+    const isWanted = () => isCurrent() || isAwaited();
     let shownAt = performance.now();
     const { problems, playable, story, stale } = await this.#checker.check(draft.text, isWanted, (progress) => {
-      if (!isWanted() || performance.now() - shownAt < PROGRESS_INTERVAL_MS) return;
+      if (!isCurrent() || performance.now() - shownAt < PROGRESS_INTERVAL_MS) return;
       shownAt = performance.now();
       this.progress = progress;
       this.#changed();
     });
     const otherEpoch = await findOtherEpoch(draft, story);
-    if (version !== this.#version) return;
+    if (!isCurrent()) return playable;
     Object.assign(this, { problems, stale, otherEpoch, progress: null });
     this.playable = playable ?? this.playable;
     this.isChecked = true;
-    if (playable && shows) await this.showCursor();
+    this.#app.commands.sendPostponed();
     this.#changed();
+    return playable;
   }
 }
 

@@ -6,10 +6,11 @@ import { FREE_PLAY_SEED, SCREENS, timelineView } from "../../pure/routes.js";
 import { plantedBugOf } from "../../pure/story/library.js";
 import { splitChallenge, withSource } from "../../pure/story/url.js";
 import { branchOf, linkShown } from "../store.js";
+import { goToCard } from "../story/moves.js";
 
 /** @import { Place, UrlView } from "../../pure/routes.js" */
 /** @import { Now } from "../now.js" */
-/** @import { Opener } from "../opener.js" */
+/** @import { Commands } from "../run/commands.js" */
 /** @import { State, Store } from "../store.js" */
 /** @import { StoryNavigation } from "../story/navigation.js" */
 
@@ -49,7 +50,7 @@ export class Places {
   /** The run of the URL that loaded the page replaces nothing: Back leads to the page before. */
   #isFirstRun = true;
 
-  /** @param {{ store: Store, opener: Opener, now: Now, audience: StoryNavigation }} app */
+  /** @param {{ store: Store, commands: Commands, now: Now, audience: StoryNavigation }} app */
   constructor(app) {
     this.#app = app;
   }
@@ -80,10 +81,10 @@ export class Places {
 
   /** Shows a place's run as it was left. @param {"learn" | "free"} place */
   async resume(place) {
-    const { store, opener } = this.#app;
+    const { store, commands } = this.#app;
     const seen = this.#seen;
     const isLoaded = seen && placeOf(seen) === place && seen.run.branch === store.state.run.branch && seen.route.screen === store.state.route.runScreen;
-    if (isLoaded && !opener.isBusy) this.#show(place, timelineView(seen.route));
+    if (isLoaded && !commands.hasPendingOpen) this.#show(place, timelineView(seen.route));
     else await this.#open(place, this.#bookmarks[place]);
   }
 
@@ -100,12 +101,13 @@ export class Places {
 
   /** @param {Place} place @param {Bookmark | undefined} bookmark without one, a new cluster opens */
   async #open(place, bookmark) {
-    const { store, opener, audience } = this.#app;
+    const { store, commands } = this.#app;
     const onShown = () => this.#show(place, bookmark?.level ?? "overview");
     const how = { isCalm: store.state.preferences.isCalm, isGiven: true, reusesBranch: true, onShown };
-    if (!(await opener.open(bookmark?.link ?? freePlayLink(FREE_PLAY_SEED), how))) return;
-    if (bookmark?.isOwn) store.run.setActed(true);
-    if (bookmark?.card) await audience.showCard(bookmark.card);
+    await commands.open(bookmark?.link ?? freePlayLink(FREE_PLAY_SEED), how, async (controls) => {
+      if (bookmark?.isOwn) store.run.setActed(true);
+      if (bookmark?.card) await goToCard(controls, bookmark.card);
+    });
   }
 
   /** A bookmark is written when its run is left or changed, and not for every frame. @param {State} state */

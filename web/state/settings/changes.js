@@ -3,9 +3,10 @@
 import { actsUpTo, valueIn } from "../../pure/link.js";
 import { belongsToProfile, profileActs, profileLink } from "../../pure/settings/random-faults.js";
 import { branchOf } from "../store.js";
+import { act } from "../story/moves.js";
 import { previewRun } from "./preview.js";
 
-/** @import { App } from "../parts.js" */
+/** @import { Controls } from "../run/commands.js" */
 /** @import { State } from "../store.js" */
 
 /**
@@ -20,27 +21,28 @@ export function settingsVersion(state) {
   return [branch, ...position, frame?.story.done, frame?.workload.running, frame?.membership.members.length];
 }
 
-/** Continues the run with only this profile's random faults, as one undo step. @param {App} app @param {string} profile */
-async function continueWithProfile({ store, now, hand }, profile) {
+/** Continues the run with only this profile's random faults, as one undo step. @param {Controls} controls @param {string} profile */
+async function continueWithProfile(controls, profile) {
+  const { store, now } = controls;
   const { frame } = store.state.run;
   const settings = now.catalog()?.settings;
   if (!frame || !settings) return;
   const preset = await previewRun(profileLink(frame));
   const words = profile === "none" ? "stop random faults" : `switch to fault profile ${profile}`;
-  const refusal = await hand.actAs(words, ...profileActs({ frame, settings }, preset?.settings ?? settings, profile));
+  const refusal = await act(controls, profileActs({ frame, settings }, preset?.settings ?? settings, profile), { name: words });
   if (refusal) store.notices.notify(refusal, "warn");
 }
 
-/** A run with actions continues. Swarm always starts a new run, since it picks the cluster. @param {App} app @param {string} profile */
-export async function chooseProfile(app, profile) {
-  const { store, now, opener } = app;
+/** A run with actions continues. Swarm always starts a new run, since it picks the cluster. @param {Controls} controls @param {string} profile */
+export async function chooseProfile(controls, profile) {
+  const { store, now, runs } = controls;
   const branch = branchOf(store.state);
   if (!branch) return;
   const hasOwnScript = !branch.telling && valueIn(branch.cluster, "do") !== null;
-  if (profile !== "swarm" && (branch.acts.length > 0 || hasOwnScript)) return continueWithProfile(app, profile);
+  if (profile !== "swarm" && (branch.acts.length > 0 || hasOwnScript)) return continueWithProfile(controls, profile);
   const replaced = now.catalog()?.settings.filter(belongsToProfile) ?? [];
   const changes = { ...Object.fromEntries(replaced.map(({ key }) => [key, null])), faults: profile };
   // The loss of actions is then announced even if they came from a URL.
   store.run.setActed(true);
-  await opener.start(changes, { isPaused: store.state.preferences.isCalm, leavesStory: true });
+  await runs.start(changes, { isPaused: store.state.preferences.isCalm, leavesStory: true });
 }

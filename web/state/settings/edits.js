@@ -60,7 +60,7 @@ export class Edits {
     if (change && "value" in change) {
       const act = key === "load" ? `load.${change.value}` : `set.${key}.${change.value}`;
       const words = `set ${row.label.toLowerCase()} to ${valueText(row, change.value)}`;
-      const message = await this.#app.hand.actAs(words, act);
+      const message = (await this.#app.commands.actAs(words, act)) ?? "";
       if (!message) this.replaced = row;
       const refusal = message ? this.#app.now.settingRefusal(key, change.value) : null;
       error = (refusal && refusalText(refusal, this.rows)) ?? message;
@@ -79,7 +79,7 @@ export class Edits {
       if (change && "error" in change) return this.#reject(row.key, change.error);
     }
     const changes = Object.fromEntries(pending.map(({ key }) => [key, this.next(key)]));
-    await restartWith(this.#app, changes);
+    await this.#app.commands.send("edit", (controls) => restartWith(controls, changes));
     const { runError } = store.state.notices;
     if (runError === null) return;
     store.notices.dismissRunError();

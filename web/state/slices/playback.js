@@ -42,6 +42,11 @@ export class PlaybackSlice extends Slice {
     this.set({ ...speed, speed: speed.pace, isSkipping: false });
   }
 
+  /** @param {number} pace ticks a second */
+  setPace(pace) {
+    this.setSpeed({ isAutoPace: false, pace, skipsQuiet: this.value.skipsQuiet });
+  }
+
   /** @param {import("../../pure/decisions/pacer.js").Viewing} viewing */
   shareViewing(viewing) {
     const { motion, quiz } = this.value.sharedViewing ?? {};

@@ -27,6 +27,7 @@ import { Slice } from "./slice.js";
  * @property {import("../../pure/stage/status-line.js").Step | null} lastStep describes the run only while its frame is shown
  * @property {boolean} isTickOpen only actions have run in the shown tick, and more can join them
  * @property {{ from: number, to: number, at: number, isLong: boolean } | null} seeking
+ * @property {boolean} isOpening a command is replacing the run
  * @property {Branch[]} branches
  * @property {number} branch
  * @property {string | null} group the group that was chosen; the engine's own choice if none was
@@ -53,6 +54,7 @@ const initial = () => ({
   lastStep: null,
   isTickOpen: false,
   seeking: null,
+  isOpening: false,
   branches: [],
   branch: 0,
   group: null,

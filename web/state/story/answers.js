@@ -4,14 +4,15 @@ import { actsOf, mergeLink } from "../../pure/link.js";
 import { withAnswer, withAnswerIn } from "../../pure/story/alternatives.js";
 import { alternativesAt, rulesOf } from "../../pure/story/consequences.js";
 import { knowledgeOf } from "../../pure/story/knowledge.js";
-import { isWithoutRules } from "../../pure/story/playback.js";
+import { decisionAt, isWithoutRules } from "../../pure/story/playback.js";
 import { branchOf } from "../store.js";
 import { playAhead, StoryLookahead } from "./lookahead.js";
+import { goOn, goToCard } from "./moves.js";
 
 /** @import { Knowledge } from "../../pure/story/knowledge.js" */
 /** @import { SourceLine, Telling } from "../../pure/types.js" */
 /** @import { Sim } from "../../sim/engine.js" */
-/** @import { App } from "../parts.js" */
+/** @import { Controls } from "../run/commands.js" */
 
 /**
  * @typedef {object} DecisionFacts
@@ -58,28 +59,29 @@ export async function findAnswer(story, link) {
 
 /**
  * Goes to a decision, in the run of one of its answers.
- * @param {Pick<App, "store" | "opener" | "audience" | "hand">} app
+ * @param {Controls} controls
  * @param {number} card
  * @param {number | null} answer its index, to play on with it; null to ask again
  * @returns {Promise<boolean>} whether it got there
  */
-export async function decide({ store, opener, audience, hand }, card, answer) {
-  // The editor may be about to replace the run with its preview.
-  await hand.awaitRun?.();
+export async function decide(controls, card, answer) {
+  const { store, story, runs } = controls;
   const branch = branchOf(store.state);
-  const ticks = await Promise.all(Array.from({ length: card + 1 }, (_, each) => audience.findCard(each)));
-  if (!branch?.telling || ticks.includes(null)) return false;
+  // An earlier command may have opened another story.
+  if (!branch?.telling || decisionAt(branch.telling, card) !== card) return false;
+  const ticks = await Promise.all(Array.from({ length: card + 1 }, (_, each) => story.findCard(each)));
+  if (ticks.includes(null)) return false;
   const { answered, alternatives, words } = branch.telling;
   const alternative = alternatives?.find((each) => each.card === card && each.answer === answer);
   if (alternative !== answered?.alternative) {
     const acts = alternative && withAnswer(branch.telling, alternative, ticks.map(Number)).given;
     const link = mergeLink(branch.cluster, { act: acts?.join("_") ?? null, at: ticks[card] });
     const how = { isCalm: true, isGiven: true, words: words || null, onShown: () => {} };
-    if (!(await opener.open(link, how))) return false;
+    if (!(await runs.open(link, how))) return false;
   }
-  const isShown = await audience.showCard(card);
+  await goToCard(controls, card);
   // From here on the address bar follows the run, so that a reload returns to the same card.
   store.run.setActed(true);
-  if (isShown && answer !== null) await audience.goOn();
-  return isShown;
+  if (answer !== null) await goOn(controls);
+  return true;
 }

@@ -1,33 +1,32 @@
 /** Replays a story with the value that the reader gave to a card's `Input:`, and returns to that card. */
 
 import { mergeLink } from "../../pure/link.js";
+import { markedAt } from "../../pure/story/playback.js";
 import { branchOf } from "../store.js";
 import { playAhead, StoryLookahead } from "./lookahead.js";
-
-/** @import { App } from "../parts.js" */
+import { goToCard } from "./moves.js";
 
 /**
- * @param {Pick<App, "store" | "opener" | "audience" | "hand">} app
+ * @param {import("../run/commands.js").Controls} controls
  * @param {number} card
  * @param {Record<string, string>} changes of the run's URL
  * @returns {Promise<boolean>} false if the story would never reach the card. The run then stays as it is
  */
-export async function replayWith({ store, opener, audience, hand }, card, changes) {
-  // The editor may be about to replace the run with its preview.
-  await hand.awaitRun?.();
+export async function replayWith(controls, card, changes) {
+  const { store, runs } = controls;
   const branch = branchOf(store.state);
   const story = branch?.telling;
-  if (!branch || !story) return true;
+  // An earlier command may have opened another story.
+  if (!branch || !story || !markedAt(story, card).input) return true;
   store.playback.pause();
   const link = mergeLink(branch.cluster, changes);
   const lookahead = new StoryLookahead(playAhead, () => {});
   await lookahead.findCards(link, { ...story, cards: story.cards.slice(0, card) });
   const at = lookahead.ticks[card];
   if (at === undefined) return false;
-  if (opener.isBusy || branchOf(store.state)?.run !== branch.run) return true;
   await store.story.keepCaption(async () => {
-    if (!(await opener.open(mergeLink(link, { at }), { isCalm: true, words: story.words || null }))) return;
-    await audience.showCard(card);
+    if (!(await runs.open(mergeLink(link, { at }), { isCalm: true, words: story.words || null }))) return;
+    await goToCard(controls, card);
     // From here on the address bar follows the run, so that a reload keeps the value.
     store.run.setActed(true);
   });

@@ -96,6 +96,8 @@ export class StoryLookahead {
   #playAhead;
   #onChange;
   #isCancelled = false;
+  /** @type {Set<{ isKnown: () => boolean, resolve: () => void }>} */
+  #waiters = new Set();
 
   /**
    * @param {typeof playAhead} ahead
@@ -104,6 +106,22 @@ export class StoryLookahead {
   constructor(ahead, onChange) {
     this.#playAhead = ahead;
     this.#onChange = onChange;
+  }
+
+  /** @param {() => boolean} isKnown @returns {Promise<void>} resolves once that holds, or the lookahead has ended */
+  until(isKnown) {
+    return new Promise((resolve) => {
+      this.#waiters.add({ isKnown, resolve });
+      this.#wake();
+    });
+  }
+
+  #wake() {
+    for (const waiter of this.#waiters) {
+      if (this.known < Number.POSITIVE_INFINITY && !waiter.isKnown()) continue;
+      this.#waiters.delete(waiter);
+      waiter.resolve();
+    }
   }
 
   /** Cancels the lookahead. */
@@ -152,8 +170,16 @@ export class StoryLookahead {
    * @param {OnTick} onTick
    */
   async #play(link, ticksMax, onTick) {
-    await this.#playAhead(link, ticksMax, (sim, tick) => !this.#isCancelled && onTick(sim, tick));
-    this.known = Number.POSITIVE_INFINITY;
+    try {
+      await this.#playAhead(link, ticksMax, (sim, tick) => {
+        const goesOn = !this.#isCancelled && onTick(sim, tick);
+        this.#wake();
+        return goesOn;
+      });
+    } finally {
+      this.known = Number.POSITIVE_INFINITY;
+      this.#wake();
+    }
     if (!this.#isCancelled) this.#onChange();
   }
 }

@@ -50,7 +50,6 @@ export class StoryPlayback {
   #card = null;
   /** The card that the user last moved on from, and its tick. */
   #read = NOTHING_READ;
-  #isLeavingCover = false;
   /** The index of the chosen quiz answer; -1 if the user asked to see the right one. @type {number | null} */
   #chosen = null;
   /** Milliseconds until the card auto-advances; null if it waits for the user. @type {number | null} */
@@ -164,6 +163,26 @@ export class StoryPlayback {
     return this.#story?.lookahead.ticks[card] ?? null;
   }
 
+  /** Waits for the lookahead. @param {number} card @returns {Promise<number | null>} its tick; null if it is never reached */
+  async findCard(card) {
+    const { lookahead } = this.#story ?? {};
+    await lookahead?.until(() => card < lookahead.ticks.length);
+    return lookahead?.ticks[card] ?? null;
+  }
+
+  /** Waits until the lookahead has passed the shown tick, so that the card on show is final. */
+  async caughtUp() {
+    if (!this.#story || this.#story.isBroken || this.#isDismissed) return;
+    const { lookahead } = this.#story;
+    const { tick } = this.#store.state.run.shown;
+    await lookahead.until(() => lookahead.known > tick);
+  }
+
+  /** Resolves once a challenge's ruling is up to date. */
+  get judged() {
+    return this.#referee?.judged ?? Promise.resolve();
+  }
+
   /** @param {number} tick @returns {boolean} whether a later card will pause the run for a violation at that tick */
   willExplain(tick) {
     if (!this.#story || this.#isDismissed || this.isBroken || this.#acts.length > 0) return false;
@@ -184,10 +203,10 @@ export class StoryPlayback {
     this.#isDismissed = !telling?.challenge && hasClosedStory(acts, telling?.given);
     this.#card = null;
     this.#read = NOTHING_READ;
-    this.#isLeavingCover = false;
     this.#seen = null;
     this.#visit = NO_VISIT;
     this.#outcomes = NO_OUTCOMES;
+    this.outcomesFound = Promise.resolve();
     this.#prediction = NO_PREDICTION;
     this.#referee?.end();
     this.#referee = telling?.challenge?.makeReferee(this.#store) ?? null;
@@ -246,10 +265,6 @@ export class StoryPlayback {
     if (!this.#story || this.#isDismissed) return;
     const { isBroken, lookahead } = this.#story;
     const { tick, step } = frame;
-    if (this.#isLeavingCover && lookahead.known > 0) {
-      this.#isLeavingCover = false;
-      if (this.#store.state.playback.isPlaying) this.#read = { card: 0, tick: 0 };
-    }
     if (tick !== this.#read.tick) this.#read = NOTHING_READ;
     // A card stays visible while the user steps through the polls of its tick in the Tasks level.
     const showsCards = !isBroken && this.#acts.length === 0 && (step === 0 || (this.isHolding && this.#store.state.route.level === "executor"));
@@ -303,11 +318,6 @@ export class StoryPlayback {
     const { isAutoPace } = this.#store.state.playback;
     const isAlone = this.tickOf(card + 1) !== this.tickOf(card);
     return this.#story !== null && !isCalm && isAutoPace && isAlone && playsThrough(this.#story.telling, card);
-  }
-
-  /** Remembers a press of Next that comes before the lookahead has found whether the cover pauses. */
-  leaveCover() {
-    this.#isLeavingCover = this.#story?.lookahead.known === 0;
   }
 
   /** Advances to the next card of this tick, or resumes playback. An unanswered quiz reveals its answer first. */

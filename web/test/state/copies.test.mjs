@@ -21,11 +21,11 @@ const collectGarbage = runInNewContext("gc");
 const always = () => true;
 
 async function show(cluster, acts, tick) {
-  const { app, travel } = makeParts();
+  const { app, seeker } = makeParts();
   const root = rootBranch(app.store.run.nextBranch(), 1, cluster, acts, "root");
   app.store.run.set({ branches: [root] });
-  await travel.go(root.id, { tick, step: 0 });
-  return { ...app, travel };
+  await app.commands.send("move", () => seeker.go(root.id, { tick, step: 0 }));
+  return { ...app, seeker };
 }
 
 const stateOf = (sim) => [sim.place(), sim.hash()];
@@ -39,19 +39,19 @@ sweep("a copy equals a replay: inside a tick, on branches, after a rewind and ah
     };
     const position = () => ({ tick: 1 + below(500), step: below(2) * (1 + below(4)) });
     const cluster = `v=1&seed=${seed}&faults=chaos&partitions=2`;
-    const { store, copies, time, hand, now, travel } = await show(cluster, ["90.cut.0-1", "450.heal"], 300);
+    const { store, copies, commands, now, seeker } = await show(cluster, ["90.cut.0-1", "450.heal"], 300);
     now.showGroup("g1");
     const moves = [
-      () => time.seek(position()),
-      () => hand.act(`cut.${below(2)}-2`),
-      () => hand.actAndFinishTick("heal"),
-      () => hand.undo(),
-      () => time.switchBranch(store.state.run.branches[below(store.state.run.branches.length)].id),
+      () => commands.seek(position()),
+      () => commands.act(`cut.${below(2)}-2`),
+      () => commands.actAndFinishTick("heal"),
+      () => commands.undo(),
+      () => commands.switchBranch(store.state.run.branches[below(store.state.run.branches.length)].id),
     ];
     let copy = null;
     for (let round = 0; round < 20; round += 1) {
       await moves[round < 2 ? round : below(moves.length)]();
-      const before = stateOf(travel.sim);
+      const before = stateOf(seeker.sim);
       const link = linkOf(branchOf(store.state), null);
       assert.deepEqual(stateOf(await copies.at(store.state.run.shown)), before, link);
 
@@ -63,15 +63,15 @@ sweep("a copy equals a replay: inside a tick, on branches, after a rewind and ah
       assert.equal(copy.frame().group, "g1");
       for (const sim of [copy, replay]) sim.advanceTo(520, 0);
       assert.equal(copy.hash(), replay.hash(), `later actions are planned: ${link}`);
-      assert.deepEqual(stateOf(travel.sim), before);
+      assert.deepEqual(stateOf(seeker.sim), before);
     }
   }
 });
 
 test("a copy replays only the ticks since a checkpoint, and none at the shown position", async (t) => {
-  const { store, copies, time, travel } = await show("v=1", [], 900);
-  travel.sim.maybeCheckpoint(900, store.state.run.branch, true);
-  await time.seek({ tick: 1000, step: 0 });
+  const { store, copies, commands, seeker } = await show("v=1", [], 900);
+  seeker.sim.maybeCheckpoint(900, store.state.run.branch, true);
+  await commands.seek({ tick: 1000, step: 0 });
   const { mock } = t.mock.method(Sim.prototype, "advanceTicks");
   await copies.at(1000);
   assert.equal(mock.callCount(), 0);
@@ -81,13 +81,13 @@ test("a copy replays only the ticks since a checkpoint, and none at the shown po
 });
 
 test("there is no copy once it is cancelled or another branch is shown, and only a copy runs ahead", async () => {
-  const { copies, hand, time, travel } = await show("v=1", [], 100);
+  const { copies, commands, seeker } = await show("v=1", [], 100);
   assert.equal(await copies.at(50, () => false), null);
-  await time.seek({ tick: 50, step: 0 });
+  await commands.seek({ tick: 50, step: 0 });
   const distant = copies.at(10_000_000);
-  await hand.act("crash.0");
+  await commands.act("crash.0");
   assert.equal(await distant, null);
-  assert.throws(() => travel.sim.arrival("0to1.1"), /use a copy/);
+  assert.throws(() => seeker.sim.arrival("0to1.1"), /use a copy/);
 });
 
 test("a copy's instance is freed with it, and a spare needs no new one", async () => {
@@ -113,7 +113,7 @@ test("a copy's instance is freed with it, and a spare needs no new one", async (
 
 test("a step back finds a milestone whose event the engine no longer retains", async () => {
   const app = await show("v=1&load=1&clients=4&ordered=yes", ["100.crash.0"], 12_000);
-  assert.ok(app.travel.sim.events(0, 1, [])[0].tick > 1000);
+  assert.ok(app.seeker.sim.events(0, 1, [])[0].tick > 1000);
   const step = await findStep(app, -1);
   assert.ok(step.milestone && step.at.tick < 1000, JSON.stringify(step));
 });

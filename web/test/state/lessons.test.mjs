@@ -74,7 +74,7 @@ class Visit {
   }
 
   wait(ticks) {
-    return this.after(this.app.time.seek({ tick: this.state.run.shown.tick + ticks, step: 0 }));
+    return this.after(this.app.commands.seek({ tick: this.state.run.shown.tick + ticks, step: 0 }));
   }
 
   async skipTo(phase) {
@@ -113,15 +113,15 @@ class Visit {
     };
     const { tools } = lesson.story.challenge;
     const moves = [
-      ...tools.map((tool) => () => (tool === "heal" ? app.tools.heal() : app.hand.act(byTool[tool]))),
+      ...tools.map((tool) => () => (tool === "heal" ? app.tools.heal() : app.commands.act(byTool[tool]))),
       ...movesOf(lesson.story).map(
         ({ actions }) =>
           () =>
-            app.hand.act(...actions),
+            app.commands.act(...actions),
       ),
       () => lesson.skip(),
       () => lesson.undo(),
-      () => app.time.seek({ tick: this.below(this.state.run.shown.tick + 1), step: 0 }),
+      () => app.commands.seek({ tick: this.below(this.state.run.shown.tick + 1), step: 0 }),
     ];
     return this.after(moves[this.below(moves.length)]());
   }
@@ -142,11 +142,11 @@ test("a lesson says why a part lost its check mark, and what the red mark is", a
   const { app, lesson } = visit;
   await visit.after(app.audience.openChallenge("fix-fsync"));
   for (const action of ["send.c0.pear", "crash.0", "crash.1"]) {
-    await visit.after(app.hand.act(action));
+    await visit.after(app.commands.act(action));
     await visit.wait(50);
     assert.equal(lesson.setback, "");
   }
-  await visit.after(app.hand.act(...visit.state.run.frame.heal));
+  await visit.after(app.commands.act(...visit.state.run.frame.heal));
   await visit.wait(100);
   assert.match(lesson.setback, /^“Acknowledged, but on no disk” is no longer true\. .*red mark/);
   await visit.after(lesson.undo());
@@ -179,7 +179,7 @@ for (const story of (await builtInChallenges(dist)).filter(({ lesson }) => lesso
       assert.equal(visit.lesson.parts.filter(({ label }) => label).length, 1);
       for (const { pause, actions } of movesOf(story)) {
         await visit.wait(pause + visit.below(visit.below(2) ? 100 : 2000));
-        await visit.after(visit.app.hand.act(...actions));
+        await visit.after(visit.app.commands.act(...actions));
       }
       await visit.skipTo("broken");
       assert.ok(visit.lesson.parts.every(({ isMet }) => isMet));

@@ -8,13 +8,13 @@ const WEB = new URL("../../", import.meta.url);
 
 /** Besides the slice's own class. A clip plays its run in a store of its own. */
 const OWNERS = {
-  run: /^state\/(opener|travel|reader|recorder|hand|forecaster|now|beside|errors|clip\/storyboard)\.js$/,
+  run: /^state\/(run\/\w+|reader|recorder|forecaster|now|beside|errors|clip\/storyboard)\.js$/,
   playback: /^state\/player\.js$/,
   story: /^state\/(story|challenge)\//,
   route: /^$/,
   selection: /^state\/(tools|analysis\/history-replay)\.js$/,
   jobs: /^state\/analysis\//,
-  notices: /^state\/opener\.js$/,
+  notices: /^state\/run\/runs\.js$/,
   preferences: /^$/,
 };
 

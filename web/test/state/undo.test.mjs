@@ -16,12 +16,12 @@ test("an action that ends a fault is not named by the verb that it shares with t
     ["hang.1", "hang.1.off", "release R1's hung disk"],
     ["fail-region.a", "fail-region.a.off", "restore region A"],
   ]) {
-    const { app, travel } = makeParts();
+    const { app, seeker } = makeParts();
     const root = rootBranch(app.store.run.nextBranch(), 1, "v=1", [`10.${begin}`, `20.${end}`], "root");
     app.store.run.set({ branches: [root] });
-    await travel.go(root.id, { tick: 30, step: 0 });
-    assert.equal(app.hand.undoable?.words, `${words} at 0.20 s`);
-    await app.hand.undo();
-    assert.equal(app.hand.redoable?.words, `${words} at 0.20 s`);
+    await app.commands.send("move", () => seeker.go(root.id, { tick: 30, step: 0 }));
+    assert.equal(app.commands.undoable?.words, `${words} at 0.20 s`);
+    await app.commands.undo();
+    assert.equal(app.commands.redoable?.words, `${words} at 0.20 s`);
   }
 });

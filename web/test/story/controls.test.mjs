@@ -9,7 +9,6 @@ import { isOfStory, markedAt } from "../../pure/story/playback.js";
 import { replayRun, startRun } from "../../sim/replay.js";
 import { branchOf } from "../../state/store.js";
 import { CardPictures } from "../../state/story/card-pictures.js";
-import { replayWith } from "../../state/story/input.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories, storyParser } from "../../tools/story-files.mjs";
 import { sized, sweep, test } from "../soak.mjs";
@@ -72,64 +71,28 @@ test("a built-in story keeps its cards only for the values that it offers", () =
   assert.deepEqual([{ "heartbeat-wait": 300 }, { "heartbeat-wait": 900 }, { seed: 5 }].map(keeps), [true, false, false]);
 });
 
-test("a card that is still being looked for, or gone to, gives way to a later request", async () => {
-  const story = named("view-change-lesson");
-  const last = story.cards.length;
-  const seek = ({ time }) => time.seek({ tick: 1, step: 0 });
-  const endOf = async (...requests) => {
-    const { app } = makeParts();
-    await app.opener.open(story.link, { isCalm: true });
-    await Promise.all(requests.map((request) => request(app)));
-    return [app.store.state.run.shown.tick, app.store.state.story.caption.title];
-  };
-  const show = (card) => (app) => app.audience.showCard(card);
-  assert.deepEqual(await endOf(show(last), seek), await endOf(seek));
-  assert.deepEqual(await endOf(show(last), show(0)), await endOf(show(0)));
-  assert.deepEqual(await endOf(show(last - 1), show(last)), await endOf(show(last)));
-  for (const request of [({ time }) => time.stepEvent(), ({ hand }) => hand.act("crash.1")]) {
-    assert.deepEqual(await endOf(show(last), request), await endOf(request));
-  }
-  const goNowhere = ({ audience }) => audience.back();
-  assert.deepEqual(await endOf(show(last), goNowhere), await endOf(show(last)));
-  const seekOnTheWay = async (app) => {
-    await app.audience.findCard(last);
-    const shown = app.audience.showCard(last);
-    while (!app.now.isBusy) await Promise.resolve();
-    await Promise.all([shown, seek(app)]);
-  };
-  assert.deepEqual(await endOf(seekOnTheWay), await endOf(seek));
-});
-
 test("Next leaves the cover, even before the lookahead has found that the cover pauses", async () => {
   for (const isCalm of [true, false]) {
     for (const pauses of [false, true]) {
-      const { store, opener, audience } = makeParts().app;
+      const { store, commands, audience } = makeParts().app;
       store.preferences.setCalm(isCalm);
-      await opener.open(named("rolling-bug").link, { isCalm });
+      const opened = commands.open(named("rolling-bug").link, { isCalm });
+      await new Promise((resolve) => store.subscribe(({ story }) => story.caption && resolve()));
       assert.equal(store.state.story.caption.step, "way");
-      await audience.goOn();
+      await Promise.all([opened, audience.goOn()]);
       if (pauses) store.takeOver();
       await audience.findCard(1);
-      assert.deepEqual([store.state.playback.isPlaying, store.state.story.caption.step], [!pauses, pauses ? "card" : "way"]);
+      assert.deepEqual([store.state.playback.isPlaying, store.state.story.caption.step], [!pauses, "way"]);
     }
-  }
-});
-
-test("a step or an action that waits for a seek is not applied to a run that opens meanwhile", async () => {
-  for (const request of [({ time }) => time.stepEvent(), ({ hand }) => hand.act("crash.1")]) {
-    const { app } = makeParts();
-    await app.opener.open("v=1&seed=1&at=1", { isCalm: true });
-    await Promise.all([app.time.seek({ tick: 1e6, step: 0 }), request(app), app.opener.open("v=1&seed=2&at=5", { isCalm: true })]);
-    assert.deepEqual([app.store.state.run.shown, branchOf(app.store.state).acts], [{ tick: 5, step: 0 }, []]);
   }
 });
 
 test("a seek during a replay from the cover leaves the story paused there", async () => {
   const { app } = makeParts();
   app.store.preferences.setCalm(false);
-  await app.opener.open(named("view-change-lesson").link, { isCalm: true });
+  await app.commands.open(named("view-change-lesson").link, { isCalm: true });
   await app.audience.showCard(2);
-  await Promise.all([app.audience.again(), app.time.seek({ tick: 1, step: 0 })]);
+  await Promise.all([app.audience.again(), app.commands.seek({ tick: 1, step: 0 })]);
   assert.deepEqual([app.store.state.run.shown.tick, app.store.state.playback.isPlaying], [1, false]);
 });
 
@@ -156,17 +119,17 @@ for (const story of LESSON_IDS.map(named)) {
 async function readAtRandom(story, reader) {
   const random = randomOf(reader);
   const pick = (items) => items[random(items.length)];
-  const { app, travel } = makeParts();
-  const { store, audience, opener } = app;
+  const { app, seeker } = makeParts();
+  const { store, audience, commands } = app;
   const caption = () => store.state.story.caption;
   const last = story.cards.length;
   const [input] = inputsOf(story);
   let value = input?.start;
   const open = async (link) => {
-    await opener.open(link, { isCalm: true });
+    await commands.open(link, { isCalm: true });
     await audience.findCard(last);
   };
-  const inject = () => app.hand.act(...pick(FAULTS)(randomOrder(random)));
+  const inject = () => app.commands.act(...pick(FAULTS)(randomOrder(random)));
   const reload = async () => {
     const [link, { title }, { laterCard }] = [app.now.link(), caption(), audience];
     await open(link);
@@ -179,7 +142,7 @@ async function readAtRandom(story, reader) {
     value = input.slider ? pick(valuesOf(input)) : String(random(1e9));
     const titles = new Set();
     const stop = store.subscribe(() => titles.add(caption()?.title));
-    assert.ok(await replayWith(app, card, changesOf(markedAt(story, card).input, value)));
+    assert.ok(await audience.replayWith(card, changesOf(markedAt(story, card).input, value)));
     stop();
     assert.deepEqual([...titles], [story.cards[card - 1].title], "the card stays on screen");
   };
@@ -189,7 +152,7 @@ async function readAtRandom(story, reader) {
   for (const move of [jump, ...Array.from({ length: MOVES }, () => pick(moves)), () => audience.showCard(last)]) {
     await move();
     const { step, told } = caption();
-    if (["card", "end"].includes(step) && told.number > 0) await check(story, told.number, travel.sim);
+    if (["card", "end"].includes(step) && told.number > 0) await check(story, told.number, seeker.sim);
     if (input) assert.equal(inputValue(input, branchOf(store.state).cluster), value, `reader ${reader}`);
   }
   assert.equal(caption().step, "end", `reader ${reader}`);

@@ -13,11 +13,11 @@ globalThis.STORIES = { opening: {}, index: [] };
 const { makeParts } = await import("../../state/parts.js");
 
 test("every outage opens on messages, with its view change if it has one, and the run stays where it is", async () => {
-  const { app, travel } = makeParts();
+  const { app, seeker } = makeParts();
   const acts = ["200.crash.0", "1500.restart.0", "4000.crash.1"];
   const root = rootBranch(app.store.run.nextBranch(), 1, "v=1&seed=3&replicas=5&clients=3&load=0.3&faults=light", acts, "root");
   app.store.run.set({ branches: [root] });
-  await travel.go(root.id, { tick: 12_000, step: 0 });
+  await app.commands.send("move", () => seeker.go(root.id, { tick: 12_000, step: 0 }));
   const { hash } = app.store.state.run.frame;
   const { outages, roles } = app.now.strip(0, 12_000, 700);
   assert.ok(app.now.sequence(0, 1).retained_from > outages[0].until);

@@ -54,11 +54,11 @@ async function repeat(opened, measure) {
  * @param {any} panel
  * @param {{ kind: string, timeoutMs: number }} request
  */
-async function timeCard({ app: { store, now, time } }, { kind, timeoutMs }) {
+async function timeCard({ app: { store, now, commands } }, { kind, timeoutMs }) {
   const { selection } = store;
   selection.clear();
   // At a new tick, no card can reuse an earlier result.
-  do await time.stepTicks(1);
+  do await commands.stepTicks(1);
   while (store.state.run.packets.length === 0);
   await new Promise((resolve) => setTimeout(resolve, 300));
 

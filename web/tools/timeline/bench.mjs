@@ -74,8 +74,8 @@ async function measureChanges({ page }) {
 async function timeChange(tab, { timeline, timeoutMs }) {
   const quietMs = 400;
   // At a new tick, no level can reuse an earlier result.
-  await timeline.app.time.returnToLive();
-  await timeline.app.time.stepTicks(50);
+  await timeline.app.commands.returnToLive();
+  await timeline.app.commands.stepTicks(50);
   await new Promise((resolve) => setTimeout(resolve, 200));
 
   const read = () => timeline.shadowRoot.querySelector(".drawing")?.textContent;

@@ -123,8 +123,8 @@ fn web_layers_import_only_lower_layers() {
     assert_eq!(imports("web/panels/stage.js", "../state/store.js"), []);
     assert_eq!(imports("web/panels/stage.js", "../sim/engine.js"), up);
     assert_eq!(imports("web/panels/stage.js", "lit"), []);
-    assert_eq!(imports("web/state/travel.js", "../sim/engine.js"), []);
-    assert_eq!(imports("web/state/travel.js", "../panels/stage.js"), up);
+    assert_eq!(imports("web/state/reader.js", "../sim/engine.js"), []);
+    assert_eq!(imports("web/state/reader.js", "../panels/stage.js"), up);
     assert_eq!(imports("web/pure/words.js", "../app.js"), up);
     assert_eq!(imports("web/pure/words.js", "../tools/table.mjs"), up);
     assert_eq!(imports("web/app.js", "./panels/stage.js"), []);

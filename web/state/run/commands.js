@@ -1,0 +1,217 @@
+/**
+ * The entry point for everything that changes the shown run. Each method sends one command to the run's queue.
+ * Only a running command gets the `Controls`, which change the run directly.
+ */
+
+import { act, actOrAdvance } from "../story/moves.js";
+import { Actions } from "./actions.js";
+import { loadRun } from "./load.js";
+import { Moves } from "./moves.js";
+import { Runs } from "./runs.js";
+
+/** @import { Position } from "../../pure/link.js" */
+/** @import { CommandQueue, Kind } from "./queue.js" */
+/** @import { OpenOptions } from "./runs.js" */
+
+/**
+ * @typedef {object} Controls
+ * @property {import("../store.js").Store} store
+ * @property {import("../now.js").Now} now
+ * @property {import("./seeker.js").Seeker} seeker
+ * @property {import("../story/playback.js").StoryPlayback} story
+ * @property {CommandQueue["wait"]} wait
+ * @property {Moves} moves
+ * @property {Actions} actions
+ * @property {Runs} runs
+ */
+
+export class Commands {
+  #queue;
+  #player;
+  /** @type {Controls} */
+  #controls;
+  /** @type {(() => void) | null} */
+  #postponed = null;
+
+  /**
+   * @param {CommandQueue} queue
+   * @param {import("../player.js").Player} player
+   * @param {Pick<Controls, "store" | "now" | "seeker" | "story">} parts
+   */
+  constructor(queue, player, parts) {
+    const { store, seeker, story } = parts;
+    const { wait } = queue;
+    this.#queue = queue;
+    this.#player = player;
+    this.#controls = {
+      ...parts,
+      wait,
+      moves: new Moves(store, seeker, player, story),
+      actions: new Actions(store, seeker, player),
+      runs: new Runs(store, seeker, wait, (text, how) => this.open(text, how)),
+    };
+  }
+
+  /**
+   * Sends a command of several steps, between which no other command runs.
+   * @template T
+   * @param {Kind} kind
+   * @param {(controls: Controls) => T | Promise<T>} work must use its argument, since it cannot wait for another command
+   * @param {string} [key] of several commands in a row with this key, only the running one and the last are kept
+   * @returns {Promise<T | undefined>} undefined if a later command superseded it
+   */
+  send(kind, work, key) {
+    if (kind === "open") this.#postponed = null;
+    this.sendPostponed();
+    const { store, seeker, story, wait } = this.#controls;
+    const command = async () => {
+      const { playback, run } = store.state;
+      try {
+        return await work(this.#controls);
+      } catch (error) {
+        // A seek that is aborted leaves no trace, not even its pause.
+        if (seeker.isAway) store.run.setActed(run.hasActed);
+        if (seeker.isAway && playback.isPlaying) store.playback.play();
+        throw error;
+      } finally {
+        // The next command must find the same state, however long this one took. `wait` throws if it was superseded.
+        await wait(Promise.resolve());
+        // It may have aborted a seek, and then had nowhere to go.
+        if (seeker.isAway) await seeker.go(store.state.run.branch, store.state.run.shown);
+        await wait(story.caughtUp());
+      }
+    };
+    return this.#queue.send(kind, command, key);
+  }
+
+  /**
+   * Keeps the place of a command that is not ready, such as the preview of text that is being typed.
+   * The next command sends it first, and an open drops it.
+   * @param {(() => void) | null} send
+   */
+  postpone(send) {
+    this.#postponed = send;
+  }
+
+  sendPostponed() {
+    const send = this.#postponed;
+    this.#postponed = null;
+    send?.();
+  }
+
+  get isIdle() {
+    return this.#queue.isIdle;
+  }
+
+  /** Whether an open is downloading, waiting or running. */
+  get hasPendingOpen() {
+    return this.#queue.hasPendingOpen;
+  }
+
+  /** Resolves once every command has run, including the opens that are downloading. */
+  idle() {
+    return this.#queue.idle();
+  }
+
+  /**
+   * Opens a link, pasted text or a story. It takes its place in the queue when its download ends, unless a later open
+   * has cancelled it.
+   * @param {string | Promise<string>} input if empty, the opening story
+   * @param {OpenOptions} how
+   * @param {(controls: Controls) => unknown} [afterwards] continues the same command, once the run is shown
+   * @returns {Promise<boolean>} whether it was shown
+   */
+  async open(input, how, afterwards) {
+    const { screen } = this.#controls.store.state.route;
+    const isShown = await this.#queue.runOpen(async (download) => {
+      const text = typeof input === "string" ? input : await download(input);
+      for (let isGiven = how.isGiven ?? false; ; isGiven = false) {
+        const loaded = await download(loadRun(text, how));
+        const retryMs = loaded.kind === "earlier" ? loaded.retryMs : 0;
+        const isValid = loaded.kind !== "rejected" && loaded.kind !== "failed";
+        const shown = await this.send(isValid ? "open" : "edit", async (controls) => {
+          if (!(await controls.runs.show(text, loaded, { ...how, isGiven }, screen))) return false;
+          if (retryMs === 0) await afterwards?.(controls);
+          return true;
+        });
+        if (retryMs === 0) return shown;
+        // The site is still making the build of the run's epoch.
+        await download(new Promise((resolve) => setTimeout(resolve, retryMs)));
+      }
+    });
+    return isShown ?? false;
+  }
+
+  /** Plays one animation frame. @param {number} time in ms @param {boolean} hasSlept the time since the last one does not count */
+  animate(time, hasSlept = false) {
+    const elapsedMs = this.#player.passed(time);
+    if (this.#queue.isEmpty) this.#controls.moves.play(hasSlept ? 0 : elapsedMs);
+  }
+
+  togglePlay() {
+    return this.send("step", ({ moves }) => moves.togglePlay());
+  }
+
+  /** @param {Position} at */
+  seek(at) {
+    return this.send("move", ({ moves }) => moves.seek(at));
+  }
+
+  /** Ends the running seek at the tick that it has reached. */
+  endSeek() {
+    this.#controls.seeker.stop();
+  }
+
+  returnToLive() {
+    return this.send("move", ({ moves }) => moves.returnToLive());
+  }
+
+  /** @param {number} id */
+  switchBranch(id) {
+    return this.send("switch", ({ moves }) => moves.switchBranch(id));
+  }
+
+  stepEvent() {
+    return this.send("step", ({ moves }) => moves.stepEvent());
+  }
+
+  stepEventBack() {
+    return this.send("step", ({ moves }) => moves.stepEventBack());
+  }
+
+  /** @param {number} ticks negative to go back */
+  stepTicks(ticks) {
+    return this.send("step", ({ moves }) => moves.stepTicks(ticks));
+  }
+
+  /** Applies actions at the next tick, as one undo step, and shows a refusal. @param {string[]} acts such as `crash.2` */
+  act(...acts) {
+    return this.send("edit", (controls) => actOrAdvance(controls, acts));
+  }
+
+  /** Like `act`, but returns the reason for a refusal. @param {string} name for Undo and the branch @param {string[]} acts */
+  actAs(name, ...acts) {
+    return this.send("edit", (controls) => act(controls, acts, { name }));
+  }
+
+  /** Like `actAs`, but always finishes the tick. @param {string[]} acts */
+  actAndFinishTick(...acts) {
+    return this.send("edit", (controls) => act(controls, acts, { finishesTick: true }));
+  }
+
+  undo() {
+    return this.send("edit", ({ actions }) => actions.undo());
+  }
+
+  redo() {
+    return this.send("edit", ({ actions }) => actions.redo());
+  }
+
+  get undoable() {
+    return this.#controls.actions.undoable;
+  }
+
+  get redoable() {
+    return this.#controls.actions.redoable;
+  }
+}
