@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { serve } from "../tools/server.mjs";
+import { eventually, poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -44,13 +45,14 @@ export async function openHost(headers = {}) {
   const root = await mkdtemp(join(tmpdir(), "vsr-host-"));
   const [site, server] = await Promise.all([openSite({ headers: headers.site }), serve({ root, headers: headers.post })]);
 
-  /**
-   * @param {string} body
-   * @param {import("playwright-core").BrowserContextOptions} options
-   */
-  async function post(body, options = {}) {
+  /** @param {string} file @param {string} body */
+  async function writePost(file, body) {
     const head = `<!doctype html><html lang="en"><meta charset="utf-8"><title>A post</title><link rel="icon" href="data:,"><script src="${site.url}embed.js"></script>`;
-    await writeFile(join(root, "index.html"), `${head}<h1>A post</h1>${body.replaceAll(EXAMPLE_SITE, site.url)}`);
+    await writeFile(join(root, file), `${head}<h1>A post</h1>${body.replaceAll(EXAMPLE_SITE, site.url)}`);
+  }
+
+  /** @param {import("playwright-core").BrowserContextOptions} options */
+  async function openTab(options) {
     const context = await site.browser.newContext({ viewport: { width: 820, height: 900 }, ...options });
     const page = await context.newPage();
     /** Responses of the site, with their compressed size. @type {{ address: string, bytes: Promise<number> }[]} */
@@ -68,7 +70,6 @@ export async function openHost(headers = {}) {
         },
       });
     });
-    await page.goto(server.url);
     const close = async () => {
       await context.close();
       assert.deepEqual(complaints, []);
@@ -76,11 +77,50 @@ export async function openHost(headers = {}) {
     return { page, context, answers, complaints, close, embed: page.locator("body iframe").first().contentFrame() };
   }
 
+  /**
+   * Opens a post in a new browser context.
+   * @param {string} body
+   * @param {import("playwright-core").BrowserContextOptions} options
+   */
+  async function post(body, options = {}) {
+    await writePost("index.html", body);
+    const tab = await openTab(options);
+    await tab.page.goto(server.url);
+    return tab;
+  }
+
+  /** The tabs that no test is using, by their options. @type {Map<string, Awaited<ReturnType<typeof openTab>>>} */
+  const idleTabs = new Map();
+  let sharedPosts = 0;
+
+  /**
+   * Opens a post in the tab of the last such post with the same options, which saves a renderer and the downloads.
+   * Use `post` to count requests, or to change routes, media, storage or the viewport. A failed test's tab is not reused.
+   * @param {string} body
+   * @param {import("playwright-core").BrowserContextOptions} options
+   */
+  async function shared(body, options = {}) {
+    const key = JSON.stringify(options);
+    const tab = idleTabs.get(key) ?? (await openTab(options));
+    idleTabs.delete(key);
+    sharedPosts += 1;
+    const file = `post-${sharedPosts}.html`;
+    await writePost(file, body);
+    await tab.page.goto(server.url + file);
+    const close = async () => {
+      // The embeds of an idle tab would play on.
+      await tab.page.evaluate(() => document.body.replaceChildren());
+      assert.deepEqual(tab.complaints, []);
+      idleTabs.set(key, tab);
+    };
+    return { page: tab.page, embed: tab.embed, close };
+  }
+
   const close = async () => {
     await Promise.all([site.close(), server.close()]);
     await rm(root, { recursive: true });
   };
-  return { site, post, close };
+  return { site, post, shared, close };
 }
 
 /** @param {Page} page */
@@ -94,6 +134,37 @@ export const pressPlay = (embed) => embed.locator("#still").getByRole("button", 
  * @param {number} id
  */
 export const replica = (embed, id, role = "") => embed.getByRole("button", { name: new RegExp(`^Replica ${id}, ${role}`) });
+
+/** Waits until a running embed has executed its queued commands. @param {import("playwright-core").FrameLocator} embed */
+export const idle = (embed) => embed.locator("vsr-app").evaluate((app) => /** @type {any} */ (app).idle());
+
+/**
+ * Lets animation frames pass, for a check that something does not happen in them.
+ * @param {Page | import("playwright-core").FrameLocator} root
+ * @param {number} count
+ */
+export function passFrames(root, count) {
+  return root.locator("html").evaluate(async (_, frames) => {
+    for (let frame = 0; frame < frames; frame += 1) await new Promise(requestAnimationFrame);
+  }, count);
+}
+
+/**
+ * Waits until playback has stopped.
+ * @param {Page} page the host, because a hidden frame may get no animation frames
+ * @param {() => Promise<number>} readTick
+ * @param {number} frames for how many the tick must not change
+ * @returns {Promise<number>} the tick at which it stopped
+ */
+export function stoppedTick(page, readTick, frames = 30) {
+  return eventually(async () => {
+    const before = await readTick();
+    await passFrames(page, frames);
+    const after = await readTick();
+    assert.equal(after, before, "the run goes on");
+    return after;
+  });
+}
 
 /**
  * Opens the Embed tab of the Share dialog.
@@ -112,17 +183,14 @@ export async function openEmbedTab(page) {
  */
 export async function buttonsInView(embed) {
   const row = embed.locator("vsr-card article .row");
-  await row.waitFor();
-  const hidden = await row.evaluate(async (element) => {
+  const coveredButtons = (/** @type {Element} */ element) => {
     const isCovered = (/** @type {Element} */ button) => {
       const { left, top, width, bottom } = button.getBoundingClientRect();
       const root = /** @type {ShadowRoot} */ (button.getRootNode());
       return width > 0 && [top + 2, bottom - 2].some((y) => !button.contains(root.elementFromPoint(left + width / 2, y)));
     };
-    const covered = () => [...element.querySelectorAll("button")].filter(isCovered).map(({ textContent }) => textContent);
-    // The poster and the layout take a few frames to settle.
-    for (let frames = 0; frames < 120 && covered().length > 0; frames += 1) await new Promise(requestAnimationFrame);
-    return covered();
-  });
-  assert.deepEqual(hidden, []);
+    return [...element.querySelectorAll("button")].filter(isCovered).map(({ textContent }) => textContent);
+  };
+  await row.waitFor();
+  await poll(() => row.evaluate(coveredButtons)).toEqual([]);
 }
