@@ -1,200 +1,50 @@
-/** A poster cannot load the story parser or the engine. It must still agree with them, however an author spells things. */
+/** A poster cannot load the story parser or the engine, and must still agree with the player. `test/embed/skim.test.mjs` tries every spelling. */
 
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
 import { after, test } from "node:test";
-import { pairsOf } from "../../pure/link.js";
-import { outlineOf } from "../../pure/share/story-embed.js";
-import { languageOf } from "../../pure/story/language.js";
 import { packStory } from "../../pure/story/url.js";
 import { dist } from "../../tools/server.mjs";
-import { bundleOne } from "../../tools/site/assets.mjs";
 import { storyParser } from "../../tools/story-files.mjs";
-import { openHost } from "../host-page.mjs";
+import { eventually, expect } from "../expect.mjs";
+import { frameOf, idle, openHost, pressPlay } from "../host-page.mjs";
 
 const host = await openHost();
 after(() => host.close());
 const parser = await storyParser(dist);
 
-const SETTINGS = "Settings: `replicas=5&clients=2&load=0`";
-const PLAIN = `# Failover
+const escaped = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
+const CALM = { reducedMotion: "reduce" };
+const WITH_LOGS = `# When 1 < 2 at the caf&eacute;
 
 The primary crashes.
 
-${SETTINGS}
+Settings: \`replicas=5&clients=2&load=0\`
 
 ## A write
 
     0.warm.1
 
-LINE
+**show:** logs
 
 ## The crash
 
     a5.crash.0
-
-Who is next?
-
-- [x] R1
-- [ ] R2
-
-## The end
-
-    a5.heal
 `;
-const lines = (text) => text.split("¦").map((each) => each.replaceAll("⏎", "\n"));
-const withLine = (line) => PLAIN.replace("LINE", () => line);
-const replacing = (from) => (to) => withLine("Text.").replace(from, () => to);
-
-/** Ways to write a line of a card. */
-const FORMS = [
-  ...lines("L: V¦L:V¦L : V¦L：V¦**L:** V¦**L**: V¦__L:__ V¦**L:**V¦*L: V*¦L: `V`¦`L: V`¦L: **V**.¦<b>L:</b> V¦L\\: V"),
-  ...lines("- L: V¦* **L:** V¦1. L: V¦> L: V¦> - L: V¦> [!NOTE] L: V¦  L: V  ¦Text.⏎L: V¦Text.<br>L: V¦L:&nbsp;V"),
-  ...lines("L: V <!-- why -->¦<!-- L: V -->¦<!--⏎L: V⏎-->¦%% L: V %%¦{/* L: V */}¦Text. L: V¦```⏎# L: V⏎a1.heal⏎```"),
-];
-const spelled = (label, value) =>
-  FORMS.flatMap((form) => [label, label.toLowerCase(), label.toUpperCase()].map((name) => form.replace(/\bL(?=\W)|(?<=_)L/, name).replace("V", value)));
-const SHOWN = "logs¦Log¦Disks, op 3¦view-change¦view change 2¦ops 1..10¦op3¦table logs¦auto¦cluster¦tasks¦seed 7¦options¦logs of R1¦";
-const ANSWER = "\n\n    mutate.M25\n\n## Lost\n\nWait: 5 ticks\n";
-const OUTCOME = "\n\n### Down\n\nOutcome: r0-down\n\n";
-
-/** Every word in the parser's and the poster's tables of languages. */
-const LANGUAGE_WORDS = ["../../../engine/src/scenario/story/language.rs", "../../embed/stated-language.js"].flatMap((path) => {
-  const source = readFileSync(new URL(path, import.meta.url), "utf8");
-  const tables = source.match(/const (CODES|NAMES|LANGUAGES|RIGHT_TO_LEFT)\b[^;]*/g);
-  assert.ok(tables.length >= 2, path);
-  return tables.join(" ").match(/[\p{L}\p{M}-]+/gu);
-});
-
-const SPELLINGS = {
-  "Show:": [...spelled("Show", "logs"), ...lines(SHOWN).map((value) => `Show: ${value}`)].map(withLine),
-  "Show: in the header": lines("Show: disk¦show: auto").map(replacing("The primary crashes.")),
-  "Break it": lines("Wait: 5 ticks¦Text.").map((line) => `${replacing(SETTINGS)("Rules: M08")}\n## Break it\n\n## Lost\n\n${line}\n\nShow: logs`),
-  "If chosen:": lines("## If chosen: R2¦## if chosen : R2¦### **If chosen:** R2¦##If Chosen：R2¦<h2>If chosen: R2</h2>").map(
-    (heading) => `${withLine("Show: logs")}\n${heading}${ANSWER}`,
-  ),
-  "no decision": lines("If chosen: nothing happens.¦## If chosen: no quiz yet").map(withLine),
-  walkthrough: [
-    ...spelled("Pause", "yes").map((line) => `Wait: reader${OUTCOME}${line}`),
-    ...spelled("Wait", "for the reader").map((line) => `${line}${OUTCOME}Pause: on`),
-    `Pause: yes\n\nWait: reader${OUTCOME}Pause: no`,
-  ].map(withLine),
-  challenge: [
-    ...lines("Goal: `r1-primary`⏎Tools: crash¦**goal:** r1-primary⏎⏎- allowed tools: crash¦Goal: see why."),
-    ...lines("| Goal | r1-primary |⏎|-|-|⏎| Tools | crash |¦## Goal⏎⏎r1-primary⏎⏎## Tools⏎⏎crash"),
-  ].map((fields) => replacing(SETTINGS)(`${SETTINGS}\n\n${fields}`)),
-  title: [
-    ...lines("# a < b¦# a \\< b¦# a &lt; b &amp; c&eacute;¦# Vec<Op> in a `Box<b>`¦# <b>Bold</b> and \\<b>¦# 2 * 2 * 2"),
-    ...lines("# **Fail**over #¦# The *new* __primary__¦# ***Both***¦# snake_case_name¦# ~~Old~~ new¦# C# and #1¦# `*a*`"),
-    ...lines("# [A link](https://example.org)¦# [[Page|Wiki]]¦# Failover {#id}¦# Failover <!-- draft -->¦#   Two  spaces"),
-    ...lines('#Failover¦#\u00a0Failover¦% Failover¦Failover⏎===¦<h1 align="center">Failover</h1>¦> # Quoted¦# 故障转移'),
-    ...lines("<!--⏎# Draft⏎-->⏎# Failover¦---⏎# Failover¦---⏎---⏎# Failover¦\ufeff# Failover¦# replicas=7"),
-    ...lines("---⏎title: A post: part 2⏎---¦---⏎# draft⏎title: \"A \\\"post\\\"\"⏎---¦---⏎title: 'It''s' # why⏎..."),
-    ...lines('---⏎title: Post⏎---⏎# Failover¦+++⏎# draft⏎title = \'Post\'⏎+++¦{⏎  "title": "Post"⏎}¦---⏎title: >⏎  Post⏎---'),
-  ].map(replacing("# Failover")),
-  "Settings:": [
-    ...spelled("Settings", "replicas=5&clients=2").filter((line) => !/```|^Text\./.test(line)),
-    ...lines("`replicas=5 clients=2`¦`replicas=5`, `clients=2`.¦“Replicas = 5; clients = 2”¦load=0&amp;replicas=5").map((it) => `Settings: ${it}`),
-    ...lines("Settings: load=0 &⏎replicas=5¦Settings: load=0 (replicas=5 is slow)¦Settings: load=0⏎⏎Try replicas=5 later."),
-    ...lines("Settings: https://example.org/#v=1&replicas=5¦Settings: [run](https://example.org/#v=1&replicas=5)"),
-    ...lines("Settings:⏎⏎- replicas: 5⏎⏎- clients: 2¦Settings:⏎⏎    replicas=5¦Settings⏎: replicas=5¦settings:: replicas=5"),
-    ...lines("## Settings⏎⏎```⏎load=0⏎replicas=5⏎```¦| Key | Value |⏎|-|-|⏎| replicas | 5 |¦It fails. Settings: replicas=5"),
-    ...lines("| Field | Value |⏎|-|-|⏎| Settings | `replicas=5&clients=2` |¦| Settings | Rules |⏎|-|-|⏎| replicas=5 | M06 |"),
-    ...lines("Topic: Disks Settings: replicas=5&members=012¦With replicas=5 it is slow, as you see."),
-  ].map(replacing(SETTINGS)),
-  "Language:": [
-    ...lines("# Ausfall⏎⏎Language: de¦# 故障⏎⏎**lang:** zh-Hant¦---⏎lang: pt_BR⏎---⏎# Falha¦# Ask⏎⏎Language: mind it."),
-    ...lines("# R0 يتعطل⏎⏎Language: ar¦# VSR بعد تعطل الخادم⏎⏎Language: ar¦+++⏎lang = 'he'⏎+++⏎# R0 קורס"),
-    ...lines('# يتعطل الخادم⏎⏎Language: en¦{⏎  "lang": "ar",⏎  "title": "Post"⏎}¦---⏎lang: he # why⏎---⏎# Raft'),
-    ...[
-      ...spelled("Language", "ar").filter((line) => !line.includes("```")),
-      ...[...new Set(LANGUAGE_WORDS), "Go", "Deutsch", "Tiếng Việt", "de facto Rust"].map((it) => `Language: ${it}`),
-      ...lines("az-arab¦ur_latn¦AR-eg¦es-419¦de-toolongsubtag¦ar\u200f¦“he”").map((it) => `Language: ${it}`),
-      ...lines("Level: beginner Language: de¦Language: de Level: beginner¦Language: ar · Topic: Disks"),
-      ...lines("Language: Go⏎⏎Language: fa¦| A | B |⏎|-|-|⏎| Language | fa |"),
-    ].map((fields) => `# Raft vs VSR\n\n${fields}`),
-  ].map((header) => replacing("# Failover")(header).replace(/^## .*/gm, "$&\n\nMarks: none")),
-  "Language: in a card": lines("Text.¦---¦***").map((line) =>
-    `${withLine("Text.")}\nText.\n\n${line}\n\nLanguage: ar`.replace(/^## .*/gm, "$&\n\nMarks: none"),
-  ),
-  "front matter": [
-    "---\nsettings:\n  replicas: 5\n  clients: 2\n---",
-    "---\nSettings: `replicas=5`\ngoal: r1-primary\ntools: [crash]\n---",
-    "+++\n[params]\nsettings = { replicas = 5, load = 0 }\n+++",
-    "+++\n[params.settings]\nreplicas = 5\n+++",
-    '{\n  "settings": {\n    "replicas": 5\n  }\n}',
-  ].map((front) => `${front}\n${replacing(SETTINGS)("")}`),
-  "whole file": [
-    (text) => text.replaceAll("\n", "\r\n"),
-    (text) => text.replaceAll("\n", "\r"),
-    (text) => text.replaceAll("\n\n", "\n"),
-    (text) => text.replaceAll("# ", "## "),
-    (text) => text.replaceAll("# ", "#"),
-    (text) => text.replace(/^/gm, "> "),
-    (text) => text.replace(/^## (.*)/gm, "$1\n---"),
-    (text) => text.replace("# Failover", "---\ntitle: Failover\n---").replaceAll("## ", "# "),
-  ].map((rewrite) => rewrite(withLine("Show: logs"))),
-  "built in": ["stories", "challenges"].flatMap((name) => {
-    const folder = new URL(`../../../engine/${name}/`, import.meta.url);
-    const files = readdirSync(folder).filter((file) => file.endsWith(".md"));
-    return files.map((file) => readFileSync(new URL(file, folder), "utf8"));
-  }),
-};
-
-/** What a poster shows of a story. */
-function factsOf({ language, ...outline }, link) {
-  const { replicas = "3", clients = "1", members = "" } = Object.fromEntries(pairsOf(link.toLowerCase()).reverse());
-  return { ...outline, ...languageOf(outline.title, language), replicas, clients, members };
-}
-
-test("the poster reads from a story what the parser reads", async (context) => {
-  const { page, close } = await host.post("");
-  await page.evaluate(`${await bundleOne("embed/skim.js", { globalName: "skim" })}; window.skim = skim`);
-  await page.evaluate(`${await bundleOne("embed/stated-language.js", { globalName: "table" })}; window.table = table`);
-  const wrong = [];
-  let count = 0;
-  for (const [name, texts] of Object.entries(SPELLINGS)) {
-    const skimAll = (all) => all.map((text) => window.skim.skimStory(text, window.table.statedLanguage));
-    const skimmed = await page.evaluate(skimAll, texts);
-    let accepted = 0;
-    for (const [index, text] of texts.entries()) {
-      let story;
-      try {
-        story = parser.read(text);
-      } catch {
-        continue;
-      }
-      if (story.problems.length > 0) continue;
-      accepted += 1;
-      const found = factsOf(skimmed[index], skimmed[index].settings);
-      const expected = factsOf(outlineOf(story), story.link);
-      const keys = Object.keys(expected).filter((key) => found[key] !== expected[key]);
-      const input = text.split("\n").filter((line) => !PLAIN.split("\n").includes(line));
-      wrong.push(...keys.map((key) => `${key}: ${found[key]}, not ${expected[key]}, in ${JSON.stringify(input).slice(0, 150)}`));
-    }
-    assert.ok(accepted > 0.8 * texts.length, `the parser accepts ${accepted} of ${texts.length} for ${name}`);
-    count += accepted;
-  }
-  context.diagnostic(`${count} stories`);
-  assert.deepEqual(wrong, []);
-  await close();
-});
-
-const escaped = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
-const WITH_LOGS = withLine("**show:** logs").replace("# Failover", "# When 1 < 2");
 const PACKED = `v=1&${parser.read(WITH_LOGS).link.replace(/^v=1&/, "")}&text=${await packStory(WITH_LOGS)}`;
 
-for (const [name, attributes, content = ""] of [
+const CASES = [
   ["controls that are off", 'seed="7" controls="off"'],
   ["controls in capitals", 'seed="7" controls="SEND" show="Cluster,Logs"'],
   ["a link with other spellings", 'link="https://example.org/?table=disk#v=1&amp;amp;Replicas=5" controls="0"'],
   ["a story in Markdown", "", `<pre>${escaped(WITH_LOGS)}</pre>`],
   ["a story that was rendered", "", "<h1>A <em>new</em> &lt;b&gt;</h1><h2>One</h2><pre>0.warm.1</pre><p><strong>Show:</strong> logs</p>"],
   ["a story in a link", `link="${escaped(PACKED)}"`],
-]) {
-  test(`the player has its poster's title, views and replicas: ${name}`, async () => {
+];
+
+test("the player has its poster's title, views and replicas", async () => {
+  for (const [name, attributes, content = ""] of CASES) {
     const element = `<vsr-playground id="a" height="700" ${attributes}>${content}</vsr-playground>`;
-    const { page, embed, close } = await host.post(element, { reducedMotion: "reduce" });
+    const { page, embed, close } = await host.shared(element, CALM);
     const isStory = content !== "" || attributes.includes("text=");
     const picture = embed.locator(isStory ? '#picture[data-title*=" "]' : "#picture[data-title]");
     const poster = await picture.evaluate((box) => ({
@@ -206,33 +56,33 @@ for (const [name, attributes, content = ""] of [
     await page.evaluate(isStory ? "a.step(0)" : "a.seek(1)");
     await embed.locator("vsr-stage").waitFor();
     await embed.locator("#still").waitFor({ state: "detached" });
-    const player = await embed.locator("vsr-embed").evaluate((box) => ({
-      title: box.shadowRoot.querySelector(".caption")?.textContent ?? "",
-      hasLogs: box.shadowRoot.querySelector(".rows:not([hidden])") !== null,
-      replicas: Number(box.style.getPropertyValue("--replicas")),
-    }));
-    assert.deepEqual(poster, player);
+    await idle(embed);
+    await eventually(async () => {
+      const player = await embed.locator("vsr-embed").evaluate((box) => ({
+        title: box.shadowRoot.querySelector(".caption")?.textContent ?? "",
+        hasLogs: box.shadowRoot.querySelector(".rows:not([hidden])") !== null,
+        replicas: Number(box.style.getPropertyValue("--replicas")),
+      }));
+      assert.deepEqual({ name, ...poster }, { name, ...player });
+    });
     // Only a built-in story's poster knows the height of its card.
     const { y: live } = await embed.locator("vsr-stage").boundingBox();
-    if (!isStory) assert.ok(Math.abs(live - before) <= 8, `the cluster moves from ${before} to ${live}`);
+    if (!isStory) assert.ok(Math.abs(live - before) <= 8, `${name}: the cluster moves from ${before} to ${live}`);
     await close();
-  });
-}
-
-test("a caption keeps its direction in a view that hides the run", async () => {
-  const element = '<vsr-playground seed="7" show="bug" caption="R0 يتعطل"></vsr-playground>';
-  const { embed, close } = await host.post(element);
-  const directionOf = (selector) => embed.locator(selector).evaluate((text) => getComputedStyle(text).direction);
-  await embed.getByText("يتعطل").waitFor();
-  assert.equal(await directionOf("#caption"), "rtl");
-  await embed.getByRole("button", { name: "Play" }).click();
-  assert.equal(await directionOf("footer .credit"), "rtl");
-  await close();
+  }
 });
 
-test("a poster loads the table of languages for a story that states one", async () => {
-  const story = escaped(replacing("# Failover")("# Raft vs VSR\n\nLanguage: Arabic"));
-  const { embed, close } = await host.post(`<vsr-playground><pre>${story}</pre></vsr-playground>`);
-  await embed.locator('#caption[lang="ar"][dir="rtl"]').waitFor();
+test("a caption takes its direction from its story's language, and keeps its own in a view that hides the run", async () => {
+  const story = escaped(WITH_LOGS.replace(/.*/, "# Raft vs VSR\n\nLanguage: Arabic"));
+  const { page, embed, close } = await host.shared(
+    `<vsr-playground seed="7" show="bug" caption="R0 يتعطل"></vsr-playground>
+    <vsr-playground id="story"><pre>${story}</pre></vsr-playground>`,
+    CALM,
+  );
+  await frameOf(page, "#story").locator('#caption[lang="ar"][dir="rtl"]').waitFor();
+  await embed.getByText("يتعطل").waitFor();
+  await expect(embed.locator("#caption")).toHaveCSS("direction", "rtl");
+  await pressPlay(embed);
+  await expect(embed.locator("footer .credit")).toHaveCSS("direction", "rtl");
   await close();
 });

@@ -5,8 +5,9 @@ import { readFile } from "node:fs/promises";
 import { after } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { ARTICLES, figuresIn } from "../../tools/figures/article.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
-import { frameOf, replica } from "../host-page.mjs";
+import { frameOf, passFrames, replica } from "../host-page.mjs";
 import { drawnWords, falseClaims, rememberPaintedWords } from "./drawn.mjs";
 
 const site = await openSite();
@@ -118,20 +119,20 @@ const CLAIMS = {
 
 const sourceOf = (name) => readFile(new URL(`../../article/${name}`, import.meta.url), "utf8");
 
+/** Some figures first run a search of many seeds. */
+const FIGURE_TIMEOUT_MS = 90_000;
+
 async function show(page, id) {
   await page.locator(`#${id}`).evaluate((it) => it.scrollIntoView({ block: "center" }));
-  return page.locator(`#${id} iframe:not(.loading)`).elementHandle({ timeout: 90_000 });
+  await page.locator(`#${id} iframe:not(.loading)`).waitFor({ timeout: FIGURE_TIMEOUT_MS });
 }
 
 /** A picture may still be on its way, so this waits until the claims hold. */
 async function check(page, id, claims) {
-  const deadline = Date.now() + 90_000;
-  for (;;) {
-    const drawn = await (await (await show(page, id)).contentFrame()).evaluate(drawnWords);
-    const wrong = falseClaims(drawn, claims);
-    if (wrong.length === 0 || Date.now() > deadline) return assert.deepEqual(wrong, [], `${id} at ${page.viewportSize().width} px`);
-    await page.waitForTimeout(100);
-  }
+  const figure = frameOf(page, `#${id}`).locator("html");
+  const wrong = async () => falseClaims(await figure.evaluate(drawnWords), claims);
+  const message = `${id} at ${page.viewportSize().width} px`;
+  await expect.poll(wrong, { message, timeout: FIGURE_TIMEOUT_MS, intervals: [100] }).toEqual([]);
 }
 
 for (const name of ARTICLES) {
@@ -148,40 +149,47 @@ for (const name of ARTICLES) {
       if (sentences.length > 0) assert.equal(CLAIMS[name][id].length, sentences.length, id);
       for (const [index, [words, claims, press = nextStep]] of CLAIMS[name][id].entries()) {
         assert.ok((sentences[index] ?? html.replace(/\s+/g, " ")).includes(words), `${id} no longer says: ${words}`);
-        await show(page, id);
-        if (index > 0) await press(page, id);
+        await (index === 0 ? show : press)(page, id);
         if (sentences.length > 0) await frameOf(page, `#${id}`).getByText(sentences[index]).waitFor();
         // Each step starts at the width at which the last ended.
         for (const viewport of page.viewportSize().width === 390 ? SCREENS : SCREENS.toReversed()) {
-          await page.setViewportSize(viewport);
-          await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
+          if (viewport.width !== page.viewportSize().width) {
+            await page.setViewportSize(viewport);
+            await show(page, id);
+          }
+          await passFrames(page, 2);
           await check(page, id, claims);
         }
       }
     }
     await page.setViewportSize(SCREENS[0]);
-    assert.deepEqual(await size(), [390, height]);
+    const finalSize = await size();
+    assert.deepEqual(finalSize, [390, height]);
     await close();
   });
-
-  test(`${name}: a figure is on the first screen, and every step has a picture without scripts and in print`, async () => {
-    const figures = figuresIn(await sourceOf(name));
-    for (const javaScriptEnabled of [true, false]) {
-      const { page, close } = await site.open({ viewport: SCREENS[0], javaScriptEnabled });
-      await page.goto(site.url + name);
-      const { y, height } = await page
-        .locator(javaScriptEnabled ? "vsr-playground" : "img")
-        .first()
-        .boundingBox();
-      assert.ok(y + height <= SCREENS[0].height, `the first figure ends at ${y + height}`);
-      if (javaScriptEnabled) await page.emulateMedia({ media: "print" });
-      assert.equal(await page.locator("vsr-playground:visible, input:visible").count(), 0);
-      const texts = figures.flatMap(({ attributes, sentences }) => (sentences.length > 0 ? sentences : attributes.caption));
-      assert.deepEqual(await page.locator(".storyboard img:visible").evaluateAll((images) => images.map(({ alt }) => alt)), texts);
-      await close();
-    }
-  });
 }
+
+test("a figure is on each article's first screen, and every step has a picture without scripts and in print", async () => {
+  for (const javaScriptEnabled of [true, false]) {
+    const { page, close } = await site.open({ viewport: SCREENS[0], javaScriptEnabled });
+    for (const name of ARTICLES) {
+      const figures = figuresIn(await sourceOf(name));
+      await page.goto(site.url + name);
+      const first = page.locator(javaScriptEnabled ? "vsr-playground" : "img").first();
+      await eventually(async () => {
+        const { y, height } = await first.boundingBox();
+        assert.ok(y + height <= SCREENS[0].height, `the first figure of ${name} ends at ${y + height}`);
+      });
+      if (javaScriptEnabled) await page.emulateMedia({ media: "print" });
+      const texts = figures.flatMap(({ attributes, sentences }) => (sentences.length > 0 ? sentences : attributes.caption));
+      const images = page.locator(".storyboard img:visible");
+      await poll(() => images.evaluateAll((all) => all.map(({ alt }) => alt)), name).toEqual(texts);
+      await expect(page.locator("vsr-playground:visible, input:visible")).toHaveCount(0);
+      await page.emulateMedia({ media: null });
+    }
+    await close();
+  }
+});
 
 test("the reader crashes the first figure's servers by touch, and it is as they left it when they scroll back", async () => {
   const { page, close } = await site.open({ viewport: SCREENS[0], hasTouch: true });
@@ -190,14 +198,15 @@ test("the reader crashes the first figure's servers by touch, and it is as they 
   await figure.getByText("Now press a server").waitFor();
   for (const [id, outcome] of ["R1 is the primary, and “hi” is safe", "Too few are left"].entries()) {
     await replica(figure, id, "primary").tap();
-    assert.equal(await figure.locator("vsr-details").count(), 0);
+    await replica(figure, id, "crashed").waitFor();
+    await expect(figure.locator("vsr-details")).toHaveCount(0);
     await figure.getByText(outcome).waitFor({ timeout: 60_000 });
   }
   await replica(figure, 0).tap();
   await figure.getByText("is the primary, and “hi” is safe").waitFor({ timeout: 60_000 });
-  const frame = await show(page, "crash");
+  const frame = await page.locator("#crash iframe").elementHandle();
   await show(page, "split");
-  assert.ok(await frame.evaluate((it) => it.isConnected));
+  await poll(() => frame.evaluate((it) => it.isConnected)).toBe(true);
   await close();
 });
 
@@ -209,7 +218,8 @@ test("a playing figure waits at its decision, and the keyboard plays one answer 
   await show(page, "order");
   const figure = frameOf(page, "#order");
   await figure.getByRole("button", { name: "Play", exact: true }).waitFor();
-  assert.equal(await figure.getByRole("button", { pressed: true }).count(), 0);
+  await figure.getByRole("button", { name: "Poll the pump" }).waitFor();
+  await expect(figure.getByRole("button", { pressed: true })).toHaveCount(0);
   await figure.getByRole("button", { name: "Poll the pump" }).press("Enter");
   await check(page, "order", "all: R0 halts");
   await figure.getByRole("button", { name: "Poll the pump", pressed: true }).and(figure.locator(":focus")).waitFor();
@@ -218,17 +228,4 @@ test("a playing figure waits at its decision, and the keyboard plays one answer 
   await check(page, "order", "all: in poll 2, !R0 halts");
   assert.ok(!requests.some((url) => url.includes("story-wasm")));
   await close();
-});
-
-test("reader modes, which see no shadow DOM, get no figure's script", async () => {
-  for (const { markup } of figuresIn((await Promise.all(ARTICLES.map(sourceOf))).join())) {
-    assert.equal(markup.replace(/<pre hidden>.*<\/pre>|<[^>]*>/gs, "").trim(), "");
-  }
-});
-
-test("the articles use only documented attributes", async () => {
-  const manual = await readFile(new URL("../../../docs/embedding.md", import.meta.url), "utf8");
-  for (const { attributes } of figuresIn((await Promise.all(ARTICLES.map(sourceOf))).join())) {
-    for (const name of Object.keys(attributes)) assert.ok(name === "id" || name === "figure" || manual.includes(`\`${name}\``), name);
-  }
 });

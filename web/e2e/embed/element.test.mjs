@@ -1,10 +1,11 @@
-/** `<vsr-playground>` behaves as HTML authors expect of a built-in element. */
+/** `<vsr-playground>` behaves as HTML authors expect of a built-in element, also on paper and with a wrong id. */
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
-import { frameOf, openHost, pressPlay, replica, STORY } from "../host-page.mjs";
+import { expect, poll } from "../expect.mjs";
+import { frameOf, openHost, pressPlay, passFrames, replica, STORY, stoppedTick } from "../host-page.mjs";
 
 const host = await openHost();
 after(() => host.close());
@@ -23,7 +24,7 @@ test("it follows its attributes before and after Play, and keeps its place when 
   await page.evaluate('v.setAttribute("seed", "9"); v.load = 0; v.seek(200); v.act("crash.0"); v.act("crash.1")');
   await page.waitForFunction("/seed=9&replicas=5.*load=0&act=201.crash.0_202.crash.1&at=202/.test(v.state)");
   await page.evaluate('v.caption = "שלום"; v.controls = "reset"; v.className = "wide"');
-  assert.equal(await embed.getByText("שלום").evaluate((caption) => getComputedStyle(caption).direction), "rtl");
+  await expect(embed.getByText("שלום")).toHaveCSS("direction", "rtl");
   await replica(embed, 1, "crashed").waitFor();
 
   await page.evaluate("elsewhere.append(v)");
@@ -37,19 +38,23 @@ test("it follows its attributes before and after Play, and keeps its place when 
   await close();
 });
 
-test("sizes, global and foreign attributes, an empty caption and a self-closed tag work as in HTML", async () => {
-  const { page, embed, close } = await host.post(`
+test("sizes, global and foreign attributes, an empty caption and a self-closed tag work as in HTML, and autoplay outlasts a new setting", async () => {
+  const { page, embed, close } = await host.shared(`
     <vsr-playground id="v" site="${host.site.url.slice(0, -1)}" seed="7" width="600" caption="" v-cloak _ngcontent-a1 translate="no" autoplay="false">Fallback</vsr-playground>
     <vsr-playground id="styled" seed="7" style="height: 300px"></vsr-playground>
     <vsr-playground id="gone" seed="7" hidden></vsr-playground>
     <div><vsr-playground seed="8" /><p>Text after the tag</p></div>`);
-  assert.deepEqual(await page.evaluate("[v.offsetWidth, styled.offsetHeight, gone.offsetHeight, v.autoplay, v.innerText]"), [600, 300, 0, false, ""]);
-  assert.equal((await page.locator("#styled iframe").boundingBox())?.height, 300);
+  const measured = await page.evaluate("[v.offsetWidth, styled.offsetHeight, gone.offsetHeight, v.autoplay, v.innerText]");
+  assert.deepEqual(measured, [600, 300, 0, false, ""]);
+  await poll(() => page.locator("#styled iframe").boundingBox()).toMatchObject({ height: 300 });
   await page.getByText("Text after the tag").waitFor();
-  assert.equal(await embed.locator("#caption").textContent(), "");
+  await expect(embed.locator("#caption")).toHaveText("");
   await page.evaluate("v.autoplay = true");
   await replica(embed, 0).waitFor();
-  assert.equal(await embed.getByRole("alert").count(), 0);
+  await page.waitForFunction("v.status?.tick > 0");
+  await expect(embed.getByRole("alert")).toHaveCount(0);
+  await page.evaluate("v.replicas = 1; v.act = '1.crash.0'");
+  await page.waitForFunction("v.status.primary === null && v.status.tick > 3 && v.status.isPlaying");
   await close();
 });
 
@@ -58,7 +63,7 @@ test("a wrapped story takes overrides, follows edits, and keeps its cards in the
     reducedMotion: "reduce",
   });
   await embed.getByText("Press Play to open tick 64").waitFor();
-  assert.equal(await embed.getByRole("img").count(), 0, "no cluster is passed off as that moment");
+  await expect(embed.getByRole("img"), "no cluster is passed off as that moment").toHaveCount(0);
   await page.evaluate("v.play(); v.pause()");
   await page.waitForFunction("v.status?.steps === 2 && /seed=5&.*at=64&epoch=/.test(v.state)");
   await page.evaluate('v.firstChild.textContent = v.textContent.replace("Committed", "Acknowledged"); v.step(2)');
@@ -73,18 +78,66 @@ test("a wrapped story takes overrides, follows edits, and keeps its cards in the
 test("a story that MDX rendered to HTML plays", async () => {
   const rendered =
     '<h1 id="mine">Mine</h1><p>Settings: <code>load=0&amp;retry=100</code></p><h2>Crash<a href="#crash">\u200b</a></h2><p>0.warm.1\na10.crash.0</p><p>R0 is down.</p>';
-  const { page, embed, close } = await host.post(`<vsr-playground id="v"><pre>${rendered}</pre></vsr-playground>`);
+  const { page, embed, close } = await host.shared(`<vsr-playground id="v"><pre>${rendered}</pre></vsr-playground>`);
   await page.evaluate("v.step(1)");
   await replica(embed, 0, "crashed").waitFor();
   await page.waitForFunction('v.status.title === "Crash" && v.state.includes("retry=100")');
   await close();
 });
 
-test("an embed that was never scrolled to has its poster and caption in print", async () => {
-  const { page, embed, close } = await host.post('<div style="height: 20000px"></div><vsr-playground story="a3" caption="Printed"></vsr-playground>');
+test("an unknown story or challenge is reported before Play", async () => {
+  const runs = ['story="kill-9"', 'challenge="lost-writes"', 'story="KILL9"', 'challenge="lost-write"'];
+  const { page, context } = await host.post(runs.map((run, index) => `<vsr-playground id="v${index}" ${run}></vsr-playground>`).join(""));
+  const texts = [
+    'Could not find the story "kill-9"',
+    'Could not find the challenge "lost-writes"',
+    "kill -9 hides a missing fsync",
+    "Lose an acknowledged write",
+  ];
+  for (const [index, text] of texts.entries()) await frameOf(page, `#v${index}`).getByText(text).waitFor();
+  await page.evaluate('v0.story = "kill9"');
+  await frameOf(page, "#v0")
+    .getByRole("img", { name: /Replica 0/ })
+    .waitFor();
+  await context.close();
+});
+
+test("a dark embed prints light, before and after Play, and one that was never scrolled to prints its poster", async () => {
+  const { page, embed, close } = await host.post(`
+    <vsr-playground id="v" seed="7" theme="dark" height="240" width="320"></vsr-playground>
+    <div style="height: 20000px"></div><vsr-playground id="far" story="a3" caption="Printed"></vsr-playground>`);
   await page.emulateMedia({ media: "print" });
-  assert.equal(await embed.locator("#caption").textContent(), "Printed");
-  assert.match((await embed.locator("#picture svg").first().textContent()) ?? "", /primary/);
+  await expect(frameOf(page, "#far").locator("#caption")).toHaveText("Printed");
+  await expect(frameOf(page, "#far").locator("#picture svg").first()).toHaveText(/primary/);
+
+  /** @returns {Promise<number>} the embed's mean brightness, from 0 to 255 */
+  const brightness = async () => {
+    await passFrames(embed, 1);
+    const png = await page.locator("#v").screenshot();
+    return page.evaluate(
+      async (bytes) => {
+        const image = await createImageBitmap(new Blob([new Uint8Array(bytes)]));
+        const canvas = /** @type {OffscreenCanvasRenderingContext2D} */ (new OffscreenCanvas(image.width, image.height).getContext("2d"));
+        canvas.drawImage(image, 0, 0);
+        const green = canvas.getImageData(0, 0, image.width, image.height).data.filter((_, index) => index % 4 === 1);
+        return green.reduce((sum, value) => sum + value, 0) / green.length;
+      },
+      [...png],
+    );
+  };
+  await embed.getByRole("img").waitFor();
+  for (const isRunning of [false, true]) {
+    if (isRunning) {
+      await page.emulateMedia({ media: "screen" });
+      await pressPlay(embed);
+      await replica(embed, 0).waitFor();
+      await page.evaluate("v.pause()");
+    }
+    await page.emulateMedia({ media: "screen" });
+    await poll(brightness).toBeLessThan(80);
+    await page.emulateMedia({ media: "print" });
+    await poll(brightness).toBeGreaterThan(175);
+  }
   await close();
 });
 
@@ -105,18 +158,13 @@ test("it plays in a cross-origin isolated page and in a sandbox, given the heade
 });
 
 sweep("a hidden embed reports the tick at which it stopped", async () => {
-  const { page, embed, close } = await host.post('<vsr-playground id="v" seed="7" speed="1"></vsr-playground>');
+  const { page, embed, close } = await host.shared('<vsr-playground id="v" seed="7" speed="1"></vsr-playground>');
   await pressPlay(embed);
   await page.waitForFunction("v.status?.tick > 100");
   const shownTick = () => embed.locator("vsr-app").evaluate((app) => app.tick);
   for (let round = 0; round < sized(1, 3); round += 1) {
     await page.evaluate('v.style.opacity = "0"');
-    let tick;
-    for (let tries = 0; tick !== (await shownTick()); tries += 1) {
-      assert.ok(tries < 20, "the run goes on");
-      tick = await shownTick();
-      await page.waitForTimeout(500);
-    }
+    const tick = await stoppedTick(page, shownTick);
     await page.waitForFunction(`v.status.tick >= ${tick}`);
     await page.evaluate('v.style.opacity = "1"');
     await page.waitForFunction(`v.status.tick > ${tick + 30}`);

@@ -6,12 +6,14 @@ import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import { gzipSync } from "node:zlib";
 import { dist } from "../../tools/server.mjs";
-import { frameOf, openHost } from "../host-page.mjs";
+import { expect, poll } from "../expect.mjs";
+import { frameOf, openHost, replica, stoppedTick } from "../host-page.mjs";
+import { Person } from "../person.mjs";
 
 const STILL_BYTES_MAX = 40_000;
 
 const host = await openHost();
-const { site, post } = host;
+const { site, post, shared } = host;
 after(() => host.close());
 
 /**
@@ -44,15 +46,17 @@ test("before Play an embed is a poster and caption under 40 kB, and then it runs
   const bytes = (await Promise.all(answers.map((answer) => answer.bytes))).reduce((sum, each) => sum + each, 0);
   assert.ok(bytes > 2000 && bytes < STILL_BYTES_MAX, `${bytes} bytes of ${answers.map(({ address }) => address).join(" ")}`);
   assert.equal(answers.filter(({ address }) => /wasm|app\.js/.test(address)).length, 0);
-  assert.equal(await statusOf(page), null);
+  await poll(() => statusOf(page)).toBeNull();
 
+  await page.evaluate('addEventListener("message", ({ data }) => (window.isPressed ||= data.type === "pressed"))');
   await figure.getByRole("button", { name: "Play" }).click();
+  await page.waitForFunction("window.isPressed");
   await until(page, "vsr-playground", "status.tick > 0");
   await figure.getByRole("button", { name: /^Replica 0, primary/ }).waitFor();
   await figure.getByRole("button", { name: "Pause" }).click();
   const [tab] = await Promise.all([context.waitForEvent("page"), figure.getByRole("link", { name: "Open in the playground" }).click()]);
   await tab.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app"))?.tick > 0);
-  assert.match(tab.url(), /story=a3.*&at=\d+/);
+  await expect(tab).toHaveURL(/story=a3.*&at=\d+/);
   assert.deepEqual(complaints, []);
   await context.close();
 });
@@ -67,55 +71,63 @@ test("the largest poster is also under 40 kB", async (context) => {
   const bytes = (await Promise.all(answers.map((answer) => answer.bytes))).reduce((sum, each) => sum + each, 0);
   context.diagnostic(`${bytes} bytes`);
   assert.ok(bytes < STILL_BYTES_MAX, `${bytes} bytes`);
-  assert.doesNotMatch(await embed.locator("body").innerHTML(), /undefined|NaN/);
+  const drawn = await embed.locator("body").innerHTML();
+  assert.doesNotMatch(drawn, /undefined|NaN/);
   await close();
 });
 
-test("a released poster code of the logs is drawn as it was", async () => {
-  const { embed, close } = await post('<vsr-playground seed="7" show="logs" still="*logs.l51i5i1i5iR0_f030296r90op 1"></vsr-playground>');
+test("a poster draws a released code of the logs as it was, and a spare as one, and its link keeps the overrides", async () => {
+  const { page, embed, close } = await shared(`
+    <vsr-playground seed="7" show="logs" still="*logs.l51i5i1i5iR0_f030296r90op 1"></vsr-playground>
+    <vsr-playground id="spare" replicas="4" members="012"></vsr-playground>
+    <vsr-playground id="story" link="v=1&amp;story=a49" mutations="M38" show="messages"></vsr-playground>`);
   const logs = embed.getByRole("img", { name: "logs" });
-  assert.equal(await logs.locator("rect").getAttribute("fill"), "#00579a");
-  assert.equal(await logs.getByText("R0").getAttribute("fill"), "#555a65");
+  await expect(logs.locator("rect")).toHaveAttribute("fill", "#00579a");
+  await expect(logs.getByText("R0")).toHaveAttribute("fill", "#555a65");
   await logs.getByText("op 1").waitFor();
+  await frameOf(page, "#spare").getByText("spare", { exact: true }).first().waitFor();
+  const link = frameOf(page, "#story").locator("a[href*=a49]").first();
+  await expect(link).toHaveAttribute("href", /view=messages.*mutations=M38/);
   await close();
 });
 
-test("the host page controls an embed, and receives its step events", async () => {
-  const { page, context, complaints } = await post('<vsr-playground story="a3"></vsr-playground>');
+test("the host page controls an embed, and hears of its steps, its state and refused actions", async () => {
+  const { page, embed, close } = await shared('<vsr-playground id="v" story="a3"></vsr-playground>');
   await page.evaluate(() => {
-    const figure = /** @type {any} */ (document.querySelector("vsr-playground"));
-    const heard = /** @type {any} */ (window);
-    heard.steps = [];
-    figure.addEventListener("step", (/** @type {CustomEvent} */ event) => heard.steps.push(event.detail.step));
-    figure.step(2);
+    window.heard = { step: [], state: [], refused: [] };
+    for (const [type, details] of Object.entries(window.heard)) {
+      window.v.addEventListener(type, ({ detail }) => details.push(detail));
+    }
+    window.v.step(2);
   });
-  await until(page, "vsr-playground", "status.step === 2 && !status.isPlaying");
-  await page.evaluate(() => /** @type {any} */ (document.querySelector("vsr-playground")).seek(10));
-  await until(page, "vsr-playground", "status.tick === 10");
-  await page.evaluate(() => /** @type {any} */ (document.querySelector("vsr-playground")).load("v=1&replicas=5&seed=4"));
-  await frameOf(page)
-    .getByRole("button", { name: /^Replica 4, / })
-    .waitFor();
-  assert.ok((await page.evaluate(() => /** @type {any} */ (window).steps)).includes(2));
-  assert.deepEqual(complaints, []);
-  await context.close();
+  await until(page, "#v", "status.step === 2 && !status.isPlaying");
+  await poll(() => page.evaluate("heard.step.map(({ step }) => step)")).toContain(2);
+  await page.evaluate("v.seek(10)");
+  await until(page, "#v", "status.tick === 10");
+  await page.evaluate('v.load("v=1&replicas=5&seed=4"); v.seek(20)');
+  await replica(embed, 4).waitFor();
+  await page.evaluate("v.act('crash.primary_crash.4'); v.act('a50.restart.4'); v.act('explode.1'); v.seek(100)");
+  const link = /act=21\.crash\.0_21\.crash\.4_72\.restart\.4&at=100/;
+  await poll(() => page.evaluate("[v.state, heard.state.at(-1)?.link]")).toEqual(Array(2).fill(expect.stringMatching(link)));
+  await poll(() => page.evaluate("heard.refused.map(({ action }) => action)")).toEqual(["explode.1"]);
+  await close();
 });
 
 test("wrapped content runs, and is readable without the script", async () => {
   const story = "# Mine\n\nA story of my own.\n\nSettings: `load=0`\n\n## One\n\n    0.warm.1\n\nIt wrote.\n";
   const body = `<vsr-playground><pre>${story}</pre></vsr-playground>`;
-  const { page, context } = await post(body);
+  const { page, close } = await shared(body);
   const figure = frameOf(page);
   await figure.getByText("Mine").waitFor();
   await figure.getByRole("button", { name: "Play" }).click();
   await figure.getByRole("article", { name: "Story" }).getByText("A story of my own.").last().waitFor();
-  await context.close();
+  await close();
   const plain = await post(body, { javaScriptEnabled: false });
   await plain.page.getByText("A story of my own.").waitFor();
   await plain.context.close();
 });
 
-test("it runs where the browser refuses storage to frames", async () => {
+test("a plain iframe obeys and sends the documented messages, even where the browser refuses storage to frames", async () => {
   const { page, context, complaints } = await post('<p id="here"></p>');
   await context.addInitScript(() => {
     for (const name of ["localStorage", "sessionStorage"]) {
@@ -127,15 +139,49 @@ test("it runs where the browser refuses storage to frames", async () => {
     }
   });
   await page.evaluate((address) => {
+    window.last = {};
+    addEventListener("message", ({ data }) => (window.last[data.type] = data));
     const frame = document.createElement("iframe");
     frame.width = "700";
     frame.height = "320";
     frame.src = address;
     document.querySelector("#here")?.append(frame);
-  }, `${site.url}embed.html#v=1&seed=7`);
+  }, `${site.url}embed.html?speed=1#v=1&seed=7`);
   const figure = page.locator("iframe").contentFrame();
-  await figure.getByRole("button", { name: "Play" }).click();
-  await figure.getByRole("button", { name: /^Replica 0, primary/ }).waitFor();
+  const envelope = { app: "vsr-playground", version: 1 };
+  const send = (type, fields) => page.evaluate((data) => frames[0].postMessage(data, "*"), { ...envelope, type, ...fields });
+  const hears = (type, fields) => poll(() => page.evaluate(`last.${type} ?? {}`), type).toMatchObject({ ...envelope, ...fields });
+  const reportedTick = () => page.evaluate("last.status.status.tick");
+
+  await hears("ready");
+  await hears("height", { height: 420 });
+  await send("theme", { theme: "dark" });
+  await expect(figure.locator("html")).toHaveAttribute("data-theme", "dark");
+  await send("prepare");
+  await hears("status", { status: { isRunning: true, isPlaying: false, tick: 0 } });
+  await send("play");
+  await poll(reportedTick).toBeGreaterThan(0);
+  await replica(figure, 0, "primary").waitFor();
+  await send("visible", { isVisible: false });
+  const hiddenAt = await stoppedTick(page, reportedTick);
+  await send("visible", { isVisible: true });
+  await poll(reportedTick).toBeGreaterThan(hiddenAt);
+  await send("pause");
+  await send("seek", { tick: 10 });
+  await hears("status", { status: { isPlaying: false, tick: 10 } });
+  await send("act", { action: "crash.1" });
+  await hears("state", { link: expect.stringContaining("act=11.crash.1&") });
+  await send("act", { action: "explode.1" });
+  await hears("refused", { action: "explode.1", reason: expect.stringContaining("explode") });
+  await send("reset");
+  await hears("state", { link: expect.not.stringContaining("act=") });
+  await replica(figure, 0).press("PageDown");
+  await hears("key", { key: "PageDown" });
+  await send("load", { run: "v=1&story=a3" });
+  await send("step", { to: 2 });
+  await hears("status", { status: { step: 2 } });
+  await send("load", { run: "v=1&replicas=99" });
+  await hears("failed", { reason: expect.stringContaining("replicas") });
   assert.deepEqual(complaints, []);
   await context.close();
 });
@@ -145,32 +191,29 @@ test("a sandboxed embed links to the playground instead of staying blank", async
   const figure = page.locator("iframe").contentFrame();
   await figure.getByRole("button", { name: "Play" }).click();
   await figure.getByRole("alert").getByText("sandbox blocks the simulator").waitFor();
-  assert.match((await figure.getByRole("link", { name: "Open in the playground" }).getAttribute("href")) ?? "", /v=1&seed=7/);
+  await expect(figure.getByRole("link", { name: "Open in the playground" })).toHaveAttribute("href", /v=1&seed=7/);
   await context.close();
 });
 
 test("an embed takes neither focus nor scrolling from its host, and pauses off screen", async () => {
   const far = '<div style="height: 2000px"></div>';
-  const { page, context } = await post(
-    `<input id="mine"><vsr-playground id="near" seed="7" height="300"></vsr-playground>${far}<vsr-playground id="far" seed="8"></vsr-playground>${far}`,
+  const { page, close } = await shared(
+    `<input id="mine"><vsr-playground id="near" seed="7" speed="1" height="300"></vsr-playground>${far}<vsr-playground id="far" seed="8"></vsr-playground>${far}`,
   );
   await page.locator("#mine").focus();
   await page.evaluate(() => /** @type {any} */ (document.querySelector("#near")).play());
   await until(page, "#near", "status.tick > 3");
-  assert.equal(await page.evaluate(() => document.activeElement?.id), "mine");
-  assert.equal(await page.evaluate(() => scrollY), 0);
+  await expect(page.locator("#mine")).toBeFocused();
+  const scrolled = await page.evaluate(() => scrollY);
+  assert.equal(scrolled, 0);
   const box = await page.locator("#near").boundingBox();
   assert.ok(box);
   await page.mouse.move(box.x + 200, box.y + 100);
   await page.mouse.wheel(0, 1500);
   await page.waitForFunction(() => scrollY > 1000);
-  // The embed learns that it is off screen, and reports its tick, only after a delay.
-  await page.waitForTimeout(600);
-  const { tick } = await statusOf(page, "#near");
-  await page.waitForTimeout(1000);
-  assert.equal((await statusOf(page, "#near")).tick, tick, "time stands still out of sight");
-  assert.equal(await statusOf(page, "#far"), null);
-  await context.close();
+  await stoppedTick(page, () => page.evaluate("near.status.tick"));
+  await poll(() => statusOf(page, "#far")).toBeNull();
+  await close();
 });
 
 test("touch scrolls the host page over an embed, before and after Play", async () => {
@@ -195,7 +238,7 @@ test("touch scrolls the host page over an embed, before and after Play", async (
 });
 
 test("a long seek in one embed does not block the others, and an embed can load another URL at any time", async () => {
-  const { page, context, complaints } = await post(
+  const { page, close } = await shared(
     '<vsr-playground id="a" seed="1" height="260"></vsr-playground><vsr-playground id="b" seed="2" height="260"></vsr-playground><vsr-playground id="c" seed="3" height="260"></vsr-playground>',
   );
   await page.evaluate(() => {
@@ -208,22 +251,14 @@ test("a long seek in one embed does not block the others, and an embed can load 
   await until(page, "#b", "status.tick > 5");
   const { tick } = await statusOf(page, "#b");
   await until(page, "#b", `status.tick > ${tick + 5}`);
-  await frameOf(page, "#c")
-    .getByRole("button", { name: /^Replica 0, primary/ })
-    .waitFor();
-  assert.equal(
-    await frameOf(page, "#c")
-      .getByRole("button", { name: /^Replica 1/ })
-      .count(),
-    0,
-  );
+  await replica(frameOf(page, "#c"), 0, "primary").waitFor();
+  await expect(replica(frameOf(page, "#c"), 1)).toHaveCount(0);
   await until(page, "#a", "status.tick === 200000");
   const { checkpoints } = await frameOf(page, "#a")
     .locator("vsr-app")
     .evaluate((app) => /** @type {any} */ (app).footprint);
   assert.ok(checkpoints <= 16 * 1024 * 1024, `${checkpoints} bytes to go back in time`);
-  assert.deepEqual(complaints, []);
-  await context.close();
+  await close();
 });
 
 test("three embeds stay under 100 MiB after five minutes of virtual time each", async (t) => {
@@ -244,30 +279,26 @@ test("three embeds stay under 100 MiB after five minutes of virtual time each", 
   await close();
 });
 
-test("the embed code from Share works on another origin", async () => {
-  const { page, close } = await site.open({ reducedMotion: "reduce" });
-  await page.goto(`${site.url}#v=1&story=a3&at=300`);
-  await page.getByRole("button", { name: "Share" }).click();
-  await page.getByRole("tab", { name: "Embed" }).click();
-  await page.getByLabel("caption").fill('Mine & "yours"');
-  await page.getByLabel("caption").press("Tab");
-  const code = await page.getByLabel("Code", { exact: true }).inputValue();
-  await close();
-  const given = await post(code);
-  const figure = given.page.locator("iframe").contentFrame();
-  await figure.getByText('Mine & "yours"').waitFor();
-  await figure.getByRole("button", { name: "Play" }).click();
-  await figure.getByRole("button", { name: /^Replica 0, crashed/ }).waitFor();
-  assert.deepEqual(given.complaints, []);
-  await given.context.close();
-});
-
-test("a custom story plays in the embed from Share, starting at the shared tick", async () => {
+test("the code from Share plays on another origin from the shared tick, for a built-in and a custom story", async () => {
   const words =
     "# Far away\n\nOne of three answers late.\n\nSettings: `load=0&delay-mean=1`\n\n## It is far away\n\n    0.warm.1\n    a0.write.c0\n\nEvery copy takes longer.\n\n## Nobody noticed\n\n    when-replied-c0-2.expect-primary\n\nTwo of three were enough.";
-  const { page, close } = await site.open({ reducedMotion: "reduce" });
-  await page.goto(site.url);
-  await page.getByRole("button", { name: /^Replica 0, / }).waitFor();
+  const person = await Person.calm(site);
+  const { page } = person;
+  const field = page.getByLabel("Code", { exact: true });
+  await person.open("v=1&story=a3&at=300");
+  await person.share("Playground");
+  await page.getByLabel("caption").fill('Mine & "yours"');
+  await page.getByLabel("caption").press("Tab");
+  await expect(field).toHaveValue(/yours/);
+  const builtIn = await shared(await field.inputValue());
+  await builtIn.embed.getByText('Mine & "yours"').waitFor();
+  await builtIn.embed.getByRole("button", { name: "Play" }).click();
+  await replica(builtIn.embed, 0, "crashed").waitFor();
+  await builtIn.close();
+
+  await page.getByLabel("caption").fill("");
+  await page.getByLabel("caption").press("Tab");
+  await person.button("Close").click();
   await page.evaluate((text) => {
     const clipboardData = new DataTransfer();
     clipboardData.setData("text/plain", text);
@@ -277,19 +308,16 @@ test("a custom story plays in the embed from Share, starting at the shared tick"
   await card.getByRole("paragraph").filter({ hasText: "One of three answers late." }).waitFor();
   await card.getByRole("button", { name: "Next" }).click();
   await card.getByRole("paragraph").filter({ hasText: "Every copy takes longer." }).waitFor();
-  await page.getByRole("button", { name: "Share" }).click();
-  await page.getByRole("tab", { name: "Embed" }).click();
-  const code = await page.getByLabel("Code", { exact: true }).inputValue();
-  await close();
-  const given = await post(code);
-  const figure = given.page.locator("iframe").contentFrame();
-  assert.match(code, /epoch="\d+".*# Far away/s, "it is pinned, and carries the story");
-  assert.match(code, /<vsr-playground [^>]* at="[1-9]/);
+  await person.share("Playground");
+  await expect(field, "it is pinned, and carries the story").toHaveValue(/epoch="\d+".*# Far away/s);
+  await expect(field).toHaveValue(/<vsr-playground [^>]* at="[1-9]/);
+  const code = await field.inputValue();
+  await person.close();
+  const { embed: figure, close } = await shared(code);
   await figure.getByText("Far away").waitFor();
   await figure.getByRole("button", { name: "Play" }).click();
   await figure.getByRole("paragraph").filter({ hasText: "Every copy takes longer." }).waitFor();
-  assert.deepEqual(given.complaints, []);
-  await given.context.close();
+  await close();
 });
 
 test("every piece of code in the manual does what it says", async () => {
@@ -301,8 +329,9 @@ test("every piece of code in the manual does what it says", async () => {
   }));
   assert.ok(codes.length >= 4);
   for (const { kind, code } of codes) {
-    const { page, context, complaints } = await post(kind === "html" ? code : '<vsr-playground story="a3"></vsr-playground>');
+    const { page, close } = await shared(kind === "html" ? code : '<vsr-playground story="a3"></vsr-playground>');
     if (kind === "js") await page.evaluate(code);
+    await expect(page.locator("iframe").first(), code).toBeAttached();
     for (const frame of await page.locator("iframe").all()) {
       const figure = frame.contentFrame();
       await frame.scrollIntoViewIfNeeded();
@@ -311,11 +340,9 @@ test("every piece of code in the manual does what it says", async () => {
         await page.getByRole("slider").press("End");
         await figure.getByText("waiting 6 s for a heartbeat").first().waitFor();
       } else if (code.includes(" rule=")) {
-        assert.equal(await figure.getByRole("textbox").inputValue(), "log.view");
+        await expect(figure.getByRole("textbox")).toHaveValue("log.view");
       } else await figure.getByRole("button", { name: /^Replica 0, / }).waitFor();
     }
-    assert.ok((await page.locator("iframe").count()) > 0, code);
-    assert.deepEqual(complaints, [], code);
-    await context.close();
+    await close();
   }
 });

@@ -1,10 +1,10 @@
 /** Embeds made by earlier releases keep playing, in the real archived builds under `dist/v/`. */
 
-import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after } from "node:test";
 import { packStory } from "../../pure/story/url.js";
 import { epochTest, NEWEST_EPOCH, test } from "../../test/soak.mjs";
+import { expect, poll } from "../expect.mjs";
 import { CHALLENGE, openHost, pressPlay, replica } from "../host-page.mjs";
 
 const host = await openHost();
@@ -15,7 +15,7 @@ const snippets = JSON.parse(readFileSync(new URL("../data/embeds-ec2b105.json", 
 
 for (const { name, html } of snippets) {
   epochTest(html.includes("epoch=2") ? [2] : [], `a snippet from ec2b105 plays: ${name}`, async () => {
-    const { page, embed, close } = await host.post(html);
+    const { page, embed, close } = await host.shared(html);
     const send = (/** @type {object} */ command) =>
       page.evaluate((fields) => frames[0]?.postMessage({ app: "vsr-playground", version: 1, ...fields }, "*"), command);
     await page.evaluate('addEventListener("message", ({ data }) => (window["last_" + data.type] = data))');
@@ -41,7 +41,7 @@ const epoch3 = Object.fromEntries(
 const ARCHIVE_3 = 'iframe[src*="/v/3/"]';
 
 epochTest([3], "a run from 74866c6 plays in its archived build, with its hash", async () => {
-  const { page, embed, close } = await host.post(epoch3["free run"]);
+  const { page, embed, close } = await host.shared(epoch3["free run"]);
   await page.evaluate('addEventListener("message", ({ data }) => (window["last_" + data.type] = data))');
   await embed.getByRole("img", { name: /crashed/ }).waitFor();
   await pressPlay(embed);
@@ -57,7 +57,7 @@ for (const [name, text] of [
   ["challenge", "0 of 1"],
 ]) {
   epochTest([3], `a snippet from 74866c6 shows its cards: ${name}`, async () => {
-    const { embed, close } = await host.post(epoch3[name]);
+    const { embed, close } = await host.shared(epoch3[name]);
     await pressPlay(embed);
     await embed.frameLocator(ARCHIVE_3).getByText(text).first().waitFor();
     await close();
@@ -65,16 +65,16 @@ for (const [name, text] of [
 }
 
 test("a snippet from 74866c6 without its epoch plays on the current engine", async () => {
-  const { embed, close } = await host.post(epoch3["own story"].replace(/&amp;epoch=3&amp;hash=\w+/, ""));
+  const { embed, close } = await host.shared(epoch3["own story"].replace(/&amp;epoch=3&amp;hash=\w+/, ""));
   await pressPlay(embed);
   await embed.getByText("C0 sends a request.").first().waitFor();
-  assert.equal(await embed.locator("iframe").count(), 0);
+  await expect(embed.locator("iframe")).toHaveCount(0);
   await close();
 });
 
 for (const epoch of [2, NEWEST_EPOCH]) {
   epochTest([epoch], `an embed of epoch ${epoch} obeys the element, and can move on to a current run`, async () => {
-    const { page, embed, close } = await host.post(`<vsr-playground id="v" link="v=1&seed=7&epoch=${epoch}"></vsr-playground>`);
+    const { page, embed, close } = await host.shared(`<vsr-playground id="v" link="v=1&seed=7&epoch=${epoch}"></vsr-playground>`);
     await page.evaluate('v.seek(300); v.act("crash.0")');
     await page.waitForFunction(`v.state.includes("act=301.crash.0&at=301&epoch=${epoch}")`);
     await replica(embed.frameLocator(`iframe[src*="/v/${epoch}/"]`), 0, "crashed").waitFor();
@@ -82,7 +82,7 @@ for (const epoch of [2, NEWEST_EPOCH]) {
     await page.waitForFunction('v.status.tick === 0 && !v.state.includes("act=")');
     await page.evaluate('v.load("v=1&replicas=5")');
     await replica(embed, 4).waitFor();
-    assert.equal(await embed.locator("iframe").count(), 0);
+    await expect(embed.locator("iframe")).toHaveCount(0);
     await close();
   });
 }
@@ -99,19 +99,19 @@ epochTest([1], "an embed of epoch 1 plays on the current engine and links to the
 });
 
 epochTest([3], "a challenge in an archived build waits too", async () => {
-  const { page, embed, close } = await host.post(
+  const { page, embed, close } = await host.shared(
     `<vsr-playground id="v" link="v=1&load=0&do=0.warm.1&epoch=3&text=${await packStory(CHALLENGE)}"></vsr-playground>`,
   );
   await pressPlay(embed);
   await embed.frameLocator("iframe").getByText("within 10 s").waitFor();
   await page.waitForFunction("v.state");
-  assert.equal(await page.evaluate("v.status.isPlaying"), false);
+  await poll(() => page.evaluate("v.status.isPlaying")).toBe(false);
   await close();
 });
 
 epochTest([NEWEST_EPOCH], "a figure whose Markdown names an earlier epoch plays in that build", async () => {
   const story = `# Failover\nSettings: \`epoch=${NEWEST_EPOCH} load=0\`\n## R0 is gone.\n    20.crash.0\nWait: tick 20`;
-  const { embed, close } = await host.post(`<vsr-playground figure steps><pre hidden>${story}</pre></vsr-playground>`);
+  const { embed, close } = await host.shared(`<vsr-playground figure steps><pre hidden>${story}</pre></vsr-playground>`);
   await embed.frameLocator(`iframe[src*="/v/${NEWEST_EPOCH}/"]`).getByText("R0 is gone.").first().waitFor();
   await close();
 });

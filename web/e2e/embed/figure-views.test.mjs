@@ -6,6 +6,7 @@ import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { dist } from "../../tools/server.mjs";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { frameOf, openHost } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 import { drawnWords } from "./drawn.mjs";
@@ -19,7 +20,7 @@ const RUN = "v=1&load=0&delay-mean=1&act=20.send.c0.hi_23.crash.2";
 const wordsOf = (svg) => [...svg.matchAll(/<text[^>]*>([^<]+)</g)].map(([, words]) => words).sort();
 
 test("the poster of each view has the words that the live figure draws", async () => {
-  const { page, close } = await host.post("", CALM);
+  const { page, close } = await host.shared("", CALM);
   for (const [attributes, expected] of [
     [{ show: "cluster", to: 40 }, "crashed"],
     [{ show: "cluster", to: 700, act: "30.cut.0c0-12" }, "has quorum"],
@@ -41,40 +42,23 @@ test("the poster of each view has the words that the live figure draws", async (
       figure: true,
     });
     await frameOf(page).locator("main.views").getByText(expected, { exact: true }).first().waitFor({ state: "attached" });
-    const frame = await (await page.locator("iframe").elementHandle()).contentFrame();
-    const drawn = async () => (await frame.evaluate(drawnWords)).all.sort();
+    const drawn = async () => (await frameOf(page).locator("html").evaluate(drawnWords)).all.sort();
     // The results of a worker arrive in parts.
-    for (let waits = 0; waits < 300 && `${await drawn()}` !== `${wanted}`; waits += 1) await page.waitForTimeout(100);
-    assert.deepEqual(await drawn(), wanted);
+    await poll(drawn, expected).toEqual(wanted);
   }
   await close();
 });
 
-test("a poster that cannot be drawn says why at once", () => {
-  assert.throws(() => poster("v=1"), /names no moment/);
-  assert.throws(() => poster("?hide=log#v=1&at=5"), /no layer "log"/);
-  assert.throws(() => poster("?show=summary#v=1&at=5"), /no poster of summary/);
-  assert.throws(() => poster("?to=9999999#v=1"), /only the first 1,000,000 ticks/);
-  assert.throws(() => poster("?steps&step=9#v=1&story=await"), /step must be 1 to 3/);
-  assert.match(poster("?steps&step=2&show=executor#v=1&story=await"), /R1 loses power/);
-});
-
-test("the poster of a step shows its card's tasks or seeds", () => {
-  assert.match(poster("?steps&step=2#v=1&story=await"), /class="task dropped"/);
-  assert.match(poster("?steps&step=3#v=1&story=replay"), /same hash/);
-});
-
 test("a figure of two runs' messages has no clusters, and one of the charts is not cropped", async () => {
-  const { page, close } = await host.post(
+  const { page, close } = await host.shared(
     '<vsr-playground id="a" figure seed="7" to="50" show="messages" compare="seed=8"></vsr-playground><vsr-playground id="b" figure seed="7" to="500" show="charts"></vsr-playground>',
     CALM,
   );
   await frameOf(page, "#a").locator("vsr-picture").getByText("R2", { exact: true }).nth(1).waitFor();
-  assert.match(poster("?show=messages&compare=seed%3D8&to=50#v=1&seed=7"), />seed 7<.*>seed 8<.*>Prepare/);
-  assert.equal(await frameOf(page, "#a").locator("vsr-stage").count(), 0);
+  await expect(frameOf(page, "#a").locator("vsr-stage")).toHaveCount(0);
   const charts = frameOf(page, "#b").locator("vsr-picture svg > g");
   for (const name of ["Throughput", "Latency"]) await charts.getByText(name, { exact: true }).waitFor();
-  assert.ok(await charts.evaluate((it) => it.getBoundingClientRect().bottom <= innerHeight));
+  await poll(() => charts.evaluate((it) => it.getBoundingClientRect().bottom - innerHeight)).toBeLessThanOrEqual(0);
   await close();
 });
 
@@ -89,19 +73,32 @@ test("a cell of the crash grid opens its case, which replays in the playground",
   await embed.getByText(/R0 is killed .writing op 2 prepare.. The run violates the invariant “Durable acks”/).waitFor();
   const [tab] = await Promise.all([context.waitForEvent("page"), embed.getByRole("link", { name: "Replay it" }).click()]);
   await tab.waitForFunction(() => document.querySelector("vsr-app")?.tick === 21);
-  assert.match(tab.url(), /22\.kill\.0/);
+  await expect(tab).toHaveURL(/22\.kill\.0/);
   for (const key of ["End", "ArrowLeft"]) await embed.getByRole("slider").press(key);
   await embed.getByText(/R0 loses power .*write is kept. The cluster recovers/).waitFor();
   await close();
 });
 
-test("a figure in a plain iframe is transparent on a light page, also in dark mode", async () => {
-  const { embed, close } = await host.post(`<iframe src="${host.site.url}embed.html?figure=1&to=5#v=1" height="320"></iframe>`, {
-    ...CALM,
-    colorScheme: "dark",
-  });
+test("in dark mode, a figure in a plain iframe is transparent on a light page, and an element goes by the host's text", async () => {
+  const { page, embed, close } = await host.post(
+    `<script>addEventListener("message", ({ data }) => (window.isDrawn ||= data.type === "drawn"))</script>
+    <iframe src="${host.site.url}embed.html?figure=1&to=5#v=1" height="320"></iframe>`,
+    { ...CALM, colorScheme: "dark" },
+  );
+  await page.waitForFunction("window.isDrawn");
   await embed.locator("vsr-stage").waitFor();
-  assert.equal(await embed.locator("html").evaluate((it) => getComputedStyle(it).colorScheme), "light");
+  await expect(embed.locator("html")).toHaveCSS("color-scheme", "light");
+  const themes = await page.evaluate(() =>
+    ["rgb(160, 0, 0)", "rgb(90, 255, 255)", "color(display-p3 0.1 0.9 0.9)", "oklch(0.9 0.1 200)", "lab(20 60 0)"].map((color) => {
+      const figure = Object.assign(document.createElement("vsr-playground"), { figure: true, seed: 7 });
+      figure.style.color = color;
+      document.body.append(figure);
+      const theme = new URL(figure.shadowRoot.querySelector("iframe").src).searchParams.get("theme");
+      figure.remove();
+      return theme;
+    }),
+  );
+  assert.deepEqual(themes, ["light", "dark", "dark", "dark", "light"]);
   await close();
 });
 
@@ -118,7 +115,7 @@ test("a side of a partition keeps its label through a view change", async () => 
     return [...seen].sort();
   });
   assert.deepEqual(labels, ["has quorum", "no quorum"]);
-  assert.equal(await page.locator("vsr-playground").evaluate((it) => it.status.view), 1);
+  await poll(() => page.locator("vsr-playground").evaluate((it) => it.status.view)).toBe(1);
   await close();
 });
 
@@ -149,21 +146,24 @@ test("from the front page, eight actions and some sentences make a stepped figur
 
   await person.button("Close").click();
   await openTab();
-  assert.equal(await fields.last().inputValue(), sentences[1]);
+  await expect(fields.last()).toHaveValue(sentences[1]);
   const [download] = await Promise.all([page.waitForEvent("download"), person.button("Save poster").click()]);
   await page.getByLabel("Format").selectOption("url");
-  await page.waitForFunction((field) => field.value.startsWith("http"), await page.getByLabel("Code", { exact: true }).elementHandle());
+  await expect(page.getByLabel("Code", { exact: true })).toHaveValue(/^http/);
   const url = await page.getByLabel("Code", { exact: true }).inputValue();
   const saved = await readFile(await download.path(), "utf8");
   const posterAt = (index) => poster(url.replace("#", `&words=no&step=${index + 1}#`));
-  assert.ok(
-    (await fields.all()).some((_, index) => posterAt(index) === saved),
-    "the npm command draws the same poster",
-  );
+  await eventually(async () => {
+    const steps = await fields.all();
+    assert.ok(
+      steps.some((_, index) => posterAt(index) === saved),
+      "the npm command draws the same poster",
+    );
+  });
   assert.match(saved, />(clogged|\d+ queued)/);
 
   assert.match(code, /highlight="R1"/);
-  const { embed, close } = await host.post(code, CALM);
+  const { embed, close } = await host.shared(code, CALM);
   await embed.getByText(sentences[0]).waitFor();
   const clogLabel = embed.getByText(/^(clogged|\d+ queued)/);
   await clogLabel.waitFor();

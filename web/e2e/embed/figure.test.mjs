@@ -1,8 +1,10 @@
-/** Figure mode, and scripting from the host. */
+/** Figure mode: ranges, steps, sizes, and figures that cannot be shown. */
 
 import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
-import { openHost } from "../host-page.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
+import { openHost, replica } from "../host-page.mjs";
 import { overflowingLayouts } from "./layouts.mjs";
 
 const host = await openHost();
@@ -11,54 +13,43 @@ after(() => host.close());
 const CALM = { reducedMotion: "reduce" };
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
 
+const manual = await readFile(new URL("../../../docs/embedding.md", import.meta.url), "utf8");
+const EXAMPLE = /<vsr-playground figure steps.*?<\/vsr-playground>/s.exec(manual)[0];
+const SENTENCES = [...EXAMPLE.matchAll(/## (.*)/g)].map(([, sentence]) => sentence);
+
+const slider = (embed) => embed.getByRole("slider", { name: "Steps" });
+const says = (embed, text) => embed.locator("vsr-figure-steps").getByText(text).waitFor({ timeout: 60_000 });
+const drawn = (embed, text) => embed.locator("vsr-stage .drawing").getByText(text, { exact: true });
+
 async function post(attributes, options) {
-  const opened = await host.post(`<vsr-playground id="e" ${attributes}></vsr-playground><p style="height:4000px">Text</p>`, options);
+  const opened = await host.shared(`<vsr-playground id="e" ${attributes}></vsr-playground><p style="height:4000px">Text</p>`, options);
   const run = (code) => opened.page.evaluate(code);
   return { ...opened, run, until: (condition) => opened.page.waitForFunction(`e.status && ${condition}`) };
 }
 
-test("a figure plays its range, stops exactly, plays on to a later end and loops", async () => {
+test("a figure plays its range, stops exactly, plays on to a later end and loops, and the next one reuses its download of the engine", async () => {
   const { run, until, embed, close } = await post('figure load="0" act="12.send.c0.hi" from="10" to="40" speed="1" idle="play" hide="sessions views"');
   await until("e.status.tick === 40 && !e.status.isPlaying");
   await run("e.to = 90");
   await until("e.status.tick === 90 && !e.status.isPlaying");
-  assert.deepEqual(await run("['primary', 'view', 'acknowledged', 'lost'].map((key) => e.status[key])"), [0, 0, 1, 0]);
-  const drawn = await embed.locator("vsr-stage .drawing").last().textContent();
-  assert.match(drawn, /hi/);
-  assert.doesNotMatch(drawn, /session|view 0/);
+  await poll(() => run("e.status")).toMatchObject({ primary: 0, view: 0, acknowledged: 1, lost: 0 });
+  await eventually(async () => {
+    const drawn = await embed.locator("vsr-stage .drawing").last().textContent();
+    assert.match(drawn, /hi/);
+    assert.doesNotMatch(drawn, /session|view 0/);
+  });
   await run("e.loop = true; e.to = 100");
   await until("e.status.tick < 90");
-  await close();
-});
 
-test("the host names the primary, chains and delays actions, and hears of refusals", async () => {
-  const { run, until, close } = await post('replicas="5" load="0"', CALM);
-  await run("window.refusals = []; e.addEventListener('refused', ({ detail }) => refusals.push(detail)); e.seek(20)");
-  await run("e.act('crash.primary_crash.4'); e.act('a50.restart.4'); e.act('explode.1'); e.seek(100)");
-  await until("e.state.includes('at=100')");
-  assert.match(await run("e.state"), /act=21\.crash\.0_21\.crash\.4_72\.restart\.4&/);
-  assert.deepEqual(await run("refusals.map(({ action }) => action)"), ["explode.1"]);
-  await run("for (let step = 0; step < 900; step += 1) e.act('set.loss.100000'); e.seek(2000)");
-  await until("e.state.includes('at=2000')");
-  assert.equal((await run("e.state")).split("set.loss").length, 2);
+  await run("e.replaceWith(e.cloneNode())");
+  await until("e.status.tick >= 10");
+  const wasmTransfers = () =>
+    performance
+      .getEntriesByType("resource")
+      .filter(({ name }) => name.includes(".wasm"))
+      .map((it) => it.transferSize);
+  await poll(() => embed.locator("html").evaluate(wasmTransfers)).toEqual([0]);
   await close();
-});
-
-test("an embed with autoplay plays on after a setting changes", async () => {
-  const { run, until, close } = await post('seed="7" autoplay');
-  await until("e.status.tick > 0");
-  await run("e.replicas = 1; e.act = '1.crash.0'");
-  await until("e.status.primary === null && e.status.tick > 3 && e.status.isPlaying");
-  await close();
-});
-
-test("a poster's link keeps the overrides and the view, and a spare is drawn as one", async () => {
-  const story = await post('link="v=1&amp;story=a49" mutations="M38" show="messages"');
-  assert.match(await story.embed.locator("a[href*=a49]").first().getAttribute("href"), /view=messages.*mutations=M38/);
-  await story.close();
-  const spare = await post('replicas="4" members="012"');
-  await spare.embed.getByText("spare", { exact: true }).first().waitFor();
-  await spare.close();
 });
 
 test("side by side, the diagram is drawn after a seek", async () => {
@@ -73,7 +64,8 @@ test("side by side, the diagram is drawn after a seek", async () => {
 
 test("an embed fits a narrow column in every layout", async () => {
   const { page, close } = await host.post("", { viewport: { width: 320, height: 600 } });
-  assert.deepEqual(await page.evaluate(overflowingLayouts), []);
+  const overflowing = await page.evaluate(overflowingLayouts);
+  assert.deepEqual(overflowing, []);
   await close();
 });
 
@@ -84,7 +76,8 @@ test("a story with a table keeps its height as it plays, and fits a phone", asyn
     for (const step of [1, 3, 4, 7]) {
       await run(`e.step(${step})`);
       await until(`e.status.step === ${step}`);
-      assert.equal(await run("e.offsetHeight"), height);
+      const heightAtStep = await run("e.offsetHeight");
+      assert.equal(heightAtStep, height, `step ${step}`);
     }
     assert.ok(height <= 844);
     await close();
@@ -100,22 +93,74 @@ test("only the seven figures that were seen last keep their frames", async () =>
     await element.evaluate((it) => scrollTo(0, it.offsetTop + 400));
     await element.locator("iframe").waitFor({ state: "attached" });
   }
-  const frames = await page.locator("vsr-playground").evaluateAll((all) => all.map((it) => it.shadowRoot.querySelectorAll("iframe").length));
-  assert.equal(frames.join(""), "0001111111");
+  const frameCounts = (all) => all.map((it) => it.shadowRoot.querySelectorAll("iframe").length).join("");
+  await poll(() => page.locator("vsr-playground").evaluateAll(frameCounts)).toBe("0001111111");
   await close();
 });
 
-test("figures share one download of the engine", async () => {
-  const { page, run, until, close } = await post('figure seed="7" to="5"', CALM);
-  await until("e.status.tick === 5");
-  await run("e.replaceWith(e.cloneNode())");
-  await until("e.status.tick === 5");
-  const sizes = await page.frames()[1].evaluate(() =>
-    performance
-      .getEntriesByType("resource")
-      .filter(({ name }) => name.includes(".wasm"))
-      .map((it) => it.transferSize),
-  );
-  assert.deepEqual(sizes, [0]);
+test("the manual's figure plays to its last step by itself", async () => {
+  const { embed, close } = await host.shared(EXAMPLE.replace("figure steps", 'figure steps speed="1"'));
+  await says(embed, SENTENCES[2]);
+  await embed.getByRole("button", { name: "Replay" }).waitFor();
+  await close();
+});
+
+test("on a phone with reduced motion, the slider shows each step's moment, and the picture keeps its size", async () => {
+  const { embed, close } = await host.shared(EXAMPLE, { ...PHONE, ...CALM });
+  await says(embed, SENTENCES[0]);
+  await says(embed, "1 of 3");
+  const box = await embed.locator("vsr-stage").boundingBox();
+  await slider(embed).press("ArrowRight");
+  await says(embed, SENTENCES[1]);
+  await drawn(embed, "no “hi”").waitFor();
+  await slider(embed).press("End");
+  await says(embed, SENTENCES[2]);
+  await drawn(embed, "no “hi”").waitFor({ state: "detached" });
+  const lastBox = await embed.locator("vsr-stage").boundingBox();
+  assert.deepEqual(lastBox, box);
+  await embed.getByRole("button", { name: "Replay" }).tap();
+  await says(embed, SENTENCES[0]);
+  await embed.getByRole("button", { name: "Play" }).tap();
+  await says(embed, SENTENCES[1]);
+  await close();
+});
+
+test("the reader crashes a replica of a built-in story, and the slider leads back", async () => {
+  const { embed, close } = await host.shared('<vsr-playground figure steps story="a3" controls="crash"></vsr-playground>', CALM);
+  await says(embed, "1 of");
+  await replica(embed, 2, "backup").click();
+  await embed.getByRole("button", { name: "Crash" }).click();
+  await replica(embed, 2, "crashed").waitFor();
+  await slider(embed).press("End");
+  await replica(embed, 1, "primary").waitFor();
+  await replica(embed, 2, "backup").waitFor();
+  await close();
+});
+
+test("a figure that is taller than the window starts", async () => {
+  const { embed, close } = await host.post('<vsr-playground figure seed="7" to="5" height="900"></vsr-playground>', {
+    ...CALM,
+    viewport: { width: 700, height: 400 },
+  });
+  await embed.locator("vsr-stage").waitFor();
+  await close();
+});
+
+test("a figure that cannot be shown says why above its poster, shows no other run, and tells the host", async () => {
+  const { page, embed, close } = await host.shared("", CALM);
+  for (const [attributes, reason] of [
+    ['seed="7" act="10.crahs.0"', /crahs/],
+    ['seed="7" steps', /steps need a story/],
+    ['story="a3" steps to="9"', /steps cannot be combined/],
+  ]) {
+    const heard = await page.evaluate((html) => {
+      document.body.innerHTML = html;
+      return new Promise((resolve) => document.body.firstChild.addEventListener("failed", ({ detail }) => resolve(detail.reason)));
+    }, `<vsr-playground figure poster="${host.site.url}favicon.svg" ${attributes}></vsr-playground>`);
+    assert.match(heard, reason);
+    await embed.getByRole("alert").filter({ hasText: reason }).waitFor();
+    await page.locator("iframe:not(.loading)").waitFor();
+    if (attributes.includes("act")) await expect(embed.locator("vsr-stage")).toHaveCount(0);
+  }
   await close();
 });

@@ -3,10 +3,12 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
+import { pathToFileURL } from "node:url";
 import { articleStories } from "../../tools/figures/article.mjs";
 import { bundleOne } from "../../tools/site/assets.mjs";
 import { dist } from "../../tools/server.mjs";
-import { frameOf, openHost, pressPlay, STORY } from "../host-page.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
+import { frameOf, idle, openHost, passFrames, pressPlay, STORY } from "../host-page.mjs";
 
 const host = await openHost();
 const { site } = host;
@@ -18,8 +20,13 @@ const figure = (id, attributes, content = "") => `<vsr-playground id="${id}" fig
 const write = (page, html) => page.evaluate((body) => (document.body.innerHTML = body), html);
 const isLive = (page, id) => page.locator(`#${id} iframe:not(.loading)`).waitFor();
 
-async function passFrames(page, count) {
-  for (let frame = 0; frame < count; frame += 1) await page.evaluate(() => new Promise(requestAnimationFrame));
+const hasFonts = (embed) => poll(() => embed.locator("html").evaluate(() => document.fonts.size)).toBeGreaterThan(0);
+
+/** Resizes the element `#a`, and waits until its frame has been laid out again. */
+async function resize(page, embed, width, height) {
+  await page.evaluate(`a.width = ${width}; a.height = ${height}`);
+  await poll(() => embed.locator("html").evaluate(() => [innerWidth, innerHeight])).toEqual([width, height]);
+  await passFrames(embed, 3);
 }
 
 /** Holds back the requests for a file. Routes also turn the cache off, so every use of the file is counted. */
@@ -55,7 +62,7 @@ test("a post loads the engine and the parser once and together, and a prepared f
   await page.evaluate("scrollTo(0, b.offsetTop - innerHeight + 60)");
   await isLive(page, "b");
   await passFrames(page, 30);
-  assert.equal(await page.evaluate("b.status.tick"), 5);
+  await poll(() => page.evaluate("b.status.tick")).toBe(5);
   await page.evaluate("b.scrollIntoView()");
   await page.waitForFunction("b.status.tick === 9");
   for (const { count } of modules) assert.equal(count, 1);
@@ -92,7 +99,7 @@ test("an article needs no parser, and its poster is marked as loading and rememb
   await first.getByText("Starting…").waitFor();
   engine.release();
   await page.waitForFunction(() => document.querySelector("vsr-playground").status?.step > 1);
-  assert.equal(await first.getByRole("progressbar").count(), 0);
+  await expect(first.getByRole("progressbar")).toHaveCount(0);
   assert.deepEqual([engine.count, requests.filter((url) => url.includes("story-wasm"))], [1, []]);
 
   const reader = await bundleOne("embed/content.js", { globalName: "content" });
@@ -102,17 +109,16 @@ test("an article needs no parser, and its poster is marked as loading and rememb
     const parsed = new DOMParser().parseFromString(pages.join(""), "text/html");
     return [...parsed.querySelectorAll("vsr-playground:has(pre)")].map(content.contentOf);
   })()`);
-  assert.deepEqual(contents, await articleStories());
+  const stories = await articleStories();
+  assert.deepEqual(contents, stories);
   await close();
 });
 
 test("a figure's replicas are where its poster has them, in a column and on a phone", async () => {
-  const { poster } = await import(new URL("../../../dist/poster.mjs", import.meta.url));
+  const { poster } = await import(pathToFileURL(`${dist}poster.mjs`));
   const { page, context, embed, close } = await host.post(figure("a", "steps", `<pre>${STORY}</pre>`), CALM);
   await isLive(page, "a");
-  await embed.locator("body").evaluate(async () => {
-    while (document.fonts.size === 0) await new Promise(requestAnimationFrame);
-  });
+  await hasFonts(embed);
   const image = await context.newPage();
   const svg = poster(`?steps#${encodeURIComponent(STORY)}`);
   await image.setContent(`<style>body>svg{position:fixed;inset:0;width:100%;height:100%}</style>${svg}`);
@@ -123,10 +129,7 @@ test("a figure's replicas are where its poster has them, in a column and on a ph
       .evaluate((it) => it.getBoundingClientRect().toJSON());
   for (const width of [700, 378]) {
     await image.setViewportSize({ width, height: 440 });
-    await page.evaluate(`a.width = ${width}`);
-    await embed.locator("body").evaluate(async (_, wanted) => {
-      for (let frames = 0; frames < 3; frames += Number(innerWidth === wanted)) await new Promise(requestAnimationFrame);
-    }, width);
+    await resize(page, embed, width, 440);
     for (const name of ["R0", "R1", "R2"]) {
       const [before, live] = [await placeOf(image, name), await placeOf(embed.locator("vsr-stage"), name)];
       assert.ok(Math.hypot(before.x - live.x, before.y - live.y) < 6, JSON.stringify({ width, before, live }));
@@ -136,32 +139,31 @@ test("a figure's replicas are where its poster has them, in a column and on a ph
 });
 
 /** A wide column, a slide and a phone. */
-const PLAYER_SIZES = ["1000x580", "720x420", "374x760"];
+const PLAYER_SIZES = [
+  [1000, 580],
+  [720, 420],
+  [374, 760],
+];
 const SHIFT_MAX = 8;
 
 /** The edges of each view, at each size. */
 async function viewEdges(page, embed, selector) {
-  await page.setViewportSize({ width: 1100, height: 900 });
   const edges = [];
-  for (const size of PLAYER_SIZES) {
-    const [width, height] = size.split("x");
-    await page.evaluate(`a.width = ${width}; a.height = ${height}`);
-    await embed.locator("body").evaluate(async (_, wanted) => {
-      const isSized = () => `${innerWidth}x${innerHeight}` === wanted;
-      for (let frames = 0; frames < 3; frames += Number(isSized())) await new Promise(requestAnimationFrame);
-    }, size);
+  for (const [width, height] of PLAYER_SIZES) {
+    await resize(page, embed, width, height);
     const views = embed.locator(selector);
     const boxes = await views.evaluateAll((all) => all.map((view) => view.getBoundingClientRect().toJSON()));
     for (const [index, box] of boxes.entries()) {
       for (const edge of ["left", "top", "right", "bottom"]) {
-        edges.push({ name: `${edge} of view ${index} at ${size}`, at: box[edge] });
+        edges.push({ name: `${edge} of view ${index} at ${width}x${height}`, at: box[edge] });
       }
     }
   }
   return edges;
 }
 
-for (const [attributes, count] of [
+/** The attributes of each player, and its number of views. */
+const PLAYERS = [
   ['seed="7" replicas="5" show="cluster logs" caption="Five replicas"', 2],
   ['seed="7" show="messages charts"', 2],
   ['story="a3"', 2],
@@ -169,9 +171,12 @@ for (const [attributes, count] of [
   ['story="a3" show="logs" still="*logs.l51i5i1i5iR0"', 1],
   ['story="a3" show="compare"', 2],
   ['story="pull-the-plug"', 1],
-]) {
-  test(`a player's views are where its poster has them: ${attributes}`, async () => {
-    const { page, embed, close } = await host.post(`<vsr-playground id="a" ${attributes}></vsr-playground>`, CALM);
+];
+
+test("a player's views are where its poster has them", async () => {
+  const options = { ...CALM, viewport: { width: 1100, height: 900 } };
+  for (const [attributes, count] of PLAYERS) {
+    const { page, embed, close } = await host.shared(`<vsr-playground id="a" ${attributes}></vsr-playground>`, options);
     await embed.locator(attributes.includes("story") ? '#picture[data-title*=" "]' : "#picture[data-title]").waitFor();
     const before = await viewEdges(page, embed, "#picture div");
     await page.evaluate(attributes.includes("story") ? "a.step(1)" : "a.seek(1)");
@@ -180,17 +185,16 @@ for (const [attributes, count] of [
       .locator(views)
       .nth(count - 1)
       .waitFor();
-    await embed.locator("body").evaluate(async () => {
-      while (document.fonts.size === 0) await new Promise(requestAnimationFrame);
-    });
+    await hasFonts(embed);
+    await idle(embed);
     const live = await viewEdges(page, embed, views);
-    assert.equal(before.length, live.length);
+    assert.equal(before.length, live.length, attributes);
     const moves = before.map(({ name, at }, index) => ({ name, by: live[index].at - at }));
     const jumps = moves.filter(({ by }) => Math.abs(by) > SHIFT_MAX);
-    assert.deepEqual(jumps, [], `adjust embed/surroundings.js or card-height.mjs: ${JSON.stringify(jumps)}`);
+    assert.deepEqual(jumps, [], `adjust embed/surroundings.js or card-height.mjs for ${attributes}: ${JSON.stringify(jumps)}`);
     await close();
-  });
-}
+  }
+});
 
 test("a poster stays until its figure's code has loaded and its job has ended", async () => {
   const { page, embed, close } = await host.post("", CALM);
@@ -202,10 +206,11 @@ test("a poster stays until its figure's code has loaded and its job has ended", 
     await write(page, figure("a", `load="0" act="20.send.c0.hi" ${attributes}`));
     await embed.locator("main.views").waitFor({ state: "attached" });
     await passFrames(page, 10);
-    assert.ok(await page.locator("#a img").isVisible());
+    await expect(page.locator("#a img")).toBeVisible();
     held.release();
     await isLive(page, "a");
-    assert.match(await embed.locator("vsr-picture svg").first().textContent(), words);
+    const drawnAtReveal = await embed.locator("vsr-picture svg").first().textContent();
+    assert.match(drawnAtReveal, words);
   }
   await close();
 });
@@ -218,14 +223,15 @@ test("a poster stays until its first card is drawn, whose picture downloads besi
   await picture.requested;
   for (const { release } of [engine, picture]) release();
   await isLive(page, "a");
-  assert.equal(await embed.locator("vsr-card-picture vsr-picture").count(), 1);
+  const picturesAtReveal = await embed.locator("vsr-card-picture vsr-picture").count();
+  assert.equal(picturesAtReveal, 1);
 
   const drawing = await hold(page, "**/app-embed-focus-*");
   await write(page, withCard("Subject: R0"));
   await drawing.requested;
   await embed.locator("vsr-stage[aria-busy=true]").waitFor({ state: "attached" });
   await passFrames(page, 10);
-  assert.ok(await page.locator("#a img").isVisible());
+  await expect(page.locator("#a img")).toBeVisible();
   drawing.release();
   await isLive(page, "a");
   await close();
@@ -241,7 +247,7 @@ test("an embed plays if an attribute changes between Play and the engine's start
   engine.release();
   await embed.locator("vsr-embed").getByText("Another seed").waitFor();
   await page.waitForFunction("a.status?.isPlaying && a.status.tick > 0");
-  assert.match(await embed.locator("vsr-app").evaluate((app) => app.link), /seed=8/);
+  await poll(() => embed.locator("vsr-app").evaluate((app) => app.link)).toMatch(/seed=8/);
   await close();
 });
 
@@ -266,7 +272,9 @@ test("as a module, the script finds its own folder, and a host's Copy button is 
     <script type="module" src="embed.js"></script><vsr-playground><pre>${STORY}<button>Copy</button></pre></vsr-playground>`;
   await page.route("**/post.html", (route) => route.fulfill({ contentType: "text/html", body }));
   await page.goto(`${site.url}post.html`);
-  const { pathname, hash } = new URL(await page.locator("iframe").getAttribute("src"));
-  assert.deepEqual([pathname, decodeURIComponent(hash)], ["/embed.html", `#${STORY}`]);
+  await eventually(async () => {
+    const { pathname, hash } = new URL(await page.locator("iframe").getAttribute("src"));
+    assert.deepEqual([pathname, decodeURIComponent(hash)], ["/embed.html", `#${STORY}`]);
+  });
   await close();
 });

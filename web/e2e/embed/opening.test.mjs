@@ -3,7 +3,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
-import { CHALLENGE, frameOf, openEmbedTab, openHost, pressPlay, replica } from "../host-page.mjs";
+import { expect, poll } from "../expect.mjs";
+import { CHALLENGE, frameOf, idle, openEmbedTab, openHost, pressPlay, replica } from "../host-page.mjs";
 
 const host = await openHost();
 after(() => host.close());
@@ -12,16 +13,17 @@ const POLL = "?view=executor&poll=7.2#v=1&seed=7&at=7";
 const CAPTION = "Poll *2* & <more>";
 
 /**
- * Clicks the poster and waits for the embed to start. Commands run in order, so a later caption change proves that it has.
- * @returns whether the run is playing then
+ * Clicks the poster, and checks that the embed starts paused. Commands run in order, so a later caption change proves that it has started.
  */
-async function isPlayingAfterPress(page, id) {
+async function assertOpensPaused(page, id) {
   const embed = frameOf(page, `#${id}`);
   await pressPlay(embed);
   await page.waitForFunction(`${id}.status`);
   await page.evaluate(`${id}.caption = "Opened"`);
   await embed.getByText("Opened", { exact: true }).waitFor();
-  return page.evaluate(`${id}.status.isPlaying`);
+  await idle(embed);
+  const isPlaying = await page.evaluate(`${id}.status.isPlaying`);
+  assert.equal(isPlaying, false, id);
 }
 
 /** Reads every format from one visit to Share. */
@@ -32,8 +34,10 @@ const shared = await (async () => {
   await page.getByLabel("Caption").fill(CAPTION);
   await page.getByLabel("Caption").press("Tab");
   const codes = {};
-  for (const kind of ["html", "element", "url", "image-html"]) {
+  const formats = { html: /<iframe .*Poll/s, element: /<vsr-playground .*Poll/s, url: /^http/, "image-html": /^<a / };
+  for (const [kind, pattern] of Object.entries(formats)) {
     await page.getByLabel("Format").selectOption(kind);
+    await poll(code).toMatch(pattern);
     codes[kind] = await code();
   }
   const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Save as PNG" }).click()]);
@@ -43,21 +47,21 @@ const shared = await (async () => {
 })();
 
 test("a poll opens paused at that poll: from Share, from a whole share URL, and from the attribute", async () => {
-  const { page, close } = await host.post(`${shared.codes.element.replace("<vsr-playground", '<vsr-playground id="a"')}
+  const { page, close } = await host.shared(`${shared.codes.element.replace("<vsr-playground", '<vsr-playground id="a"')}
     <vsr-playground id="b" link="${host.site.url}${POLL}"></vsr-playground>
     <vsr-playground id="c" seed="7" poll="7.2" show="cluster executor"></vsr-playground>`);
   for (const id of ["a", "b", "c"]) {
     const embed = frameOf(page, `#${id}`);
     const leave = embed.getByRole("link", { name: "Open in the playground" });
-    assert.match(await leave.getAttribute("href"), /\?view=executor&poll=7\.2#/, id);
-    assert.equal(await isPlayingAfterPress(page, id), false, id);
+    await expect(leave, id).toHaveAttribute("href", /\?view=executor&poll=7\.2#/);
+    await assertOpensPaused(page, id);
     await embed
       .locator("vsr-timeline")
       .getByText(/poll 2 of/i)
       .first()
       .waitFor();
     await leave.focus();
-    assert.match(await leave.getAttribute("href"), /\?view=executor&poll=7\.2#v=1&seed=7/, id);
+    await expect(leave, id).toHaveAttribute("href", /\?view=executor&poll=7\.2#v=1&seed=7/);
   }
   await close();
 });
@@ -77,10 +81,10 @@ test("the embed URL, and a share URL pointed at embed.html, open the poll too", 
 });
 
 test("a challenge waits for the student's first action, also after Reset", async () => {
-  const { page, embed, close } = await host.post(
+  const { page, embed, close } = await host.shared(
     `<vsr-playground id="v"><pre>${CHALLENGE}</pre></vsr-playground><vsr-playground id="w" challenge="view-change" autoplay></vsr-playground>`,
   );
-  assert.equal(await isPlayingAfterPress(page, "v"), false);
+  await assertOpensPaused(page, "v");
   await embed.getByText("within 10 s").waitFor();
   await embed.getByRole("button", { name: "Crash", exact: true }).click();
   await replica(embed, 2).click();
@@ -90,21 +94,13 @@ test("a challenge waits for the student's first action, also after Reset", async
 
   await page.locator("#w").scrollIntoViewIfNeeded();
   await page.waitForFunction("w.state");
-  assert.equal(await page.evaluate("w.status.isPlaying"), false);
-  await close();
-});
-
-test("a moment that the poster cannot show opens paused, and play() plays it", async () => {
-  const { page, close } = await host.post('<vsr-playground id="v" seed="7" at="300"></vsr-playground>');
-  assert.equal(await isPlayingAfterPress(page, "v"), false);
-  assert.equal(await page.evaluate("v.status.tick"), 300);
-  await page.evaluate("v.play()");
-  await page.waitForFunction("v.status.tick > 300");
+  const isPlaying = await page.evaluate("w.status.isPlaying");
+  assert.equal(isPlaying, false);
   await close();
 });
 
 test("an empty element warns, until it is given a run", async () => {
-  const { page, embed, close } = await host.post('<vsr-playground id="v"></vsr-playground>');
+  const { page, embed, close } = await host.shared('<vsr-playground id="v"></vsr-playground>');
   await embed.getByText("This embed is empty").waitFor();
   await pressPlay(embed);
   await embed.getByRole("note").getByText("built-in introduction").waitFor();
@@ -121,17 +117,17 @@ test("Share's code leaves the caption and a link to the run without JavaScript o
     [noFrames + html + element, true],
   ]) {
     const { page, context, embed } = await host.post(body, { javaScriptEnabled });
-    const links = await page.getByRole("link", { name: CAPTION }).all();
-    assert.equal(links.length, 2);
-    for (const link of links) {
+    const links = page.getByRole("link", { name: CAPTION });
+    await expect(links).toHaveCount(2);
+    for (const link of await links.all()) {
       await link.click({ trial: true });
-      assert.match(await link.getAttribute("href"), /\/\?view=executor&poll=7\.2#v=1&seed=7&at=7&epoch=/);
+      await expect(link).toHaveAttribute("href", /\/\?view=executor&poll=7\.2#v=1&seed=7&at=7&epoch=/);
     }
-    if (!javaScriptEnabled) assert.equal(await embed.getByRole("link").count(), 0, "the frame has no link to another run");
+    if (!javaScriptEnabled) await expect(embed.getByRole("link"), "the frame has no link to another run").toHaveCount(0);
     await context.close();
   }
   // Markdown puts the element alone in a paragraph, where it must not be taken for a self-closed tag.
-  const { page, close } = await host.post(`<p>${element}</p>`);
+  const { page, close } = await host.shared(`<p>${element}</p>`);
   await page.getByRole("link", { name: CAPTION }).waitFor({ state: "hidden" });
   await close();
 });
@@ -141,19 +137,25 @@ test("the linked image names the file that is saved", () => {
   assert.equal(shared.image.bytes.toString("latin1", 1, 4), "PNG");
 });
 
-test("the host's shortcuts do not fire while the reader works on a replica", async () => {
-  const { page, embed, close } = await host.post('<vsr-playground id="v" seed="7"></vsr-playground>');
-  await page.evaluate('window.keys = []; addEventListener("keydown", ({ key }) => keys.push(key)); v.seek(100)');
-  const heard = async () => {
+test("a moment that the poster cannot show opens paused, and the host's shortcuts do not fire while the reader works on a replica", async () => {
+  const { page, embed, close } = await host.shared('<vsr-playground id="v" seed="7" at="300"></vsr-playground>');
+  await assertOpensPaused(page, "v");
+  await poll(() => page.evaluate("v.status.tick")).toBe(300);
+  await page.evaluate("v.play()");
+  await page.waitForFunction("v.status.tick > 300");
+
+  await page.evaluate('addEventListener("keydown", ({ key }) => keys.push(key)); v.pause()');
+  await page.waitForFunction("!v.status.isPlaying");
+  const assertHostHears = async (expected, message) => {
+    await page.evaluate("window.keys = []");
     for (const key of ["n", "ArrowRight", "PageDown"]) await page.keyboard.press(key);
-    await page.waitForFunction('keys.includes("PageDown")');
-    return page.evaluate("keys.splice(0)");
+    await poll(() => page.evaluate("keys"), message).toEqual(expected);
   };
   await replica(embed, 0).focus();
-  assert.deepEqual(await heard(), ["PageDown"], "focused by keyboard");
+  await assertHostHears(["PageDown"], "focused by keyboard");
   await replica(embed, 1).click();
-  assert.deepEqual(await heard(), ["PageDown"], "selected");
+  await assertHostHears(["PageDown"], "selected");
   await embed.getByRole("button", { name: "Play", exact: true }).click();
-  assert.deepEqual(await heard(), ["n", "ArrowRight", "PageDown"], "outside the diagram");
+  await assertHostHears(["n", "ArrowRight", "PageDown"], "outside the diagram");
   await close();
 });

@@ -19,8 +19,9 @@ import { codeFor } from "../../pure/share/snippets.js";
 import { isSoak, soakTest, sweep, test } from "../../test/soak.mjs";
 import { NOTICES, notices } from "../../tools/notices.mjs";
 import { dist } from "../../tools/server.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
-import { frameOf, pressPlay, replica, STORY } from "../host-page.mjs";
+import { frameOf, passFrames, pressPlay, replica, STORY, stoppedTick } from "../host-page.mjs";
 import { checkPostFromShare, READER_MODE } from "./post-from-share.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -169,11 +170,13 @@ sweep("plain HTML: the package has its licences, imports without a DOM, and has 
   await sh(`${TSC} script.ts`, folder);
   await writeFile(join(folder, "clog.md"), `\ufeff${STORY.replaceAll("\n", "\r\n")}`, "utf16le");
   await sh('npx vsr-playground poster "clog.md?steps&step=2" clog.svg', folder);
-  assert.match(await readFile(join(folder, "clog.svg"), "utf8"), /Committed/);
+  const poster = await readFile(join(folder, "clog.svg"), "utf8");
+  assert.match(poster, /Committed/);
   await writeFile(join(folder, "vsr/assets/boot-0123456789.js"), "");
   await sh("npx vsr-playground copy vsr", folder);
   assert.ok(!existsSync(join(folder, "vsr/assets/boot-0123456789.js")), "an earlier release's file stays");
-  assert.match(await readFile(join(folder, "vsr/docs/embedding.html"), "utf8"), /&#123;\{ path_to_root/, "the manual has no template tags");
+  const manual = await readFile(join(folder, "vsr/docs/embedding.html"), "utf8");
+  assert.match(manual, /&#123;\{ path_to_root/, "the manual has no template tags");
   await assert.rejects(sh("npx vsr-playground copy .", folder), /index.html would be overwritten/);
   await assert.rejects(sh("npx vsr-playground copy --embeds-only vsr", folder), /holds a full copy/);
   await crashReplicaIn(folder, async (page) => {
@@ -188,7 +191,8 @@ test("packing fails without a built site", async () => {
 });
 
 test("the third-party notices match the dependencies", async () => {
-  assert.ok((await readFile(NOTICES, "utf8")) === notices(), "run `node web/tools/notices.mjs`");
+  const committed = await readFile(NOTICES, "utf8");
+  assert.ok(committed === notices(), "run `node web/tools/notices.mjs`");
 });
 
 const needsGit = { skip: !existsSync(join(repository, ".git")) && "this is not a git checkout" };
@@ -246,17 +250,14 @@ test("React compiles under strict TypeScript and passes its props", async () => 
 
 soakTest("reveal.js keeps its layout and its keys, and a hidden slide pauses", async () => {
   await crashReplicaIn(await followRecipe("reveal.js", {}, { "reveal.js": "6.0.2" }), async (page) => {
-    assert.equal(await page.evaluate("v.offsetHeight"), 520, "the height that it has before it loads");
+    const height = await page.evaluate("v.offsetHeight");
+    assert.equal(height, 520, "the height that it has before it loads");
     await page.keyboard.press("ArrowRight");
     await page.waitForFunction('Reveal.getIndices().h === 1 && getComputedStyle(v.parentElement).opacity === "0"');
-    let tick;
-    for (let seconds = 0; tick !== (await page.evaluate("v.status.tick")); seconds += 1) {
-      assert.ok(seconds < 10, "the run goes on");
-      tick = await page.evaluate("v.status.tick");
-      await page.waitForTimeout(1000);
-    }
-    await page.waitForTimeout(1000);
-    assert.equal(await page.evaluate("v.status.tick"), tick);
+    const reportedTick = () => page.evaluate("v.status.tick");
+    const tick = await stoppedTick(page, reportedTick, 60);
+    await passFrames(page, 60);
+    await poll(reportedTick).toBe(tick);
     await page.keyboard.press("PageUp");
     await page.waitForFunction(`v.status.tick > ${tick}`);
   });
@@ -272,7 +273,7 @@ async function checkMkDocs(packages, settings = "") {
     for (const path of ["story/", "pre/"]) {
       await page.goto(url + path);
       await frameOf(page).getByText("Failover", { exact: true }).waitFor();
-      assert.equal(await page.getByText("a10.crash.0").isVisible(), false, "the source is not shown beside the embed");
+      await expect(page.getByText("a10.crash.0"), "the source is not shown beside the embed").toBeHidden();
       await pressPlay(frameOf(page));
       await page.evaluate('document.querySelector("vsr-playground").step(1)');
       await frameOf(page).getByRole("paragraph").filter({ hasText: "Which replica is next?" }).waitFor();
@@ -367,7 +368,7 @@ soakTest("Hugo plays embeds, and keeps a caption from Share as typed", needs("hu
   await crashReplicaIn(join(folder, "public"), async (page, url) => {
     await page.goto(`${url}shared/`);
     await page.getByTitle(caption, { exact: true }).contentFrame().getByText(caption).waitFor();
-    assert.equal(await page.getByRole("link", { name: caption }).getAttribute("href"), "/vsr/#v=1&seed=7");
+    await expect(page.getByRole("link", { name: caption })).toHaveAttribute("href", "/vsr/#v=1&seed=7");
     await assertFigurePlays(page, `${url}figure/`);
   });
 });

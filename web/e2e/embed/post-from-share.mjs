@@ -6,6 +6,7 @@ import { join } from "node:path";
 import MarkdownIt from "markdown-it";
 import { FIREFOX, WEBKIT } from "../browsers/launchers.mjs";
 import { Visitor } from "../browsers/visitor.mjs";
+import { poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { openFigureEditor } from "../share/figure-editor.mjs";
 
@@ -84,7 +85,7 @@ async function assertPrints(page) {
   for (const view of VIEWS) {
     const poster = page.locator(`[show=${view}] img[src*=${view}]:visible`);
     await poster.evaluate((image) => image.decode());
-    assert.equal((await poster.boundingBox()).height, 440);
+    await poll(() => poster.boundingBox(), view).toMatchObject({ height: 440 });
   }
   await page.emulateMedia({ media: null });
 }

@@ -1,4 +1,4 @@
-/** Every value of `show` and the default `controls`, in the current build: no link here names an epoch. */
+/** Every value of `show` and `controls`, in the current build: no link here names an epoch. */
 
 import assert from "node:assert/strict";
 import { after } from "node:test";
@@ -6,8 +6,9 @@ import { CONTROLS } from "../../pure/embed-options.js";
 import { parseView } from "../../pure/routes.js";
 import { EMBEDDABLE, VIEWS } from "../../pure/share/embed-views.js";
 import { isSoak, sweep, test } from "../../test/soak.mjs";
-import { openHost, pressPlay } from "../host-page.mjs";
-import { Person, QUICK, replayer } from "../person.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
+import { idle, openHost, pressPlay } from "../host-page.mjs";
+import { engine, Person, QUICK, replayer } from "../person.mjs";
 
 const host = await openHost();
 after(() => host.close());
@@ -35,7 +36,7 @@ sweep("each view shows the same run, and its link opens that view on the page", 
   assert.deepEqual(Object.keys(SHOWN).sort(), EMBEDDABLE.toSorted());
   assert.deepEqual(Object.keys(VIEWS), EMBEDDABLE);
   const hash = (await replayer())(RUN);
-  const { page, embed, close } = await host.post(`<vsr-playground id="v" link="${RUN}"></vsr-playground>`, { reducedMotion: "reduce" });
+  const { page, embed, close } = await host.shared(`<vsr-playground id="v" link="${RUN}"></vsr-playground>`, { reducedMotion: "reduce" });
   const person = await Person.calm(host.site);
   await pressPlay(embed);
   await page.waitForFunction("v.status?.tick > 0");
@@ -44,21 +45,25 @@ sweep("each view shows the same run, and its link opens that view on the page", 
     await page.evaluate((values) => void Object.assign(window.v, values), { show, ...attributes });
     await seenIn(embed);
     const link = embed.locator("vsr-leave").getByRole("link", LEAVE);
+    await idle(embed);
     await link.dispatchEvent("pointerdown");
-    const url = new URL(await link.getAttribute("href"), host.site.url);
-    assert.ok(url.hash.includes(`hash=${hash}`), `${show}: ${url}`);
     const hasScreen = parseView(show) !== null;
-    assert.equal(url.searchParams.get("view"), hasScreen ? show : null);
+    const url = await eventually(async () => {
+      const target = new URL(await link.getAttribute("href"), host.site.url);
+      assert.ok(target.hash.includes(`hash=${hash}`), `${show}: ${target}`);
+      assert.equal(target.searchParams.get("view"), hasScreen ? show : null);
+      return target;
+    });
     // Other tests open each value of `view`.
     if (hasScreen && !isSoak) continue;
     await person.open(url.hash.slice(1), url.search);
     await seenIn(person.page);
-    assert.equal((await person.place()).hash, hash, show);
+    await poll(() => person.place(), show).toMatchObject({ hash });
   }
   await Promise.all([close(), person.close()]);
 });
 
-test("a poster's link has its view and its experiment", async () => {
+test("a poster's link has its view and its experiment, and it names a bad cluster size instead of drawing another", async () => {
   const { page, close } = await host.site.open();
   for (const query of [
     "show=crashes",
@@ -67,22 +72,52 @@ test("a poster's link has its view and its experiment", async () => {
     "show=experiment&vary=replicas%3D3%2C5&seeds=2",
   ]) {
     await page.goto(`${host.site.url}embed.html?${query}#v=1`);
-    const { search } = new URL(await page.getByRole("link", LEAVE).getAttribute("href"));
-    assert.equal(search, `?${query.replace("show", "view")}`);
+    const search = () => page.getByRole("link", LEAVE).evaluate((link) => link.search);
+    await poll(search).toBe(`?${query.replace("show", "view")}`);
+  }
+  for (const [key, value, max] of [
+    ["replicas", "five", 9],
+    ["replicas", "12", 9],
+    ["clients", "0", 8],
+  ]) {
+    await page.goto(`${host.site.url}embed.html#v=1&${key}=${value}`);
+    await page.getByText(`${key} must be 1 to ${max}, not "${value}"`).waitFor();
   }
   await close();
 });
 
 test("a story has its legend, and only the controls that are named", async () => {
-  const { page, embed, close } = await host.post('<vsr-playground id="v" story="a3" at="20" height="700"></vsr-playground>', { reducedMotion: "reduce" });
+  const { page, embed, close } = await host.shared('<vsr-playground id="v" story="a3" at="20" height="700"></vsr-playground>', { reducedMotion: "reduce" });
   await pressPlay(embed);
   await page.waitForFunction("v.status?.tick > 0");
   const buttons = embed.locator("vsr-embed").getByRole("button", { name: new RegExp(`^(${CONTROLS.join("|")})$`, "i") });
+  const shown = async () => (await buttons.allInnerTexts()).map((text) => text.trim().toLowerCase()).sort();
   for (const [controls, expected] of [...CONTROLS.map((name) => [name, [name]]), ["none", []], ["all", CONTROLS]]) {
     await page.evaluate((value) => window.v.setAttribute("controls", value), controls);
-    for (const name of CONTROLS) await buttons.filter({ hasText: name }).waitFor({ state: expected.includes(name) ? "visible" : "hidden" });
+    await poll(shown, controls).toEqual(expected.toSorted());
   }
   await embed.getByText("Legend", { exact: true }).waitFor();
   await embed.getByText("No active faults").waitFor();
+  await close();
+});
+
+test("every tool gets a button and its fault a chip that undoes it, an alias works, and an unknown name gets a notice", async () => {
+  const { tools } = new (await engine("controls")).Playground("v=1").frame_tables();
+  const names = tools.map(({ name }) => name).join(" ");
+  const { page, embed, close } = await host.post(`<vsr-playground id="v" link="v=1&at=100" height="800" controls="${names}" autoplay></vsr-playground>`, {
+    viewport: { width: 1016, height: 900 },
+  });
+  const bar = embed.getByRole("group", { name: "Fault tools" });
+  await bar.getByRole("button", { name: "Partition" }).waitFor();
+  const labels = tools.filter(({ name }) => name !== "cut").map(({ label }) => label);
+  await poll(() => bar.getByRole("button").allInnerTexts()).toEqual(expect.arrayContaining(labels));
+  await bar.getByRole("button", { name: "Fail next read" }).click();
+  await embed.locator('[data-node="1"]').click();
+  await embed.getByRole("button", { name: "Disarm: R1 next read fails" }).click();
+  await embed.getByText("No active faults").waitFor();
+
+  await page.evaluate('v.controls = "kill ignore-fsync explode"');
+  await embed.getByRole("note").getByText("no control named explode").waitFor();
+  await expect(bar.getByRole("button")).toHaveText(["Kill", "Ignore fsync"], { useInnerText: true });
   await close();
 });
