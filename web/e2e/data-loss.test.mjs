@@ -1,7 +1,7 @@
-/** The page reports an acknowledged write that `replicated` durability was allowed to lose. */
+/** The verdict reports a write that `replicated` durability was allowed to lose, a violation ahead, and a suspended check. */
 
-import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { expect } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 
@@ -20,11 +20,12 @@ const POWER_LOSS =
 test("a lost acknowledged op is shown under the cluster and named in the verdict's card", async () => {
   const person = await Person.shared(site);
   await person.open(`${POWER_LOSS}&at=2000`);
-  assert.match(await person.page.locator("vsr-narration .line").innerText(), /1 acknowledged op lost/);
+  await expect(person.page.locator("vsr-narration .line")).toHaveText(/1 acknowledged op lost/, { useInnerText: true });
   await person.button("Data lost").click();
   await person.page.locator("vsr-verdict-card li", { hasText: "Durability" }).getByText("data lost outside the fault model").waitFor();
   await person.page.getByText("Acknowledged but lost: op 5 in g0").waitFor();
   await person.page.getByRole("button", { name: /lost power without having fsynced op 5/ }).waitFor();
+  await person.close();
 });
 
 test("an embed shows the account of its run", async () => {
@@ -41,4 +42,15 @@ test("a run that is rewound to before its violation does not say that the invari
   await person.page.keyboard.press("Home");
   await person.button("No violation yet").click();
   await person.page.getByText("An invariant is violated later, at 0.02 s.").waitFor();
+  await person.close();
+});
+
+test("a timeout that is too short is named in the status line and the verdict's card", async () => {
+  const person = await Person.shared(site);
+  await person.open("v=1&regions=3&region-latency=100&view-change-wait=3&act=500.crash.0_600.restart.0&at=1500");
+  const reason = "view-change-wait=3 is below the checks' minimum of 79 for a round trip of 2.1 seconds";
+  await person.page.locator("vsr-narration .line", { hasText: `The timeout ${reason}` }).waitFor();
+  await person.panel("Invariants");
+  await person.page.locator("vsr-verdict-card li", { hasText: "Availability" }).locator(".suspended", { hasText: reason }).scrollIntoViewIfNeeded();
+  await person.close();
 });

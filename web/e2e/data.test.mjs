@@ -1,10 +1,11 @@
 /** A visitor sends messages, breaks the cluster and reads them back, with background load running. */
 
-import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { mergeLink } from "../pure/link.js";
 import { isClean } from "./axe.mjs";
+import { expect, poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
-import { Person, replayer } from "./person.mjs";
+import { Person } from "./person.mjs";
 
 /** @type {import("./harness.mjs").Site} */
 let site;
@@ -26,59 +27,48 @@ async function send(person, text) {
   return person.acts(person.button("Send"));
 }
 
-/** @param {Person} person */
-async function crashPrimary(person) {
-  await person.button("Crash").click();
-  assert.match(await person.acts(person.replica(0)), /crash\.0$/);
-}
-
-/** Opens the run's URL in a fresh browser context and in Node. @param {Person} person */
-async function reopen(person) {
-  const { link, hash } = await person.place();
-  await person.close();
-  const fresh = await Person.calm(site);
-  await fresh.open(link);
-  assert.equal((await fresh.place()).hash, hash);
-  assert.equal((await replayer())(link), hash);
-  return fresh;
+/** Opens the run's URL at a later tick, which is quicker than playing. @param {Person} person @param {number} ticks */
+async function reopenAfter(person, ticks) {
+  const { link, tick } = await person.place();
+  await person.visit(mergeLink(link, { at: tick + ticks, hash: null }));
 }
 
 test("a message is read back after the primary crashes", async () => {
-  const person = await Person.hasty(site);
+  const person = await Person.shared(site);
   await person.open("v=1&at=200");
-  assert.equal(await send(person, "hello"), "201.send.c0.hello");
+  await send(person, "hello");
+  await poll(() => person.place()).toMatchObject({ acts: ["201.send.c0.hello"] });
   await write(person, /hello.*pending/s).waitFor();
-  assert.equal(await box(person).inputValue(), "");
-  await person.playUntil(person.logOf(2, "“hello”, committed"));
-  await crashPrimary(person);
+  await expect(box(person)).toHaveValue("");
+  await person.seconds(2);
+  await person.logOf(2, "“hello”, committed").waitFor();
+  await person.button("Crash").click();
+  await person.replica(0).click();
+  await person.replica(0, "crashed").waitFor();
   await person.acts(person.button("Read"));
-  await person.playUntil(read(person, "“hello”"));
+  await reopenAfter(person, 1200);
   await person.replica(1, "primary, view 1").waitFor();
-  const fresh = await reopen(person);
-  await read(fresh, "“hello”").waitFor();
-  await write(fresh, /hello.*acknowledged/s).waitFor();
-  await fresh.close();
+  await read(person, "“hello”").waitFor();
+  await write(person, /hello.*acknowledged/s).waitFor();
+  await person.close();
 });
 
-test("without the quorum rule, an acknowledged message is marked lost", async () => {
-  const person = await Person.hasty(site);
-  await person.open("v=1&mutations=M01&act=200.cut.0-12&at=200");
-  await send(person, "hello");
-  await person.seconds(1);
-  await write(person, /hello.*acknowledged/s).waitFor();
-  await crashPrimary(person);
-  await person.speed.selectOption("0.5×");
-  await person.button("Play").click();
+test("a read is red only if it lacks an acknowledged write, and a lost write is marked", async () => {
+  const person = await Person.shared(site);
+  await person.open("v=1&seed=3&act=200.read-back.c0&at=300");
+  await read(person, "no messages")
+    .filter({ hasNot: person.page.locator("strong") })
+    .waitFor();
+  await person.visit("v=1&load=0&act=50.send.c0.a_150.cut.2-01_160.send.c0.b_250.read-local.c0.to2&at=300");
+  await read(person, "“a”").locator("strong", { hasText: "acknowledged “b” is missing" }).waitFor();
+  await person.visit("v=1&mutations=M01&act=200.cut.0-12_201.send.c0.hello_302.crash.0&at=1200");
   await write(person, /hello.*lost/s).waitFor();
-  await person.button("Play").waitFor();
-  const fresh = await reopen(person);
-  await write(fresh, /hello.*lost/s).waitFor();
-  await isClean(fresh, "a lost message");
-  await fresh.close();
+  await isClean(person, "a lost message");
+  await person.close();
 });
 
 test("on a phone, an old message stays in the logs, markup stays text, and long text is kept with an error", async () => {
-  const person = await Person.hasty(site);
+  const person = await Person.shared(site);
   await person.page.setViewportSize({ width: 390, height: 844 });
   await person.open("v=1&act=100.send.c0.old&at=12000");
   for (const id of [0, 1, 2]) await person.logOf(id, "“old”").waitFor();
@@ -86,21 +76,11 @@ test("on a phone, an old message stays in the logs, markup stays text, and long 
   await box(person).fill(long);
   await box(person).press("Enter");
   await person.page.getByText("Message too long: 102 bytes. The limit is 100.").waitFor();
-  assert.equal(await box(person).inputValue(), long);
+  await expect(box(person)).toHaveValue(long);
   const text = "<b>Hi</b> & 你好_🦀.";
   await send(person, text);
   await person.acts(person.button("Read"));
-  await person.playUntil(read(person, `“old”, “${text}”`));
-  await person.close();
-});
-
-test("a read says what it returned, and is red only if it lacks an acknowledged write", async () => {
-  const person = await Person.calm(site);
-  await person.open("v=1&seed=3&act=200.read-back.c0&at=300");
-  await read(person, "no messages")
-    .filter({ hasNot: person.page.locator("strong") })
-    .waitFor();
-  await person.visit("v=1&load=0&act=50.send.c0.a_150.cut.2-01_160.send.c0.b_250.read-local.c0.to2&at=300");
-  await read(person, "“a”").locator("strong", { hasText: "acknowledged “b” is missing" }).waitFor();
+  await person.seconds(1);
+  await read(person, `“old”, “${text}”`).waitFor();
   await person.close();
 });

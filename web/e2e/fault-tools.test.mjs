@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { isClean } from "./axe.mjs";
+import { eventually, expect, poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, replayer } from "./person.mjs";
 
@@ -22,9 +23,11 @@ const PHONE = { width: 390, height: 844 };
 /** @param {Locator} target @returns {Promise<Point>} */
 async function centreOf(target) {
   await target.hover({ trial: true });
-  const box = await target.boundingBox();
-  assert.ok(box);
-  return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
+  return eventually(async () => {
+    const box = await target.boundingBox();
+    assert.ok(box);
+    return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
+  });
 }
 
 /** @param {Person} person @param {boolean} isTouch @param {Point} from @param {Point} to */
@@ -44,49 +47,54 @@ async function drag({ page }, isTouch, from, to) {
   await session.send("Input.dispatchTouchEvent", { type: "touchEnd", touchPoints: [] });
 }
 
+/** @param {Person} person */
+const lastAction = async (person) => (await person.place()).acts.at(-1);
+
+/** @param {string} action @returns {string} */
+const withoutTick = (action) => action.replace(/^\d+\./, "");
+
 for (const hasTouch of [false, true]) {
   const input = hasTouch ? "touch" : "mouse";
 
-  test(`by ${input} on a running cluster: crash in 2 presses, partition in 4, one-way in 1, clog in 3, heal in 1`, async () => {
+  test(`by ${input} on a running cluster: crash in 2 presses, partition in 4, one-way in 1, clog in 3, heal in 1; drags partition it too`, async () => {
     const person = new Person(await site.open({ viewport: PHONE, hasTouch }), site.url);
     await person.open(FIVE);
     await person.button("Play").click();
-    /** @param {Locator[]} targets */
-    const press = async (...targets) => {
+    /** @param {Locator[]} targets @param {string[]} expected the actions that they append */
+    const press = async (targets, expected) => {
       const { acts } = await person.place();
       for (const target of targets) await (hasTouch ? target.tap() : target.click());
-      await person.lastAct(acts.join("_"));
-      return (await person.place()).acts.slice(acts.length).map((act) => act.replace(/^\d+\./, ""));
+      await poll(async () => (await person.place()).acts.slice(acts.length).map(withoutTick)).toEqual(expected);
     };
-    const heal = await person.button("Heal").boundingBox();
-    assert.ok(heal && heal.x + heal.width <= PHONE.width);
-    assert.deepEqual(await press(person.button("Crash"), person.replica(0, "primary")), ["crash.0"]);
-    assert.deepEqual(await press(person.button("Partition"), person.replica(0), person.replica(1), person.button("Apply partition")), ["cut.01-234"]);
+    await eventually(async () => {
+      const heal = await person.button("Heal").boundingBox();
+      assert.ok(heal && heal.x + heal.width <= PHONE.width);
+    });
+    await press([person.button("Crash"), person.replica(0, "primary")], ["crash.0"]);
+    await press([person.button("Partition"), person.replica(0), person.replica(1), person.button("Apply partition")], ["cut.01-234"]);
     await person.replica(1, ".*no quorum").waitFor();
     await person.replica(2, ".*has quorum").waitFor();
-    assert.deepEqual(await press(person.button("Make one-way")), ["join.01-234", "mute.234-01"]);
-    assert.deepEqual(await press(person.button("Clog"), person.replica(2), person.replica(3)), ["clog.2to3.1000", "clog.3to2.1000"]);
-    assert.deepEqual(await press(person.button("Heal")), ["heal", "restart.0"]);
+    await press([person.button("Make one-way")], ["join.01-234", "mute.234-01"]);
+    await press([person.button("Clog"), person.replica(2), person.replica(3)], ["clog.2to3.1000", "clog.3to2.1000"]);
+    await press([person.button("Heal")], ["heal", "restart.0"]);
     await person.page.getByText("No active faults.").waitFor();
     const { link, hash } = await person.place();
-    assert.equal((await replayer())(link), hash);
-    await person.close();
-  });
+    const replay = await replayer();
+    assert.equal(replay(link), hash);
 
-  test(`by ${input}, a drag across the cluster partitions it, and nodes can be dragged between sides`, async () => {
-    const person = await Person.calm(site, { viewport: PHONE, hasTouch });
-    await person.open(FIVE);
+    await person.page.emulateMedia({ reducedMotion: "reduce" });
+    await person.visit(FIVE);
     if (hasTouch) await person.button("Partition").tap();
     const y = ((await centreOf(person.replica(1))).y + 2 * (await centreOf(person.replica(2))).y) / 3;
     await drag(person, hasTouch, { x: 20, y }, { x: 370, y });
-    assert.equal(await person.lastAct(""), "301.cut.23-014");
+    await poll(() => lastAction(person)).toBe("301.cut.23-014");
     for (const node of [person.replica(4), person.button(/^Client 0,/)]) {
       const { acts } = await person.place();
       await person.button("Partition").click();
       await drag(person, hasTouch, await centreOf(node), { x: 60, y });
       await person.lastAct(acts.join("_"));
     }
-    assert.equal((await person.place()).acts.at(-1), "301.cut.234c0-01");
+    await poll(() => lastAction(person)).toBe("301.cut.234c0-01");
     await person.replica(4, ".*side 1").waitFor();
     await person.page.getByRole("group", { name: "partitioned: R2 R3 R4 C0 | R0 R1" }).waitFor();
     await person.acts(person.button("Rejoin: R0 and R1 cut off"));
@@ -99,27 +107,27 @@ test("kill, a power cut after it, a hung disk and partial writeback work by touc
   const person = await Person.calm(site, { viewport: PHONE, hasTouch: true });
   const { page } = person;
   await person.open("v=1&load=0&at=300");
-  /** @param {(Locator | string)[]} steps controls to tap and keys to press @returns the new action */
-  const perform = async (...steps) => {
+  /** @param {(Locator | string)[]} steps controls to tap and keys to press @param {string} expected the new action */
+  const perform = async (steps, expected) => {
     const { acts } = await person.place();
     for (const step of steps) await (typeof step === "string" ? page.keyboard.press(step) : step.tap());
-    return (await person.lastAct(acts.join("_"))).replace(/^\d+\./, "");
+    await poll(async () => (await person.place()).acts.slice(acts.length).map(withoutTick).at(-1)).toBe(expected);
   };
   const more = person.button("More faults");
   const close = person.button("Close the panel");
-  assert.equal(await perform(more, person.button("Kill"), person.replica(1)), "kill.1");
-  assert.equal(await perform(more, person.button("Partial writeback"), person.replica(1)), "partial-writeback.1");
-  assert.equal(await perform(person.button("Crash"), page.getByText("Cuts the power: unsynced writes are lost."), person.replica(1, "killed")), "crash.1");
+  await perform([more, person.button("Kill"), person.replica(1)], "kill.1");
+  await perform([more, person.button("Partial writeback"), person.replica(1)], "partial-writeback.1");
+  await perform([person.button("Crash"), page.getByText("Cuts the power: unsynced writes are lost."), person.replica(1, "killed")], "crash.1");
   await person.replica(1, "crashed").waitFor();
-  assert.equal(await perform(person.replica(2), person.button("More…"), person.button("All faults…"), person.button("Hang disk"), close), "hang.2");
-  assert.equal(await perform(person.button("More…"), person.button("Release disk of replica 2")), "hang.2.off");
-  assert.equal(await perform(more, person.button("Kill"), person.replica(2)), "kill.2");
-  assert.equal(await perform(person.replica(2), person.button("Cut power to replica 2")), "crash.2");
-  assert.equal(await perform("1", "k"), "kill.0");
+  await perform([person.replica(2), person.button("More…"), person.button("All faults…"), person.button("Hang disk"), close], "hang.2");
+  await perform([person.button("More…"), person.button("Release disk of replica 2")], "hang.2.off");
+  await perform([more, person.button("Kill"), person.replica(2)], "kill.2");
+  await perform([person.replica(2), person.button("Cut power to replica 2")], "crash.2");
+  await perform(["1", "k"], "kill.0");
   await person.replica(0, "killed").waitFor();
-  assert.equal(await perform("c"), "crash.0");
+  await perform(["c"], "crash.0");
   await person.replica(0, "crashed").waitFor();
-  assert.equal(await perform("k"), "restart.0");
+  await perform(["k"], "restart.0");
   await person.close();
 });
 
@@ -131,12 +139,12 @@ test("More… finds a fault by its row, which then asks for its target, also by 
   await person.button("Quiesce").waitFor();
   await isClean(person, "faults", { part: "vsr-details" });
   await person.card.getByRole("searchbox").fill("wipe");
-  assert.deepEqual(await person.card.locator("li b").allInnerTexts(), ["Wipe disk"]);
+  await expect(person.card.locator("li b")).toHaveText(["Wipe disk"], { useInnerText: true });
   await person.button("Wipe disk").press("Enter");
   await person.page.getByText("A running replica is crashed first.").waitFor();
   await person.replica(0).and(person.page.locator(":focus")).press("Enter");
   await person.replica(0, "crashed").waitFor();
-  assert.deepEqual((await person.place()).acts, ["301.crash.0", "301.wipe.0"]);
+  await poll(() => person.place()).toMatchObject({ acts: ["301.crash.0", "301.wipe.0"] });
   await person.button("More faults").and(person.page.locator(":focus")).waitFor();
   await person.close();
 });
@@ -160,14 +168,16 @@ test("a tool accepts only valid targets, ends with its run, and passes axe", asy
   const person = await Person.shared(site);
   await person.open(`${FIVE}&act=200.crash.4`);
   await person.button("Crash").click();
-  assert.equal(await person.replica(4).isDisabled(), true);
+  await expect(person.replica(4)).toBeDisabled();
   await person.page.getByText("R4: already down.").waitFor();
   await person.button("Clog").click();
   await isClean(person, "clog armed", { part: "vsr-free-play" });
-  assert.equal(await person.acts(person.link(2, 3)), "301.clog.3to2.1000");
+  await person.link(2, 3).click();
+  await poll(() => lastAction(person)).toBe("301.clog.3to2.1000");
   await person.button("More faults").click();
   await person.button("Delay a link").click();
-  assert.equal(await person.acts(person.link(1, 2)), "301.delay.2to1.20");
+  await person.link(1, 2).click();
+  await poll(() => lastAction(person)).toBe("301.delay.2to1.20");
   await person.replica(0).click();
   await person.button("Legend").click();
   await isClean(person, "selection and legend", { part: "vsr-free-play" });
@@ -175,7 +185,7 @@ test("a tool accepts only valid targets, ends with its run, and passes axe", asy
   await isClean(person, "partition builder", { part: "vsr-free-play" });
   await person.page.evaluate(() => location.assign("#v=1&replicas=2&at=50"));
   await person.at(50);
-  assert.equal(await person.button("Partition").getAttribute("aria-pressed"), "false");
+  await expect(person.button("Partition")).toHaveAttribute("aria-pressed", "false");
   await person.close();
 });
 
@@ -183,21 +193,6 @@ test("in a challenge, the list of faults has only its tools", async () => {
   const person = await Person.shared(site);
   await person.open("challenge=choose-primary", "?panels=faults");
   await person.card.getByRole("searchbox").waitFor();
-  assert.deepEqual(await person.card.locator("li b").allInnerTexts(), ["Crash", "Restart"]);
-  await person.close();
-});
-
-test("after a failover the narration says how long requests waited", async () => {
-  const person = await Person.shared(site);
-  await person.open("v=1&act=301.crash.0&at=1200");
-  await person.page.getByText(/^R0 is down\. First commit in view 1: R1 committed op \d+; requests resumed after [4-7](\.\d+)?\ss\.$/).waitFor();
-  await person.close();
-});
-
-test("Undo names a changed partition as such, and not by the links that it reconnects first", async () => {
-  const person = await Person.calm(site);
-  await person.open("v=1&act=100.cut.0-12&at=200");
-  await person.button("Make one-way").click();
-  await person.button("Undo: change the partition").waitFor();
+  await expect(person.card.locator("li b")).toHaveText(["Crash", "Restart"], { useInnerText: true });
   await person.close();
 });

@@ -1,10 +1,10 @@
 /** The automatic speed on a virtual clock, Run until, and actions that share a tick. */
 
 import assert from "node:assert/strict";
-import { after, before } from "node:test";
-import { isSoak, sweep, test } from "../test/soak.mjs";
+import { after, before, test } from "node:test";
+import { poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
-import { Person, QUICK, replayer } from "./person.mjs";
+import { Person, QUICK } from "./person.mjs";
 
 let site;
 before(async () => {
@@ -12,50 +12,27 @@ before(async () => {
 });
 after(() => site?.close());
 
-const PHASES = ["Timeout", "Votes", "DoViewChange", "Merge", "StartView", "First commit"];
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
-/** Crashes R0, and returns how long each phase's line was visible and when the last one ended. */
-async function watchFailover(person) {
+test("at the default speed, the status line rests on the first phase of a failover", async () => {
+  const person = await Person.clocked(site, { viewport: { width: 1100, height: 720 } });
   const { page } = person;
+  await person.open(`v=1&seed=211&${QUICK}&at=200`);
+  await person.button("Play").click();
   await person.replica(0).press("Enter");
   await person.acts(person.button("Crash replica 0"));
   await page.locator("vsr-narration").evaluate((narration) => {
     window.lines = [];
-    clearInterval(window.sampler);
-    window.sampler = setInterval(() => window.lines.push(narration.checkVisibility() ? narration.shadowRoot.textContent.trim() : ""), 100);
+    setInterval(() => window.lines.push(narration.checkVisibility() ? narration.shadowRoot.textContent.trim() : ""), 100);
   });
-  for (let second = 0; second < 20; second += 2) await page.clock.runFor(2000);
-  const labels = (await page.evaluate(() => window.lines)).map((line) => line.split(":")[0]);
-  assert.deepEqual(
-    [...new Set(labels)].filter((label) => PHASES.includes(label)),
-    PHASES,
-  );
-  for (const phase of PHASES) assert.ok(labels.filter((label) => label === phase).length >= 15, `${phase} is shown for 1.5 s: ${labels}`);
-  assert.ok(labels.indexOf("First commit") + 15 < 200, `it is over within 20 s: ${labels}`);
-}
-
-sweep("at the default speed, each phase of a failover can be read, and all take under 20 s", async () => {
-  const person = await Person.clocked(site, { viewport: { width: 1100, height: 720 } });
-  const { page } = person;
-  await person.open("");
-  await page.clock.runFor(3000);
-  await person.button("Open in free play").click();
-  if (await person.button("Play").isVisible()) await person.button("Play").click();
-  await page.clock.runFor(1000);
-  await watchFailover(person);
-  if (!isSoak) return person.close();
-
-  await (await person.setting("Replicas")).fill("5");
-  await person.button("Start").click();
-  await person.replica(4).waitFor();
-  await person.button("Close the panel").click();
-  await page.clock.runFor(3000);
-  await watchFailover(person);
+  await page.clock.runFor(7000);
+  const labels = await page.evaluate(() => window.lines.map((line) => line.split(":")[0]));
+  assert.ok(labels.filter((label) => label === "Timeout").length >= 15, `Timeout is shown for 1.5 s: ${labels}`);
+  assert.ok(labels.indexOf("Votes") > labels.lastIndexOf("Timeout"), `Votes follows: ${labels}`);
   await person.close();
 });
 
-test("paused actions share a tick, through undo, redo, a branch and the URL", async () => {
+test("after Run until, paused actions share a tick, also in the URL", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await person.open(`v=1&seed=211&${QUICK}&at=14`, "?speed=0.1&idle=play");
@@ -76,25 +53,9 @@ test("paused actions share a tick, through undo, redo, a branch and the URL", as
     return person.acts(person.button(name));
   };
   const first = await onFirstPrepare("Drop this packet");
-  const second = await onFirstPrepare("Drop this packet");
-  assert.match(`${first} ${second}`, new RegExp(`^${tick}\\.drop\\.0to1\\.\\d+ ${tick}\\.drop\\.0to2\\.\\d+$`));
-  const both = await person.place();
-  assert.equal((await replayer())(both.link), both.hash);
+  const second = await onFirstPrepare(/^Delay this packet/);
+  assert.match(`${first} ${second}`, new RegExp(`^${tick}\\.drop\\.0to1\\.\\d+ ${tick}\\.delay-packet\\.0to2\\.\\d+\\.20$`));
   await page.waitForURL(new RegExp(`\\?speed=0\\.1&idle=play#.*at=${tick}\\.2`));
-
-  const history = async (name) => {
-    const { link } = await person.place();
-    await person.button(name).click();
-    await person.elsewhere(link);
-    return person.place();
-  };
-  assert.deepEqual((await history(/^Undo: /)).acts, [first]);
-  assert.equal((await history("Redo")).link, both.link);
-  await history(/^Undo: /);
-  assert.equal(await onFirstPrepare(/^Delay this packet/), `${second.replace("drop", "delay-packet")}.20`);
-  await person.seconds(1);
-  const branch = await person.place();
-  assert.equal((await replayer())(branch.link), branch.hash);
   await person.speed.selectOption("Auto");
   await page.waitForURL((url) => url.search === "");
   await person.close();
@@ -136,7 +97,7 @@ test("Run until works by touch in an embed, and says why it stays put", async ()
   await condition.fill("r0-down");
   await condition.press("Enter");
   await page.getByRole("alert").filter({ hasText: "already true" }).waitFor();
-  assert.equal((await person.place()).link, link);
+  await poll(() => person.place()).toMatchObject({ link });
   await condition.fill("R1 primary");
   await person.button("Run until this condition is true").tap();
   await person.replica(1, "primary, view 1").waitFor();

@@ -1,10 +1,11 @@
 /**
- * What is lit, told and in reach: a tile of Logs lights its packets and events, stories read as words, rows that
+ * What is lit, told and in reach: a tile of Logs lights its packets and events, and rows that
  * are too wide say so. It must never ask the engine directly.
  */
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { eventually, expect, poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
 
@@ -20,12 +21,8 @@ const SLOW = "v=1&seed=7&load=0&delay-min=20&delay-mean=20&act=1.warm.1_300.writ
 
 /** @param {Person} person */
 async function litPackets(person) {
-  const packets = person.page.getByRole("button", { name: /^Select packet/ });
-  const lit = [];
-  for (const packet of await packets.all()) {
-    if (await packet.evaluate((button) => button.classList.contains("lit"))) lit.push(await packet.innerText());
-  }
-  return lit.map((text) => text.split("\n")[1]);
+  const texts = await person.page.getByRole("button", { name: /^Select packet/ }).and(person.page.locator(".lit")).allInnerTexts();
+  return texts.map((text) => text.split("\n")[1]);
 }
 
 /**
@@ -45,22 +42,32 @@ function inkOn(page) {
   });
 }
 
-test("pointing at a tile of Logs lights its packets and its events", async () => {
+test("the pointer or the keyboard on a tile of Logs lights its packets and its events", async () => {
   const person = await Person.shared(site);
   const { page } = person;
   await person.open(SLOW);
   await person.view("Logs");
   await person.menu("Cluster as a list");
   await page.getByRole("button", { name: /^Select packet/ }).filter({ hasText: "Prepare" }).first().waitFor();
-  assert.deepEqual(await litPackets(person), []);
+  await poll(() => litPackets(person)).toEqual([]);
   const cell = page.getByRole("row", { name: /^R0,/ }).getByRole("cell", { name: "op 3 of view 0, prepared" });
   await cell.hover();
   await page.locator("vsr-cluster-card .lit").first().waitFor();
-  const lit = await litPackets(person);
-  assert.ok(lit.length >= 2 && lit.every((text) => text === "Prepare 3"), lit.join());
+  await eventually(async () => {
+    const lit = await litPackets(person);
+    assert.ok(lit.length >= 2 && lit.every((text) => text === "Prepare 3"), lit.join());
+  });
   await page.getByRole("heading", { name: "Replicas" }).hover();
   await page.locator("vsr-cluster-card .lit").first().waitFor({ state: "detached" });
-  await person.panel("Events");
+
+  const cells = page.locator("vsr-logs [tabindex='0']");
+  await expect(cells, "one cell takes part in the order of Tab").toHaveCount(1);
+  await cells.focus();
+  for (const key of ["ArrowLeft", "ArrowRight", "ArrowDown"]) await page.keyboard.press(key);
+  await expect(page.locator("vsr-logs [data-op='3'][data-row='1']:focus")).toHaveCount(1);
+  await poll(() => litPackets(person)).toContain("Prepare 3");
+  await poll(() => person.place(), "arrows stay with the logs").toMatchObject({ tick: 344 });
+
   await person.listEvents("replication");
   await cell.hover();
   await page.locator("vsr-events li.lit").first().waitFor();
@@ -70,17 +77,20 @@ test("pointing at a tile of Logs lights its packets and its events", async () =>
 });
 
 test("an entry in the drawing lights its op and opens its history, and Logs replaces the drawing", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(SLOW);
+  await person.view("Cluster");
   const log = person.logOf(0, "op 3 of view 0, C0 #2, on disk$");
   const position = { x: ((await log.boundingBox())?.width ?? 0) - 20, y: 20 };
   const entries = page.locator("vsr-stage .drawing").getByText("3", { exact: true });
-  assert.deepEqual([await entries.count(), await person.logs.count()], [3, 0]);
+  await expect(entries).toHaveCount(3);
+  await expect(person.logs).toHaveCount(0);
+  await poll(() => inkOn(page)).toBeGreaterThan(0);
   const before = await inkOn(page);
   await log.hover({ position });
   await page.locator("vsr-stage .lit").nth(2).waitFor();
-  for (let tries = 0; (await inkOn(page)) <= before + 100; tries += 1) assert.ok(tries < 200, "rings and names around its packets");
+  await poll(() => inkOn(page), "rings and names around its packets").toBeGreaterThan(before + 100);
   await log.click({ position });
   await page.getByRole("region", { name: "History of op 3" }).waitFor();
   await person.view("Logs");
@@ -89,70 +99,32 @@ test("an entry in the drawing lights its op and opens its history, and Logs repl
   await person.close();
 });
 
-test("the keyboard walks the logs and lights what it stands on", async () => {
-  const person = await Person.shared(site);
-  const { page } = person;
-  await person.open(SLOW);
-  await person.view("Logs");
-  await person.menu("Cluster as a list");
-  const cells = page.locator("vsr-logs [tabindex='0']");
-  assert.equal(await cells.count(), 1, "one cell takes part in the order of Tab");
-  await cells.focus();
-  await page.keyboard.press("ArrowLeft");
-  await page.keyboard.press("ArrowRight");
-  await page.keyboard.press("ArrowDown");
-  const at = await page.locator("vsr-logs").evaluate(({ shadowRoot }) => {
-    const focused = shadowRoot?.activeElement;
-    return focused instanceof SVGElement ? { op: focused.dataset.op, row: focused.dataset.row } : null;
-  });
-  assert.deepEqual(at, { op: "3", row: "1" });
-  assert.ok((await litPackets(person)).includes("Prepare 3"));
-  assert.equal((await person.place()).tick, 344, "arrows stay with the logs");
-  await person.close();
-});
-
-test("a story tells its steps in words, and so do the rows it makes", async () => {
-  const person = await Person.shared(site);
-  const { page } = person;
-  await person.open("v=1&story=a1&at=650");
-  await person.listEvents();
-  await person.panel("Runs and branches");
-  const story = page.getByRole("region", { name: "Story" });
-  await story.getByRole("heading", { name: "Divergent logs: which one wins?" }).waitFor();
-  const steps = await story.getByRole("listitem").allInnerTexts();
-  assert.equal(steps.length, 12);
-  assert.ok(steps.every((step) => /^[A-Z0-9][^_]*: [a-zRC0-9]/.test(step)), steps.join("\n"));
-  assert.equal(await story.locator("[aria-current='step']").count(), 1);
-  await person.panel("Events");
-  const rows = await person.log.getByRole("button", { name: /story: / }).allInnerTexts();
-  assert.ok(rows.length > 0);
-  assert.ok(rows.every((row) => !/expect-|when-|warm\.|\.to\d/.test(row)), rows.join("\n"));
-  await person.close();
-});
-
 test("on a phone, fault chips that do not fit can be scrolled to", async () => {
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 } });
   await person.open(`v=1&seed=7&${QUICK}&act=205.crash.0_205.pause.1_205.clog.1to2.0&at=206`);
   const strip = person.page.locator("vsr-active-faults vsr-strip");
   await strip.locator(".right").waitFor();
-  assert.equal(await strip.locator(".left").count(), 0);
+  await expect(strip.locator(".left")).toHaveCount(0);
   await strip.locator(".right").click();
   await strip.locator(".right").waitFor({ state: "detached" });
-  const last = await person.button("Unclog: R1 → R2 clogged").boundingBox();
-  assert.ok(last && last.x + last.width <= 390);
+  await eventually(async () => {
+    const last = await person.button("Unclog: R1 → R2 clogged").boundingBox();
+    assert.ok(last && last.x + last.width <= 390);
+  });
   await person.close();
 });
 
 test("the stage's legend has only the marks on screen, and Help's has all", async () => {
   const person = await Person.shared(site);
   await person.open(`v=1&seed=7&${QUICK}&act=200.crash.2&at=204`);
+  await person.view("Cluster");
   const legend = person.page.getByRole("list", { name: "Legend" });
   for (const button of ["Legend", "Help"]) {
     await legend.waitFor({ state: "hidden" });
     await (button === "Help" ? person.menu(button) : person.button(button).click());
     await legend.getByText("Crashed: a power cut").waitFor();
     for (const label of ["Network partition", "Clog", "Damaged ops", "Link cut both ways", "Paused", "Filter, hold or delay"]) {
-      assert.equal(await legend.getByText(label, { exact: true }).count(), Number(button === "Help"), label);
+      await expect(legend.getByText(label, { exact: true }), label).toHaveCount(Number(button === "Help"));
     }
     await person.page.keyboard.press("Escape");
   }

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { sized, sweep, test } from "../test/soak.mjs";
 import { isClean } from "./axe.mjs";
+import { poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 
@@ -59,7 +60,7 @@ for (const [story, viewport] of sized(STORIES.slice(1), STORIES)) {
         // Playback slows down with the frame rate.
         { timeout: 120_000 },
       );
-      await person.stands();
+      await person.idle();
       const { step, number } = await storyState(page);
       numbers.add(number);
       for (const element of await overflows(page)) problems.add(`card ${number}: ${element}`);
@@ -67,6 +68,7 @@ for (const [story, viewport] of sized(STORIES.slice(1), STORIES)) {
       if (step === "end") break;
     }
     assert.deepEqual([...problems], []);
+    await person.idle();
     const { step, number } = await storyState(page);
     assert.equal(step, "end", "a press too many leaves the last card up");
     numbers.add(0);
@@ -89,13 +91,13 @@ test("Page Down answers a card that waits for the reader, and Page Up returns to
   for (let presses = 0; (await storyState(page)).step !== "outcome"; presses += 1) {
     assert.ok(presses < 20, "the card is answered");
     await page.keyboard.press("PageDown");
-    await person.stands();
-    assert.deepEqual(await overflows(page), []);
+    await person.idle();
+    await poll(() => overflows(page)).toEqual([]);
   }
   // This press waits for the search for outcomes, which may outlast any number of further presses.
   await page.keyboard.press("PageDown");
   await answer.waitFor();
-  assert.deepEqual(await overflows(page), []);
+  await poll(() => overflows(page)).toEqual([]);
   await isClean(person, "presenter mode");
   await page.keyboard.press("PageUp");
   await person.button("Crash the primary").waitFor();
@@ -140,6 +142,6 @@ test("without a story, keys inject faults and step through milestones, and Escap
   await press("Escape");
   await page.locator("vsr-header").waitFor();
   await page.waitForURL((url) => url.search === "");
-  assert.deepEqual(await person.place().then((place) => [place.link, place.hash]), [link, hash]);
+  await poll(() => person.place()).toMatchObject({ link, hash });
   await person.close();
 });

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, afterEach, before, beforeEach, test } from "node:test";
+import { expect, poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 
@@ -13,7 +14,7 @@ before(async () => {
   site = await openSite();
 });
 beforeEach(async () => {
-  person = await Person.calm(site);
+  person = await Person.shared(site);
 });
 afterEach(() => person.close());
 after(() => site?.close());
@@ -25,6 +26,8 @@ async function change(input) {
   await person.elsewhere(link);
   return person.place();
 }
+
+const shownLink = async () => (await person.place()).link;
 
 /** @param {string} link */
 const navigate = (link) => change(() => person.page.evaluate((hash) => location.assign(`#${hash}`), link));
@@ -46,6 +49,8 @@ test("the header starts new runs, and each control changes only what it names", 
   const { page } = person;
   await person.open("");
   await person.panel("Settings");
+  const header = page.getByRole("form", { name: "Current run" });
+  await expect(header.locator('optgroup[label*="10% packet loss"] option[value="heavy"]')).toBeAttached();
   await person.button("More replicas").dblclick();
   const five = await change(() => person.button("Start").click());
   await page.keyboard.press("Escape");
@@ -56,45 +61,28 @@ test("the header starts new runs, and each control changes only what it names", 
   await seed.press("Enter");
   const warning = page.getByRole("status").getByText(/many/);
   await warning.waitFor();
-  assert.deepEqual(await person.place(), five);
+  await poll(() => person.place()).toEqual(five);
   await seed.fill(" 42 ");
   await change(() => seed.press("Enter"));
-  assert.equal(await warning.count(), 0, "a success clears the warning");
+  await expect(warning, "a success clears the warning").toHaveCount(0);
   const heavy = await change(() => page.getByLabel("Random faults").selectOption("heavy"));
   assert.match(heavy.link, /^v=1&seed=42&replicas=5&faults=heavy&.*heartbeat-wait=18&/);
 });
 
-test("from a story, the seed and the profile give the command line's run, and other settings are shown beside them", async () => {
-  const { page } = person;
-  const header = page.getByRole("form", { name: "Current run" });
-  const choose = (/** @type {string} */ profile) => change(() => page.getByLabel("Random faults").selectOption(profile));
-  const workload = "load=1&retry=50&offset-quorum=0.5&serial=yes&at=0&";
-  await person.open("");
-  await person.freePlay();
-  await header.locator('optgroup[label*="10% packet loss"] option[value="heavy"]').waitFor({ state: "attached" });
-  await choose("heavy");
-  const seed = page.getByLabel("seed", { exact: true });
-  await seed.fill("42");
-  assert.match((await change(() => seed.press("Enter"))).link, new RegExp(`^v=1&seed=42&faults=heavy&${workload}`));
-  await choose("swarm");
-  assert.match((await choose("none")).link, new RegExp(`^v=1&seed=42&${workload}`));
-  await navigate("v=1&seed=7&heartbeat-wait=200");
-  await person.settingsTab("Changed");
-  await page.getByRole("region", { name: "Changed settings" }).getByText("Default: 5 s.").waitFor();
-});
-
-test("the header names the random faults of the shown tick, and a profile continues a run that has actions", async () => {
+test("the header names the random faults of the shown tick, a profile continues a run that has actions, and Settings shows what else differs", async () => {
   const menu = person.page.getByRole("combobox", { name: "Random faults" });
   const says = (/** @type {string} */ text) => menu.locator("option:checked", { hasText: text }).waitFor({ state: "attached" });
   await person.open("v=1&seed=7&cluster-crash=0.001&rot=0.1");
   await says("faults: custom");
-  assert.match((await change(() => menu.selectOption("none"))).link, /^v=1&seed=7&at=0&/);
+  await menu.selectOption("none");
+  await poll(shownLink).toMatch(/^v=1&seed=7&at=0&/);
   await says("random faults off");
   const loss = await person.setting("Packet loss");
   await loss.fill("20");
   await loss.press("Enter");
   await says("20% packet loss");
-  assert.match((await change(() => menu.selectOption("heavy"))).link, /act=1\.set\.loss\.200000_.*profile\.heavy/);
+  await menu.selectOption("heavy");
+  await poll(shownLink).toMatch(/act=1\.set\.loss\.200000_.*profile\.heavy/);
   await says("faults: heavy");
   await person.button("Undo: switch to fault profile heavy").click();
   await person.button("Undo: set packet loss to 20%").waitFor();
@@ -102,19 +90,22 @@ test("the header names the random faults of the shown tick, and a profile contin
   await menu.selectOption("swarm");
   await says("faults: swarm");
   await person.button("Return to the last run").waitFor();
+  await navigate("v=1&seed=7&heartbeat-wait=200");
+  await person.settingsTab("Changed");
+  await person.page.getByRole("region", { name: "Changed settings" }).getByText("Default: 5 s.").waitFor();
 });
 
-test("Cancel the script, or a fault, ends a story's script, also in the URL", async () => {
-  for (const closes of [true, false]) {
-    await person.open("");
-    if (closes) await person.panel("Runs and branches");
-    if (closes) await person.acts(person.button("Cancel the script"));
-    assert.deepEqual((await crash(2)).acts, ["1.end-story", "1.crash.2"]);
-    await person.seconds(1);
-    await person.open((await person.place()).link);
-    await person.page.getByText("verified", { exact: true }).waitFor();
-    await person.replica(0, "primary, view 0").waitFor();
-  }
+test("Runs and branches lists a story's steps, and Cancel the script ends them", async () => {
+  await person.open("v=1&story=a1&at=650");
+  await person.freePlay();
+  await person.panel("Runs and branches");
+  const story = person.page.getByRole("region", { name: "Story" });
+  await story.getByRole("heading", { name: "Divergent logs: which one wins?" }).waitFor();
+  await expect(story.getByRole("listitem")).toHaveCount(12);
+  await expect(story.getByRole("listitem").first()).toHaveText(/^\s*[A-Z0-9][^_]*: [a-zRC0-9]/);
+  await expect(story.locator("[aria-current='step']")).toHaveCount(1);
+  await person.button("Cancel the script").click();
+  await poll(() => person.place()).toMatchObject({ acts: ["651.end-story"] });
 });
 
 test("a selected replica does not carry over into a smaller cluster", async () => {
@@ -123,30 +114,20 @@ test("a selected replica does not carry over into a smaller cluster", async () =
   const selection = person.page.getByRole("toolbar", { name: "Actions" });
   await selection.waitFor();
   await navigate("v=1&story=a5");
-  assert.equal(await selection.count(), 0);
+  await expect(selection).toHaveCount(0);
   await person.seconds(1);
 });
 
-test("acting in the past forks, and both branches open after another run", async () => {
-  await person.open("v=1&seed=7&at=500");
-  const original = await person.place();
-  await person.seconds(-1);
-  await person.page.getByText("Acting here forks the run.").waitFor();
-  const fork = await crash(0);
-  await navigate("v=1&story=a5");
-  await person.panel("Runs and branches");
-  assert.deepEqual(await change(() => person.button(/^crash R0 at/).click()), fork);
-  await person.panel("Runs and branches");
-  assert.deepEqual(await change(() => person.button(/^seed 7, no actions/).click()), original);
-});
-
-test("Back and Forward add no branches", async () => {
-  await person.open("v=1&seed=1&at=50");
-  await navigate("v=1&seed=2&at=60");
+test("Back and Forward add no branches, and the list of branches opens an earlier run", async () => {
+  await person.open("v=1&seed=901&at=50");
+  const first = await person.place();
+  await navigate("v=1&seed=902&at=60");
   await change(() => person.page.goBack());
   await change(() => person.page.goForward());
   await person.panel("Runs and branches");
-  assert.equal(await person.button(/^seed \d, no actions/).count(), 2);
+  await expect(person.button(/^seed 90\d, no actions/)).toHaveCount(2);
+  await person.button(/^seed 901, no actions/).click();
+  await poll(() => person.place()).toEqual(first);
 });
 
 test("bad input and dragged text keep the run", async () => {
@@ -163,27 +144,29 @@ test("bad input and dragged text keep the run", async () => {
     await dataTransfer.evaluate((data, value) => data.setData("text/plain", value), text);
     if (isOwn) await page.locator("h1").dispatchEvent("dragstart", { dataTransfer });
     await page.locator("vsr-stage").dispatchEvent("drop", { dataTransfer });
-    await person.stands();
-    assert.deepEqual(await person.place(), place);
-    assert.match(await page.getByRole("alert").innerText(), /seed=x/);
+    await person.idle();
+    await poll(() => person.place()).toEqual(place);
+    await expect(page.getByRole("alert")).toHaveText(/seed=x/, { useInnerText: true });
   }
 });
 
 test("Share pauses, and its URL keeps the view and the comparison", async () => {
   const { page } = person;
-  await person.open("v=1&seed=7&at=300");
+  await person.open("v=1&seed=903&at=300");
   await person.seconds(-1);
   await crash(0);
   await person.view("Messages");
   await person.panel("Runs and branches");
   const before = await person.place();
-  await person.button(/^Side by side with seed/).click();
+  await person.button(/^Side by side with seed 903/).click();
   await page.locator("vsr-pair").waitFor();
-  assert.deepEqual(await person.place(), before);
+  await poll(() => person.place()).toEqual(before);
   await person.button("Play").click();
   await page.getByRole("group", { name: "Playback" }).getByRole("button", { name: "Pause" }).waitFor();
   await person.button("Share").click();
-  const url = new URL(await page.getByRole("textbox", { name: "URL", exact: true }).inputValue());
+  const field = page.getByRole("textbox", { name: "URL", exact: true });
+  await expect(field).toHaveValue(/compare=/);
+  const url = new URL(await field.inputValue());
   await page.keyboard.press("Escape");
   await person.button("Play").waitFor();
   const { link } = await person.place();
@@ -191,7 +174,7 @@ test("Share pauses, and its URL keeps the view and the comparison", async () => 
   await person.open(link, url.search);
   await person.button("Close the side-by-side view").waitFor();
   await page.getByRole("tab", { name: "Messages", selected: true }).waitFor();
-  assert.equal((await person.place()).link, link);
+  await poll(shownLink).toBe(link);
   await person.open(link, "?view=nothing&compare=junk");
   await page.getByText("The side-by-side run in this URL cannot be opened").waitFor();
 });
@@ -207,21 +190,25 @@ test("a pasted command line opens verified, and Share gives one that reopens the
   await page.locator("option:checked", { hasText: "faults: stopped" }).waitFor({ state: "attached" });
   await page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
   await person.settingsTab("Changed");
-  assert.equal(await page.getByRole("region", { name: "Changed settings" }).locator("#slots").inputValue(), "80");
+  await expect(page.getByRole("region", { name: "Changed settings" }).locator("#slots")).toHaveValue("80");
   await person.share("Command line");
   await person.button("Copy command").click();
-  const command = await page.getByRole("textbox", { name: "Command", exact: true }).inputValue();
-  assert.match(command, /^workload-fuzz replay /);
+  const field = page.getByRole("textbox", { name: "Command", exact: true });
+  await expect(field).toHaveValue(/^workload-fuzz replay /);
+  const command = await field.inputValue();
   const real = page.getByRole("checkbox", { name: "Run on real processes" });
   await page.getByText(/^Real processes cannot play this run: .* only the simulator supports this setting/).waitFor();
-  assert.ok(await real.isDisabled());
+  await expect(real).toBeDisabled();
+  await page.keyboard.press("Escape");
   await person.open("v=1&seed=7");
   await person.share("Command line");
   await real.check();
   await page.getByText("Plays this run on real processes").waitFor();
-  assert.match(await page.getByRole("textbox", { name: "Command", exact: true }).inputValue(), /^vsr-node cluster --link 'v=1&seed=7\b.*'$/);
+  await expect(field).toHaveValue(/^vsr-node cluster --link 'v=1&seed=7\b.*'$/);
+  await page.keyboard.press("Escape");
   await person.open("v=1&seed=8");
-  assert.equal((await change(() => openText(command))).hash, hash);
+  await openText(command);
+  await poll(() => person.place()).toMatchObject({ hash });
   await page.getByText("verified", { exact: true }).and(page.getByTitle("matches the URL")).waitFor();
   await banner.waitFor({ state: "detached" });
 });

@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { advance } from "../tools/facade.mjs";
+import { poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 
 /** @type {import("./harness.mjs").Site} */
@@ -14,30 +15,25 @@ before(async () => {
 });
 after(() => site?.close());
 
-test("the page loads without a complaint", async () => {
+test("the page loads without a complaint, and two instances of its engine do not share a run", async () => {
   const { page, picture, close } = await site.open();
   const loaded = page.waitForResponse((response) => response.url().includes("/assets/sim-wasm_bg-"));
   await page.goto(site.url);
-  assert.equal((await loaded).status(), 200);
+  const response = await loaded;
+  assert.equal(response.status(), 200);
   await page.locator("vsr-stage").first().waitFor();
   await picture("smoke");
+
+  const glue = (/** @type {string} */ name) => new URL(`sim-wasm.js?n=${name}`, site.url).href;
+  const run = (/** @type {string} */ name, /** @type {number} */ ticks) =>
+    page.evaluate(advance, { glue: glue(name), link: "v=1", ticks });
+  const [first, second, third] = [await run("a", 300), await run("b", 600), await run("c", 300)];
+  assert.equal(first.hash, third.hash);
+  assert.notEqual(first.hash, second.hash);
   await close();
 });
 
-test("the policy of the page allows no inline script", async () => {
-  const { page, complaints } = await site.open();
-  await page.goto(site.url);
-  const ran = await page.evaluate(() => {
-    const script = document.createElement("script");
-    script.textContent = "window.ranInline = true";
-    document.head.append(script);
-    return "ranInline" in window;
-  });
-  assert.equal(ran, false);
-  assert.match(complaints.join("\n"), /Content Security Policy/);
-});
-
-test("the policy of the page allows frames of its own site alone", async () => {
+test("the policy of the page allows frames of its own site alone, and no inline script", async () => {
   const { page, complaints } = await site.open();
   await page.goto(site.url);
   /** @param {string} address */
@@ -52,20 +48,18 @@ test("the policy of the page allows frames of its own site alone", async () => {
         }),
       address,
     );
-  assert.equal(await frame("./index.html"), "VSR Playground");
+  const title = await frame("./index.html");
+  assert.equal(title, "VSR Playground");
   assert.deepEqual(complaints, []);
   await frame("data:text/html,<title>foreign</title>");
-  assert.match(complaints.join("\n"), /Content Security Policy[\s\S]*frame-src 'self'/);
-});
+  await poll(() => complaints.join("\n")).toMatch(/Content Security Policy[\s\S]*frame-src 'self'/);
 
-test("two instances of the engine do not share a run", async () => {
-  const { page, close } = await site.open();
-  await page.goto(site.url);
-  const glue = (/** @type {string} */ name) => new URL(`sim-wasm.js?n=${name}`, site.url).href;
-  const run = (/** @type {string} */ name, /** @type {number} */ ticks) =>
-    page.evaluate(advance, { glue: glue(name), link: "v=1", ticks });
-  const [first, second, third] = [await run("a", 300), await run("b", 600), await run("c", 300)];
-  assert.equal(first.hash, third.hash);
-  assert.notEqual(first.hash, second.hash);
-  await close();
+  const ran = await page.evaluate(() => {
+    const script = document.createElement("script");
+    script.textContent = "window.ranInline = true";
+    document.head.append(script);
+    return "ranInline" in window;
+  });
+  assert.equal(ran, false);
+  await poll(() => complaints.join("\n")).toMatch(/inline script.*Content Security Policy/);
 });

@@ -6,6 +6,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { sized, sweep, test } from "../test/soak.mjs";
+import { eventually, expect, poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
 
@@ -28,6 +29,13 @@ async function boxOf(what) {
   const box = await what.boundingBox();
   assert.ok(box !== null);
   return box;
+}
+
+/** The shared page, at another size. @param {{ width: number, height: number }} viewport */
+async function sharedAt(viewport) {
+  const person = await Person.shared(site);
+  await person.page.setViewportSize(viewport);
+  return person;
 }
 
 /**
@@ -53,7 +61,8 @@ test("on a phone the stage stands still while the opening goes on", async () => 
   for (let ms = 0; ms < 60_000; ms += 1000) {
     await page.clock.runFor(1000);
     titles.add((await card.getByRole("heading").allInnerTexts()).join());
-    assert.deepEqual(await boxOf(stage), before, `at ${ms} ms: ${[...titles].at(-1)}`);
+    const now = await boxOf(stage);
+    assert.deepEqual(now, before, `at ${ms} ms: ${[...titles].at(-1)}`);
   }
   assert.ok(titles.size >= 3, [...titles].join());
   await person.close();
@@ -77,69 +86,74 @@ test("a row that has room for all, once the page's type has come, points to no m
   await person.close();
 });
 
-test("a phone says that a link is verified, as a wide page does", async () => {
-  for (const viewport of [PHONE, { width: 1280, height: 720 }]) {
-    const person = await Person.calm(site, { viewport });
-    await person.open(`v=1&seed=7&${QUICK}&at=60`);
-    const { link } = await person.place();
-    await person.open(link);
-    const verified = person.page.getByText("verified", { exact: true });
-    await verified.waitFor();
-    const { x, width } = await boxOf(verified);
-    assert.ok(x >= 0 && x + width <= viewport.width);
-    await person.close();
-  }
-});
-
 sweep("nothing lies on the cells that prove a violation, and it is told in one line", async () => {
   for (const viewport of [PHONE, { width: 1280, height: 720 }, { width: 1440, height: 900 }].slice(0, sized(1, undefined))) {
-    const person = await Person.calm(site, { viewport });
+    const person = await sharedAt(viewport);
     const { page } = person;
     await person.open(`${LOSES}&at=560`, viewport === PHONE ? "" : "?speed=0.5");
     await person.button("Play").click();
     await person.replica(1, ".*involved in a violation").waitFor();
     await person.button("Play").waitFor();
-    if (viewport !== PHONE) assert.ok(await person.button("Course").isVisible());
+    if (viewport !== PHONE) await expect(person.button("Course")).toBeVisible();
     const line = page.getByRole("button", { name: /^Violated at / });
     await line.waitFor();
-    const told = [await boxOf(line), ...(await Promise.all((await page.locator("vsr-notices .notice").all()).map(boxOf)))];
-    const evidence = [person.logOf(1, "violates an invariant"), person.replica(0), person.replica(1), person.replica(2)];
-    for (const [index, each] of evidence.entries()) {
-      const box = await boxOf(each);
-      for (const other of told) assert.ok(isApart(box, other), `${viewport.width}: ${index} at ${JSON.stringify([box, other])}`);
-    }
+    await eventually(async () => {
+      const told = [await boxOf(line), ...(await Promise.all((await page.locator("vsr-notices .notice").all()).map(boxOf)))];
+      const evidence = [person.logOf(1, "violates an invariant"), person.replica(0), person.replica(1), person.replica(2)];
+      for (const [index, each] of evidence.entries()) {
+        const box = await boxOf(each);
+        for (const other of told) assert.ok(isApart(box, other), `${viewport.width}: ${index} at ${JSON.stringify([box, other])}`);
+      }
+    });
     await line.click();
     const violations = page.getByRole("list", { name: "Violations" }).getByRole("listitem");
-    const said = await violations.getByRole("heading").allInnerTexts();
-    const properties = said.map((text) => /\bI\d+\b/.exec(text)?.[0]);
-    assert.equal(new Set(properties).size, said.length, said.join());
+    await violations.first().waitFor();
+    await eventually(async () => {
+      const said = await violations.getByRole("heading").allInnerTexts();
+      const properties = said.map((text) => /\bI\d+\b/.exec(text)?.[0]);
+      assert.equal(new Set(properties).size, said.length, said.join());
+    });
     await person.close();
   }
 });
 
 test("on a phone a violation is found in 100,000 ticks, and one press leads to it", async () => {
-  const person = await Person.calm(site, { viewport: PHONE });
+  const person = await sharedAt(PHONE);
   const { page } = person;
   page.setDefaultTimeout(60_000);
   await person.open(`${LOSES}&at=100000`);
   const mark = page.locator("vsr-run-bar .bad").first();
   await mark.waitFor();
-  const { x, y, width, height } = await boxOf(mark);
-  assert.ok(width >= 10, `${width} pixels`);
-  assert.ok(x >= 0 && x + width <= PHONE.width);
+  const { x, y, width, height } = await eventually(async () => {
+    const box = await boxOf(mark);
+    assert.ok(box.width >= 10, `${box.width} pixels`);
+    assert.ok(box.x >= 0 && box.x + box.width <= PHONE.width);
+    return box;
+  });
   await page.mouse.click(x + width / 2, y + height / 2);
   await person.replica(1, ".*involved in a violation").waitFor();
-  await person.elsewhere("");
-  const { tick } = await person.place();
-  assert.ok(tick > 500 && tick < 700, `tick ${tick}`);
+  await eventually(async () => {
+    const { tick } = await person.place();
+    assert.ok(tick > 500 && tick < 700, `tick ${tick}`);
+  });
   await person.close();
 });
 
-test("of two branches the longer is whole, and so is its name", async () => {
+test("on a phone and on a wide page, a link is seen to be verified, and the longer of two branches and its name are whole", async () => {
   for (const viewport of [PHONE, { width: 1280, height: 720 }]) {
-    const person = await Person.calm(site, { viewport });
+    const person = await sharedAt(viewport);
     const { page } = person;
-    await person.open(`v=1&seed=7&${QUICK}&at=500`);
+    // With the same seed, the page would return to the last run and its branches.
+    await person.open(`v=1&seed=${viewport.width}&${QUICK}&at=500`);
+    // The page's own link has the hash.
+    await person.visit((await person.place()).link);
+    const verified = page.getByText("verified", { exact: true });
+    await verified.waitFor();
+    await eventually(async () => {
+      const { x, width } = await boxOf(verified);
+      assert.ok(x >= 0 && x + width <= viewport.width);
+    });
+
     await person.seconds(-2);
     await page.keyboard.press("3");
     await person.acts(person.button("Crash replica 2"));
@@ -147,14 +161,16 @@ test("of two branches the longer is whole, and so is its name", async () => {
     const rail = page.getByRole("group", { name: "Other branches" }).getByRole("button", { name: /^Go to branch/ });
     const name = rail.getByText(/to 5\.00 s$/);
     await name.waitFor();
-    const all = await boxOf(rail);
-    const text = await boxOf(name);
-    assert.ok(text.x >= all.x && text.x + text.width <= all.x + all.width + 1, JSON.stringify([text, all]));
-    const thread = await boxOf(rail.locator(".thread"));
-    const hand = await boxOf(page.locator("vsr-timeline .hand"));
-    const part = (hand.x - all.x) / all.width;
-    assert.ok(Math.abs(part - 301 / 500) < 0.03, `the shown one ends at ${part}`);
-    assert.ok(thread.x + thread.width > all.x + all.width - 6, "the other goes on to its end");
+    await eventually(async () => {
+      const all = await boxOf(rail);
+      const text = await boxOf(name);
+      assert.ok(text.x >= all.x && text.x + text.width <= all.x + all.width + 1, JSON.stringify([text, all]));
+      const thread = await boxOf(rail.locator(".thread"));
+      const hand = await boxOf(page.locator("vsr-timeline .hand"));
+      const part = (hand.x - all.x) / all.width;
+      assert.ok(Math.abs(part - 301 / 500) < 0.03, `the shown one ends at ${part}`);
+      assert.ok(thread.x + thread.width > all.x + all.width - 6, "the other goes on to its end");
+    });
     await person.close();
   }
 });
@@ -182,15 +198,15 @@ test("with four clients and heavy faults the line above the stage speaks of stal
 });
 
 test("a long narration is shown whole, in a box as high as a short one's", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const measure = async () => {
     const heights = [];
     for (const [width, height] of [[1280, 720], [900, 700], [844, 390], [360, 640]]) {
       await person.page.setViewportSize({ width, height });
       await person.page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
       const texts = person.page.locator("vsr-narration .text, vsr-narration .line:empty");
-      const hidden = await texts.evaluate((text) => text.scrollHeight - text.clientHeight);
-      assert.ok(hidden <= 3, `${width} px: ${hidden} px are hidden`);
+      const hiddenPixels = () => texts.evaluate((text) => text.scrollHeight - text.clientHeight);
+      await poll(hiddenPixels, `hidden text at ${width} px`).toBeLessThanOrEqual(3);
       heights.push((await boxOf(person.page.locator("vsr-narration"))).height);
     }
     return heights;
@@ -200,7 +216,9 @@ test("a long narration is shown whole, in a box as high as a short one's", async
   const long = await measure();
   await person.timeline.press("Home");
   await person.at(0);
-  assert.deepEqual(await measure(), long);
+  await expect(person.page.getByText(/The next view change begins in/)).toHaveCount(0);
+  const short = await measure();
+  assert.deepEqual(short, long);
   await person.close();
 });
 
@@ -212,15 +230,17 @@ sweep("in a short window the cluster, narration and playback are visible and do 
   ].slice(sized(-1, 0))) {
     const person = await Person.calm(site, { viewport });
     for (const link of ["", `v=1&seed=7&${QUICK}&act=205.cut.0-12_230.cut.1-2&at=420`, `${LOSES}&at=600`]) {
-      await person.open(link);
+      await person.visit(link);
       const line = person.page.locator(link === "" ? "vsr-card .words" : "vsr-narration .line").first();
       const parts = [person.replica(0), person.replica(1), person.replica(2), person.button("Play"), person.timeline.or(person.steps), line];
-      const boxes = await Promise.all(parts.map(boxOf));
-      for (const [index, box] of boxes.entries()) {
-        const where = `${viewport.width}×${viewport.height}, ${link}, ${index}: ${JSON.stringify(box)}`;
-        assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= viewport.width && box.y + box.height <= viewport.height, where);
-        for (const other of boxes.slice(Math.max(3, index + 1))) assert.ok(isApart(box, other), `${where} on ${JSON.stringify(other)}`);
-      }
+      await eventually(async () => {
+        const boxes = await Promise.all(parts.map(boxOf));
+        for (const [index, box] of boxes.entries()) {
+          const where = `${viewport.width}×${viewport.height}, ${link}, ${index}: ${JSON.stringify(box)}`;
+          assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= viewport.width && box.y + box.height <= viewport.height, where);
+          for (const other of boxes.slice(Math.max(3, index + 1))) assert.ok(isApart(box, other), `${where} on ${JSON.stringify(other)}`);
+        }
+      });
     }
     await person.button("Play").click();
     await person.button("Pause").click();
@@ -231,7 +251,7 @@ sweep("in a short window the cluster, narration and playback are visible and do 
 test("at 400% zoom the page scrolls vertically to every control", async () => {
   const person = await Person.calm(site, { viewport: { width: 320, height: 240 } });
   await person.open("v=1&at=50");
-  assert.equal(await person.page.evaluate(() => document.documentElement.scrollWidth), 320);
+  await poll(() => person.page.evaluate(() => document.documentElement.scrollWidth)).toBe(320);
   for (const name of ["Play", "Pause", "Timeline", "Timeline options", "As a list", "Close the panel", "Share"]) {
     await person.button(name).click();
   }
@@ -255,12 +275,14 @@ sweep("header and toolbar controls are whole and apart at every width", async ()
     for (const width of sized([320, 667, 760, 1120], [320, 360, 390, 570, 600, 667, 700, 760, 821, 900, 960, 1000, 1040, 1120, 1140, 1260, 1440])) {
       await page.setViewportSize({ width, height });
       await page.evaluate(() => new Promise(requestAnimationFrame));
-      const boxes = await controls.evaluateAll((all) => all.map((each) => ({ ...each.getBoundingClientRect().toJSON(), name: each.textContent?.trim() })));
-      assert.ok(boxes.length >= (isFree ? 11 : 10));
-      for (const [index, box] of boxes.entries()) {
-        assert.ok(box.left >= 0 && box.right <= width, `${width}×${height}: ${box.name} is cut off`);
-        for (const other of boxes.slice(index + 1)) assert.ok(isApart(box, other), `${width}×${height}: ${box.name} overlaps ${other.name}`);
-      }
+      await eventually(async () => {
+        const boxes = await controls.evaluateAll((all) => all.map((each) => ({ ...each.getBoundingClientRect().toJSON(), name: each.textContent?.trim() })));
+        assert.ok(boxes.length >= (isFree ? 11 : 10));
+        for (const [index, box] of boxes.entries()) {
+          assert.ok(box.left >= 0 && box.right <= width, `${width}×${height}: ${box.name} is cut off`);
+          for (const other of boxes.slice(index + 1)) assert.ok(isApart(box, other), `${width}×${height}: ${box.name} overlaps ${other.name}`);
+        }
+      });
     }
   }
   await person.close();

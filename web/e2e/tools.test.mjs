@@ -1,9 +1,9 @@
 /** The analysis views work by mouse, touch and keyboard at every screen size that has them. Their results are tested elsewhere. */
 
-import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { sized, sweep } from "../test/soak.mjs";
 import { isClean } from "./axe.mjs";
+import { expect, poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 
@@ -21,7 +21,7 @@ const WAYS = {
   mouse: (control) => control.click(),
   finger: (control) => control.tap(),
   keys: async (control) => {
-    assert.ok(await control.evaluate((element) => /** @type {HTMLElement} */ (element).tabIndex >= 0), "Tab comes to it");
+    await poll(() => control.evaluate((element) => element.tabIndex), "Tab comes to it").toBeGreaterThanOrEqual(0);
     await control.press("Enter");
   },
 };
@@ -52,7 +52,13 @@ for (const viewport of sized(SIZES.slice(-1), SIZES)) {
           if (way !== "keys") return press(tabs.getByRole("tab", { name }));
           const selected = tabs.getByRole("tab", { selected: true });
           await selected.waitFor();
-          for (let left = await tabs.getByRole("tab").count(); left > 0 && (await selected.innerText()) !== name; left -= 1) await selected.press("ArrowRight");
+          for (let left = await tabs.getByRole("tab").count(); left > 0; left -= 1) {
+            const current = await selected.innerText();
+            if (current === name) break;
+            await selected.press("ArrowRight");
+            await expect(selected).not.toHaveText(current, { useInnerText: true });
+          }
+          await expect(selected).toHaveText(name, { useInnerText: true });
         };
         const menu = async (/** @type {string} */ name) => {
           const place = page.getByRole("link", { name });

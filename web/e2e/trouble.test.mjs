@@ -5,6 +5,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { eventually, expect, poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
 
@@ -58,20 +59,21 @@ test("after a trap the page says so, keeps the link, and reloads just before", a
   await person.timelineMenu("Step one tick");
   const banner = person.page.getByRole("alert").filter({ hasText: "The engine crashed after tick 240." });
   await banner.waitFor();
-  const text = await banner.innerText();
-  assert.match(text, /unreachable/);
-  assert.match(text, /#v=1&seed=7&.*act=205\.crash\.0&at=240/);
-  assert.match((await person.place()).link, /act=205\.crash\.0&at=240/);
+  await expect(banner).toHaveText(/unreachable/, { useInnerText: true });
+  await expect(banner).toHaveText(/#v=1&seed=7&.*act=205\.crash\.0&at=240/, { useInnerText: true });
+  await poll(async () => (await person.place()).link).toMatch(/act=205\.crash\.0&at=240/);
   await banner.getByRole("button", { name: "Copy URL" }).click();
   await person.page.getByRole("status").getByText("URL copied.").waitFor();
   await person.timelineMenu("Step one tick");
   await person.button("Step one event").click();
   await person.page.keyboard.press("Home");
-  assert.equal(await person.page.evaluate(() => /** @type {any} */ (window).callsAfterTrap), 0, "a trapped instance is never called again");
+  await person.idle();
+  const calls = await person.page.evaluate(() => /** @type {any} */ (window).callsAfterTrap);
+  assert.equal(calls, 0, "a trapped instance is never called again");
   await banner.getByRole("button", { name: "Reload before the crash" }).click();
   await banner.waitFor({ state: "detached" });
   await person.at(240);
-  assert.equal((await person.place()).hash, before.hash);
+  await poll(() => person.place()).toMatchObject({ hash: before.hash });
   await person.replica(0, "crashed").waitFor();
   await person.seconds(1);
   await person.close();
@@ -105,64 +107,61 @@ test("a hidden tab stands still, and does not catch up afterwards", async () => 
   const before = await person.place();
   assert.ok(before.tick > 0);
   await person.page.clock.runFor(60_000);
-  assert.equal((await person.place()).tick, before.tick);
+  const hidden = await person.place();
+  assert.equal(hidden.tick, before.tick);
   await person.page.evaluate(() => /** @type {any} */ (window).show());
   await person.page.clock.runFor(200);
-  assert.ok((await person.place()).tick <= before.tick + 2, "what was missed is let go");
+  const shown = await person.place();
+  assert.ok(shown.tick <= before.tick + 2, "what was missed is let go");
   await person.page.clock.runFor(3000);
-  assert.ok((await person.place()).tick > before.tick);
+  await poll(async () => (await person.place()).tick).toBeGreaterThan(before.tick);
   await person.close();
 });
 
-test("a refused clipboard leaves the link selected and says so", async () => {
+test("the page works where storage throws, and a refused or missing clipboard leaves the link selected", async () => {
   const person = await Person.calm(site);
-  await person.page.addInitScript(() => {
-    Object.defineProperty(navigator, "clipboard", { value: { writeText: () => Promise.reject(new DOMException("no", "NotAllowedError")) } });
+  const { page } = person;
+  await page.addInitScript(() => {
+    const refuse = () => {
+      throw new DOMException("refused", "SecurityError");
+    };
+    for (const storage of ["localStorage", "sessionStorage"]) Object.defineProperty(window, storage, { get: refuse });
+    const writeText = () => Promise.reject(new DOMException("no", "NotAllowedError"));
+    Object.defineProperty(navigator, "clipboard", { configurable: true, value: { writeText } });
     document.execCommand = () => false;
-  });
-  await person.open(RUNNING);
-  await person.button("Share").click();
-  const dialog = person.page.getByRole("dialog");
-  await dialog.getByRole("button", { name: "Copy URL" }).click();
-  await dialog.getByText("Clipboard access was denied. The text is selected").waitFor();
-  const selected = await person.page.evaluate(() => {
-    let element = document.activeElement;
-    while (element?.shadowRoot?.activeElement) element = element.shadowRoot.activeElement;
-    const field = /** @type {HTMLTextAreaElement} */ (element);
-    return field.value.slice(field.selectionStart, field.selectionEnd);
-  });
-  assert.ok(selected.startsWith(`${site.url}#v=1&seed=7`), selected);
-  await person.close();
-});
-
-test("a page without a clipboard at all does the same", async () => {
-  const person = await Person.calm(site);
-  await person.page.addInitScript(() => {
-    Object.defineProperty(navigator, "clipboard", { value: undefined });
-    document.execCommand = () => false;
-  });
-  await person.open(RUNNING);
-  await person.button("Share").click();
-  await person.page.getByRole("dialog").getByRole("button", { name: "Copy URL" }).click();
-  await person.page.getByText("Clipboard access was denied. The text is selected").waitFor();
-  await person.close();
-});
-
-test("storage that throws does not break the page", async () => {
-  const person = await Person.calm(site);
-  await person.page.addInitScript(() => {
-    for (const storage of ["localStorage", "sessionStorage"]) Object.defineProperty(window, storage, {
-      get: () => {
-        throw new DOMException("refused", "SecurityError");
-      },
-    });
   });
   await person.open(RUNNING);
   await person.goTo("Find bugs");
   await person.goTo("Free play");
   await person.replica(0, "crashed").waitFor();
   await person.menu("Dark");
-  assert.equal(await person.page.evaluate(() => document.documentElement.dataset.theme), "dark");
+  await expect(page.locator("html")).toHaveAttribute("data-theme", "dark");
+  await page.keyboard.press("Escape");
+
+  const selected = () =>
+    page.evaluate(() => {
+      let element = document.activeElement;
+      while (element?.shadowRoot?.activeElement) element = element.shadowRoot.activeElement;
+      const field = /** @type {HTMLTextAreaElement} */ (element);
+      return field.value?.slice(field.selectionStart, field.selectionEnd) ?? "";
+    });
+  const dialog = page.getByRole("dialog");
+  const denied = dialog.getByText("Clipboard access was denied. The text is selected");
+  for (const clipboard of ["refused", "missing"]) {
+    if (clipboard === "missing") await page.evaluate(() => void Object.defineProperty(navigator, "clipboard", { value: undefined }));
+    await person.button("Share").click();
+    const copy = dialog.getByRole("button", { name: "Copy URL" });
+    await copy.waitFor();
+    await expect(denied).toHaveCount(0);
+    await copy.click();
+    await expect(denied, clipboard).toBeVisible();
+    await eventually(async () => {
+      const text = await selected();
+      assert.ok(text.startsWith(`${site.url}#v=1&seed=7`), `${clipboard}: ${text}`);
+    });
+    await page.keyboard.press("Escape");
+    await expect(dialog).toBeHidden();
+  }
   await person.close();
 });
 
@@ -172,6 +171,6 @@ test("without wasm the page says what is missing", async () => {
   await person.page.goto(site.url);
   const alert = person.page.getByRole("alert");
   await alert.getByText("The playground cannot start.").waitFor();
-  assert.match(await alert.innerText(), /WebAssembly/);
+  await expect(alert).toHaveText(/WebAssembly/, { useInnerText: true });
   await person.close();
 });

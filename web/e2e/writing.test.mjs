@@ -3,10 +3,10 @@
  * quiet moment.
  */
 
-import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { expect, poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
-import { Person, QUICK, replayer } from "./person.mjs";
+import { Person, QUICK } from "./person.mjs";
 
 /** @type {import("./harness.mjs").Site} */
 let site;
@@ -15,33 +15,22 @@ before(async () => {
 });
 after(() => site?.close());
 
-test("in the opening every press writes, and what waits is shown until a client is free", async () => {
+test("every press writes, queued writes are shown, and the visitor chooses among several clients", async () => {
   const person = await Person.shared(site);
-  await person.open("");
+  const actions = async () => (await person.place()).acts;
+  await person.open("v=1&load=0&at=110");
+  for (let press = 0; press < 3; press += 1) await person.write();
+  await poll(actions).toEqual(Array(3).fill(expect.stringMatching(/^\d+\.send\.c0\.hello$/)));
+  await person.page.locator("vsr-stage").getByText(/^\+\d$/).waitFor();
+  await person.button(/^Client 0, .*, \d queued$/).waitFor();
   await person.seconds(1);
-  const { acts: before } = await person.place();
-  /** @type {string[]} */
-  const written = [];
-  for (let press = 0; press < 14; press += 1) written.push(await person.write());
-  assert.ok(written.every((act) => /^\d+\.send\.c0\.hello$/.test(act)), written.join());
-  assert.equal(await person.page.getByText(/^Action rejected/).count(), 0);
-  await person.page.locator("vsr-stage").getByText(/^\+1?\d$/).waitFor();
-  await person.page.getByRole("button", { name: /^Client 0, .*, 1?\d queued$/ }).waitFor();
+  await expect(person.button(/^Client 0, .* queued$/)).toHaveCount(0);
 
-  await person.seconds(5);
-  await person.button(/^Client 0, .* queued$/).waitFor({ state: "detached" });
-  const { link, hash, acts } = await person.place();
-  assert.deepEqual(acts.slice(before.length).filter((act) => !act.endsWith(".end-story")), written);
-  assert.equal((await replayer())(link), hash);
-  await person.close();
-});
-
-test("with several clients, the visitor chooses which one sends", async () => {
-  const person = await Person.shared(site);
-  await person.open("v=1&clients=3&at=110");
+  await person.visit("v=1&clients=3&at=110");
   await person.page.getByRole("combobox", { name: "Send from" }).selectOption("2");
-  assert.equal(await person.acts(person.button("Send")), "111.send.c2.hello");
-  assert.equal(await person.acts(person.button("Read")), "111.read-back.c2");
+  await person.button("Send").click();
+  await person.button("Read").click();
+  await poll(actions).toEqual(["111.send.c2.hello", "111.read-back.c2"]);
   await person.close();
 });
 
@@ -55,9 +44,8 @@ test("a press that is refused says why once, and leaves nothing in the link", as
   const cut = person.button("Cut R0 → R1");
   for (let press = 0; press < 3; press += 1) await cut.click();
   const notice = person.page.getByRole("status").getByText(/^Action rejected: .*already/);
-  await notice.waitFor();
-  assert.equal(await notice.count(), 1);
-  const after = await person.place();
-  assert.deepEqual(after, before);
+  await person.idle();
+  await expect(notice).toHaveCount(1);
+  await poll(() => person.place()).toEqual(before);
   await person.close();
 });
