@@ -6,6 +6,7 @@ import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { sized, sweep, test } from "../test/soak.mjs";
 import { COLOURS, isClean, NAMES, PANELS } from "./axe.mjs";
+import { eventually, expect } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
 
@@ -22,10 +23,22 @@ const DISKS =
 /** The longest log wins: a rule is out, and what a client was told is lost. */
 const VIOLATED = "v=1&story=a1&mutations=M06&at=1640";
 const GROUPS = `v=1&seed=7&partitions=8&${QUICK}&at=204`;
+const WIDE = { width: 1440, height: 900 };
 
-for (const [form, viewport] of [["wide", { width: 1440, height: 900 }], ...sized([], [["narrow", { width: 390, height: 844 }]])]) {
+/**
+ * @param {{ width: number, height: number }} viewport
+ * @param {{ colorScheme?: "dark", forcedColors?: "active" }} [media]
+ */
+async function sharedWith(viewport, media) {
+  const person = await Person.shared(site);
+  await person.page.setViewportSize(viewport);
+  await person.page.emulateMedia({ colorScheme: "light", forcedColors: "none", ...media });
+  return person;
+}
+
+for (const [form, viewport] of [["wide", WIDE], ...sized([], [["narrow", { width: 390, height: 844 }]])]) {
   sweep(`axe finds nothing serious in damaged disks, a violation and many groups, on the ${form} page`, async () => {
-    const person = await Person.calm(site, { viewport });
+    const person = await sharedWith(viewport);
     await person.open(GROUPS);
     await isClean(person, "many groups", { part: "main" });
     await person.visit(VIOLATED);
@@ -44,17 +57,18 @@ for (const [form, viewport] of [["wide", { width: 1440, height: 900 }], ...sized
 }
 
 test("axe finds no weak colour in them on the dark page", async () => {
-  const person = await Person.calm(site, { viewport: { width: 1440, height: 900 }, colorScheme: "dark" });
+  const person = await sharedWith(WIDE, { colorScheme: "dark" });
   for (const [state, link] of Object.entries({ "many groups": GROUPS, "a violation": VIOLATED, "damaged disks": DISKS })) {
     await person.visit(link);
     await person.panel("Invariants");
+    await expect(person.page.locator("html")).toHaveAttribute("data-theme", "dark");
     await isClean(person, state, { rules: COLOURS });
   }
   await person.close();
 });
 
 test("names contain their visible text, no heading level is skipped, and forced colours show what is pressed", async () => {
-  const person = await Person.calm(site, { viewport: { width: 1440, height: 900 }, forcedColors: "active" });
+  const person = await sharedWith(WIDE, { forcedColors: "active" });
   await person.open(`v=1&seed=7&${QUICK}&act=300.clog.1to2.0&at=340`);
   await person.view("Charts");
   for (const tab of ["Events", "Cluster as a list"]) {
@@ -63,6 +77,15 @@ test("names contain their visible text, no heading level is skipped, and forced 
   }
   await person.button("Menu").click();
   const background = (/** @type {string} */ name) => person.button(name).evaluate((button) => getComputedStyle(button).backgroundColor);
-  assert.notEqual(await background("System"), await background("Light"));
+  await eventually(async () => {
+    assert.notEqual(await background("System"), await background("Light"));
+  });
+  await person.close();
+});
+
+test("a log of which a lesson draws no entry is not called empty", async () => {
+  const person = await sharedWith(WIDE);
+  await person.open("v=1&story=when-to-reply");
+  await person.logOf(0, "no entries shown").waitFor();
   await person.close();
 });

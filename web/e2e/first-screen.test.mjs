@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { sized, sweep, test } from "../test/soak.mjs";
+import { eventually, expect, poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person, QUICK } from "./person.mjs";
 
@@ -17,6 +18,13 @@ before(async () => {
   site = await openSite();
 });
 after(() => site?.close());
+
+/** @param {{ width: number, height: number }} viewport */
+async function sharedAt(viewport) {
+  const person = await Person.shared(site);
+  await person.page.setViewportSize(viewport);
+  return person;
+}
 
 /** Runs in the page. Records the packet labels, which are on a canvas. */
 function recordCanvasText() {
@@ -77,7 +85,7 @@ for (const [name, crashesFromMs] of [["crashes the primary", 15_000], ...sized([
       for (const kind of ["controls", "words"]) if (seen[kind].length > most[kind].length) most[kind] = seen[kind];
     }
     context.diagnostic(`${most.controls.length} controls, ${most.words.length} words`);
-    assert.ok((await person.place()).tick > 0);
+    await poll(async () => (await person.place()).tick).toBeGreaterThan(0);
     assert.equal(hasCrashed, Number.isFinite(crashesFromMs));
     assert.ok(most.words.includes("hi") && most.words.includes("view"), "the census sees the logs and the replicas");
     assert.ok(most.controls.length <= CONTROLS_MAX, `${most.controls.length}: ${most.controls.join(" | ")}`);
@@ -99,11 +107,15 @@ sweep("at every size, the first screen has the fault tools and Share, and the ca
     await page.setViewportSize({ width, height });
     await person.open("");
     const buttons = ["Crash", "Partition", "Clog", "Heal", "Course", "Share", "Open in free play"].map((name) => person.button(name));
-    for (const control of buttons) {
-      const box = await control.boundingBox();
-      assert.ok(box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height, `${control} at ${width}`);
-    }
-    assert.deepEqual([await person.logOf(0).count(), await person.logs.count()], [1, 0], `the logs are shown once at ${width}`);
+    await eventually(async () => {
+      for (const control of buttons) {
+        const box = await control.boundingBox();
+        const isInside = box.x >= 0 && box.y >= 0 && box.x + box.width <= width && box.y + box.height <= height;
+        assert.ok(isInside, `${control} at ${width}`);
+      }
+    });
+    await expect(person.logOf(0), `the logs are shown at ${width}`).toHaveCount(1);
+    await expect(person.logs, `the logs are shown once at ${width}`).toHaveCount(0);
     let stops = 0;
     for (; (await page.locator("vsr-card .row button:focus").count()) === 0; stops += 1) {
       assert.ok(stops < 13, `tab stops at ${width}`);
@@ -114,7 +126,7 @@ sweep("at every size, the first screen has the fault tools and Share, and the ca
 });
 
 test("a URL that names a view opens it under the story’s card, and a later visit starts small again", async () => {
-  const person = await Person.calm(site, LAPTOP);
+  const person = await sharedAt(LAPTOP.viewport);
   const { page } = person;
   const views = page.getByRole("tablist", { name: "View", exact: true });
   await person.open("v=1&story=a1", "?view=messages");
@@ -122,7 +134,8 @@ test("a URL that names a view opens it under the story’s card, and a later vis
   await person.replica(0).waitFor();
   await views.getByRole("tab", { name: "Cluster" }).click();
   for (const part of [person.replica(0), person.button("Next")]) await part.waitFor();
-  assert.ok(await views.isVisible(), "the tabs stay under the pointer");
+  await person.idle();
+  await expect(views, "the tabs stay under the pointer").toBeVisible();
   await person.open("v=1&at=50", "?group=meta");
   await page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
   await person.open("v=1&story=a5&at=40", "?table=disk");
@@ -131,42 +144,47 @@ test("a URL that names a view opens it under the story’s card, and a later vis
   await person.view("Messages");
   await person.listEvents();
   await person.open("");
-  assert.deepEqual([await page.getByRole("tab").count(), await person.log.count(), await person.steps.count()], [0, 0, 1]);
+  await expect(person.steps).toHaveCount(1);
+  await person.idle();
+  for (const part of [page.getByRole("tab"), person.log]) await expect(part).toHaveCount(0);
   await person.close();
 });
 
 test("the events list decisions, and routine and lost messages are a filter away", async () => {
-  const person = await Person.calm(site, LAPTOP);
+  const person = await sharedAt(LAPTOP.viewport);
   await person.open("v=1&seed=7&load=0&act=1.warm.1_100.crash.2_101.write.c0&at=130");
   await person.listEvents();
   await person.log.getByText(/^committed op 3/).waitFor();
   const routine = person.log.getByText(/could not deliver|appended op 3/);
-  assert.equal(await routine.count(), 0);
+  await expect(routine).toHaveCount(0);
   await person.listEvents("replication", "lost packets");
   for (const text of ["could not deliver", "appended op 3"]) await routine.filter({ hasText: text }).first().waitFor();
   await person.close();
 });
 
 test("Settings lists the changed settings, and Runs and branches counts the shown group's view changes", async () => {
-  const person = await Person.calm(site, LAPTOP);
+  const person = await sharedAt(LAPTOP.viewport);
   const { page } = person;
   await person.open("v=1&heartbeat-wait=200&act=100.crash.0&at=600");
   await person.settingsTab("Changed");
   const changed = page.getByRole("region", { name: "Changed settings" });
-  assert.deepEqual(await changed.locator("label").allInnerTexts(), ["Heartbeat timeout"]);
-  assert.equal(await changed.getByRole("textbox").inputValue(), "2 s");
+  await expect(changed.locator("label")).toHaveText(["Heartbeat timeout"], { useInnerText: true });
+  await expect(changed.getByRole("textbox")).toHaveValue("2 s");
   await changed.getByText("Default: 5 s.").waitFor();
   await person.view("Logs");
   await person.panel("Runs and branches");
   await person.timelineMenu("Metadata group");
   await page.getByRole("tab", { name: /^metadata\s+view 1/ }).waitFor();
   await page.getByRole("tab", { name: /^topic partition/ }).click();
-  assert.equal(await page.locator("dt:has-text('view changes') + dd").innerText(), "1");
+  await page.getByRole("tab", { name: /^topic partition/, selected: true }).waitFor();
+  await expect(page.locator("dt:has-text('view changes') + dd")).toHaveText("1", { useInnerText: true });
 
   await person.timelineMenu("Run until…");
   await person.button("Commit").click();
-  const [notice, header] = [await page.locator(".notice").boundingBox(), await page.locator("vsr-header").boundingBox()];
-  assert.ok(notice.y > header.y + header.height, "the notice leaves the header free");
+  await eventually(async () => {
+    const [notice, header] = [await page.locator(".notice").boundingBox(), await page.locator("vsr-header").boundingBox()];
+    assert.ok(notice.y > header.y + header.height, "the notice leaves the header free");
+  });
   await person.close();
 });
 
@@ -177,18 +195,19 @@ test("on a phone, a replica's card closes after an action, and the library opens
   await person.replica(0).tap();
   await person.button("Crash replica 0").tap();
   await person.replica(0, "crashed").waitFor();
-  assert.equal(await page.getByRole("toolbar", { name: "Actions" }).count(), 0);
+  await expect(page.getByRole("toolbar", { name: "Actions" })).toHaveCount(0);
   await person.library();
   await page.getByRole("heading", { name: "How it works" }).waitFor();
-  assert.equal(await page.locator("input:focus").count(), 0);
+  await person.idle();
+  await expect(page.locator("input:focus")).toHaveCount(0);
   await person.close();
 });
 
 test("at 150% zoom, a story keeps the status line and the view numbers", async () => {
-  const person = await Person.calm(site, { viewport: { width: 911, height: 430 } });
+  const person = await sharedAt({ width: 911, height: 430 });
   await person.open("v=1&story=opening&at=137");
   await person.page.locator("vsr-narration").waitFor();
   const views = person.page.locator("vsr-stage .drawing").getByText(/^(view |[a-z ]+ v)1$/);
-  assert.equal(await views.count(), 3);
+  await expect(views).toHaveCount(3);
   await person.close();
 });

@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { serve } from "../tools/server.mjs";
+import { expect } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 
 /** @type {import("./harness.mjs").Site} */
@@ -16,14 +17,12 @@ after(() => site?.close());
 
 test("a console error fails the page", async () => {
   const { page, close } = await site.open();
-  await page.goto(site.url);
   await page.evaluate(() => console.error("it broke"));
   await assert.rejects(close, /console error: it broke/);
 });
 
 test("an exception fails the page", async () => {
   const { page, close } = await site.open();
-  await page.goto(site.url);
   const thrown = page.waitForEvent("pageerror");
   await page.evaluate(() => {
     setTimeout(() => {
@@ -46,6 +45,8 @@ test("text that the live region repeats is found once, also in a frame", async (
   const { page, close } = await site.open();
   const twice = '<p>R0 is down.</p><div data-testid="live">R0 is down.</div>';
   await page.setContent(`${twice}<iframe srcdoc='${twice}'></iframe>`);
-  for (const scope of [page, page.frameLocator("iframe")]) assert.equal(await scope.getByText("is down").evaluate((found) => found.localName), "p");
+  for (const scope of [page, page.frameLocator("iframe")]) {
+    await expect(scope.getByText("is down")).toHaveJSProperty("localName", "p");
+  }
   await close();
 });

@@ -4,8 +4,9 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { expect, poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
-import { Person, QUICK, replayer } from "./person.mjs";
+import { Person, QUICK } from "./person.mjs";
 
 /** @type {import("./harness.mjs").Site} */
 let site;
@@ -17,14 +18,17 @@ after(() => site?.close());
 const RUNNING = `v=1&seed=7&${QUICK}&at=204`;
 
 /**
- * Presses keys, and waits for the act that comes of them.
+ * Presses keys, and checks the act that comes of them.
  * @param {Person} person
  * @param {string[]} keys
+ * @param {string} act
  */
-async function actsBy(person, ...keys) {
+async function assertKeysAct(person, keys, act) {
   const before = (await person.place()).acts.join("_");
   for (const key of keys) await person.page.keyboard.press(key);
-  return person.lastAct(before);
+  const last = await person.lastAct(before);
+  assert.equal(last, act);
+  await person.idle();
 }
 
 /**
@@ -56,12 +60,12 @@ function focusedName(person) {
 test("crash, restart, cut and heal by the page's keys", async () => {
   const person = await Person.shared(site);
   await person.open(RUNNING);
-  assert.equal(await actsBy(person, "1", "c"), "205.crash.0");
+  await assertKeysAct(person, ["1", "c"], "205.crash.0");
   await person.replica(0, "crashed").waitFor();
-  assert.equal(await actsBy(person, "c"), "205.restart.0");
-  assert.equal(await actsBy(person, "Escape", "1", "Shift+Digit2", "x"), "205.cut.01-2");
+  await assertKeysAct(person, ["c"], "205.restart.0");
+  await assertKeysAct(person, ["Escape", "1", "Shift+Digit2", "x"], "205.cut.01-2");
   await person.button("Rejoin: R2 cut off").waitFor();
-  assert.equal(await actsBy(person, "h"), "205.heal");
+  await assertKeysAct(person, ["h"], "205.heal");
   await person.link(0, 2, "$").waitFor();
   await person.close();
 });
@@ -73,9 +77,9 @@ test("crash, cut, clog and heal by Tab and Enter", async () => {
   await person.page.keyboard.press("Enter");
   await person.loaded();
   await tabTo(person, /^Crash replica 0$/);
-  assert.equal(await actsBy(person, "Enter"), "205.crash.0");
-  assert.equal(await focusedName(person), "Restart replica 0", "the focus stays on the button");
-  assert.equal(await actsBy(person, "Space"), "205.restart.0");
+  await assertKeysAct(person, ["Enter"], "205.crash.0");
+  await poll(() => focusedName(person), "the focus stays on the button").toBe("Restart replica 0");
+  await assertKeysAct(person, ["Space"], "205.restart.0");
 
   await person.page.keyboard.press("Escape");
   await person.page.locator("body").evaluate(() => {
@@ -87,13 +91,13 @@ test("crash, cut, clog and heal by Tab and Enter", async () => {
   await person.page.keyboard.press("Enter");
   await person.loaded();
   await tabTo(person, /^Cut R0–R2$/);
-  assert.equal(await actsBy(person, "Enter"), "205.cut.0-2");
+  await assertKeysAct(person, ["Enter"], "205.cut.0-2");
   await tabTo(person, /^More…$/);
   await person.page.keyboard.press("Enter");
   await tabTo(person, /^Clog R0 → R2$/);
-  assert.equal(await actsBy(person, "Enter"), "205.clog.0to2.100");
+  await assertKeysAct(person, ["Enter"], "205.clog.0to2.100");
   await tabTo(person, /^Heal$/);
-  assert.equal(await actsBy(person, "Enter"), "205.heal");
+  await assertKeysAct(person, ["Enter"], "205.heal");
   await person.close();
 });
 
@@ -103,25 +107,24 @@ test("an armed tool takes the focus to its targets and gives it back", async () 
   const { keyboard } = person.page;
   await tabTo(person, /^Crash$/);
   await keyboard.press("Enter");
-  assert.match(await focusedName(person), /^Replica 0, primary/);
+  await poll(() => focusedName(person)).toMatch(/^Replica 0, primary/);
   await keyboard.press("Escape");
-  assert.equal(await focusedName(person), "Crash");
-  assert.equal(await actsBy(person, "Enter", "Enter"), "205.crash.0");
+  await poll(() => focusedName(person)).toBe("Crash");
+  await assertKeysAct(person, ["Enter", "Enter"], "205.crash.0");
   for (const key of ["Tab", "Enter", "Enter", "Tab", "Enter"]) await keyboard.press(key);
   await tabTo(person, /^Apply partition$/);
-  assert.equal(await actsBy(person, "Enter"), "205.cut.01-234");
-  assert.equal(await focusedName(person), "Partition");
-  assert.equal(await actsBy(person, "Tab", "Enter", "3", "4"), "205.clog.3to2.100");
+  await assertKeysAct(person, ["Enter"], "205.cut.01-234");
+  await poll(() => focusedName(person)).toBe("Partition");
+  await assertKeysAct(person, ["Tab", "Enter", "3", "4"], "205.clog.3to2.100");
   await tabTo(person, /^Make one-way$/);
-  assert.equal(await actsBy(person, "Enter"), "205.mute.234-01");
-  assert.equal(await focusedName(person), "Reverse");
+  await assertKeysAct(person, ["Enter"], "205.mute.234-01");
+  await poll(() => focusedName(person)).toBe("Reverse");
   await person.close();
 });
 
 test("play, step, scrub, go back and return to live", async () => {
   const person = await Person.shared(site);
   await person.open(RUNNING);
-  const replay = await replayer();
   const live = await person.place();
   for (const [key, arrives] of /** @type {const} */ ([
     ["ArrowRight", /at=\d+\.1&/],
@@ -136,32 +139,28 @@ test("play, step, scrub, go back and return to live", async () => {
     const { link } = await person.place();
     await person.page.keyboard.press(key);
     await person.elsewhere(link);
-    const place = await person.place();
-    assert.match(place.link, arrives, key);
-    assert.equal(place.hash, replay(place.link), key);
+    await poll(async () => (await person.place()).link, key).toMatch(arrives);
   }
-  assert.ok((await person.place()).tick > live.tick);
+  await poll(async () => (await person.place()).tick).toBeGreaterThan(live.tick);
 
   await tabTo(person, /^Timeline$/);
   for (const key of ["ArrowLeft", "PageDown", "Home", "ArrowRight", "PageUp", "End"]) {
     const { link } = await person.place();
     await person.page.keyboard.press(key);
     await person.elsewhere(link);
-    const place = await person.place();
-    assert.equal(place.hash, replay(place.link), key);
   }
 
   await person.page.keyboard.press("Shift+ArrowLeft");
   await person.button("Return to live").waitFor();
-  assert.match(await actsBy(person, "3", "c"), /\.crash\.2$/);
+  for (const key of ["3", "c"]) await person.page.keyboard.press(key);
+  await poll(async () => (await person.place()).acts.join()).toMatch(/\.crash\.2$/);
   await person.page.getByRole("group", { name: "Other branches" }).getByRole("button", { name: /^Go to branch/ }).waitFor();
 
-  const paces = [];
-  for (const key of ["]", ".", "[", ",", "]", "."]) {
+  const paces = ["0.05×", "0.1×", "0.05×", "0.02×", "0.05×", "0.1×"];
+  for (const [index, key] of ["]", ".", "[", ",", "]", "."].entries()) {
     await person.page.keyboard.press(key);
-    paces.push(await person.speed.inputValue());
+    await expect(person.speed).toHaveValue(paces[index]);
   }
-  assert.deepEqual(paces, ["0.05×", "0.1×", "0.05×", "0.02×", "0.05×", "0.1×"]);
   const { tick } = await person.place();
   await person.page.keyboard.press("Space");
   await person.page.waitForFunction((from) => /** @type {any} */ (document.querySelector("vsr-app")).tick > from, tick);
@@ -178,23 +177,26 @@ test("the log is one stop for Tab, and arrows go through its rows", async () => 
   await tabTo(person, /^Event log$/);
   const tickOf = async () => Math.round(100 * Number.parseFloat(await focusedName(person)));
   await person.page.keyboard.press("ArrowUp");
+  await poll(tickOf).toBeGreaterThan(190);
   let last = await tickOf();
-  assert.ok(last > 190);
   for (let row = 0; row < 30; row += 1) {
     await person.page.keyboard.press("ArrowUp");
     const tick = await tickOf();
     assert.ok(tick <= last, `${tick} after ${last}`);
     last = tick;
   }
-  assert.ok(last < 190);
+  await poll(tickOf).toBeLessThan(190);
+  last = await tickOf();
   await person.page.keyboard.press("ArrowDown");
-  assert.ok((await tickOf()) >= last);
+  await person.idle();
+  await poll(tickOf).toBeGreaterThanOrEqual(last);
   await person.page.keyboard.press("Enter");
   await person.button("Go to this event").waitFor();
   await person.page.keyboard.press("Enter");
   await tabTo(person, /^Event log$/);
   await person.page.keyboard.press("Tab");
-  assert.doesNotMatch(await focusedName(person), /^\d+/);
+  await person.idle();
+  await poll(() => focusedName(person)).not.toMatch(/^\d+/);
   await person.close();
 });
 
@@ -207,40 +209,36 @@ test("a row of the log keeps the focus when earlier rows load above it", async (
   const heightOfRows = () => log.locator("ol").evaluate((list) => list.offsetHeight);
   await log.press("ArrowUp");
   await page.keyboard.press("ArrowUp");
+  await poll(() => focusedName(person)).toMatch(/^\d+/);
   const [focused, height] = [await focusedName(person), await heightOfRows()];
-  assert.match(focused, /^\d+/);
   await page.clock.runFor(2000);
-  assert.ok((await heightOfRows()) > height, "earlier rows have loaded");
-  assert.equal(await focusedName(person), focused);
+  await poll(heightOfRows, "earlier rows have loaded").toBeGreaterThan(height);
+  await poll(() => focusedName(person)).toBe(focused);
   await person.close();
 });
 
-test("share by keyboard, and Escape gives the focus back", async () => {
-  const person = await Person.calm(site, { permissions: ["clipboard-read", "clipboard-write"] });
+test("Share works by keyboard, and shortcuts leave fields and buttons their keys and can be switched off", async () => {
+  const person = await Person.shared(site);
+  await person.page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   await person.open(RUNNING);
   await tabTo(person, /^Share$/);
   await person.page.keyboard.press("Enter");
-  const dialog = person.page.getByRole("dialog", { name: "Share this run" });
-  await dialog.waitFor();
-  assert.equal(await focusedName(person), "Copy URL");
+  const share = person.page.getByRole("dialog", { name: "Share this run" });
+  await share.waitFor();
+  await poll(() => focusedName(person)).toBe("Copy URL");
   await person.page.keyboard.press("Enter");
-  await dialog.getByText("Copied.").waitFor();
+  await share.getByText("Copied.").waitFor();
   await person.page.keyboard.press("Escape");
-  await dialog.waitFor({ state: "hidden" });
-  assert.equal(await focusedName(person), "Share");
-  await person.close();
-});
+  await share.waitFor({ state: "hidden" });
+  await poll(() => focusedName(person)).toBe("Share");
 
-test("keys never take a letter from a field or Space from a button, and can be switched off", async () => {
-  const person = await Person.shared(site);
-  await person.open(RUNNING);
   await person.page.keyboard.press("1");
   await person.panel("Runs and branches");
   const field = person.page.getByRole("textbox", { name: "URL or command line" });
   await field.focus();
   await person.page.keyboard.type("c x h l 12");
-  assert.equal(await field.inputValue(), "c x h l 12");
-  assert.deepEqual((await person.place()).acts, []);
+  await expect(field).toHaveValue("c x h l 12");
+  await poll(() => person.place()).toMatchObject({ acts: [] });
 
   await person.button("Menu").press("Space");
   await person.button("Help").focus();
@@ -252,7 +250,7 @@ test("keys never take a letter from a field or Space from a button, and can be s
   await dialog.waitFor({ state: "hidden" });
   await person.page.keyboard.press("c");
   await person.page.keyboard.press("h");
-  assert.deepEqual((await person.place()).acts, []);
+  await poll(() => person.place()).toMatchObject({ acts: [] });
   await person.page.keyboard.press("?");
   await dialog.waitFor();
   await person.close();

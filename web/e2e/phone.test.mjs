@@ -5,6 +5,7 @@ import { after, before } from "node:test";
 import { sized, sweep, test } from "../test/soak.mjs";
 import { dist } from "../tools/server.mjs";
 import { builtInStories } from "../tools/story-files.mjs";
+import { eventually, expect, poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 
@@ -41,14 +42,16 @@ async function swipe(x, y, dx, dy) {
 /** Swipes up and down, a little askew as fingers do, from a point given as a share of the target's width. */
 async function assertSwipesChangeNothing(target, share = 0.5) {
   const state = async () => [await person.place(), await page.locator("input[type=range]").evaluateAll((all) => all.map(({ value }) => value))];
+  await person.idle();
   const before = await state();
   for (const dy of [-110, 110]) {
     await target.scrollIntoViewIfNeeded();
     const { x, y, width, height } = await target.boundingBox();
     await swipe(x + width * share, y + height / 2, 12, dy);
   }
-  await person.stands();
-  assert.deepEqual(await state(), before, String(target));
+  await person.idle();
+  const swiped = await state();
+  assert.deepEqual(swiped, before, String(target));
 }
 
 const card = () => page.getByRole("article", { name: "Story" });
@@ -76,7 +79,7 @@ test("a vertical swipe changes no run, wherever it starts", async () => {
   await stage.scrollIntoViewIfNeeded();
   const { x, y, width, height } = await stage.boundingBox();
   await swipe(x + 20, y + height / 2, width - 40, 0);
-  assert.deepEqual((await person.place()).acts, [], "a drag cuts only once Partition is armed");
+  await poll(() => person.place(), "a drag cuts only once Partition is armed").toMatchObject({ acts: [] });
   await swipe(x + width / 2, y + height - 10, 0, -150);
   await page.waitForFunction(([element, top]) => element.getBoundingClientRect().y < top, [await stage.elementHandle(), y]);
   await page.setViewportSize(viewport);
@@ -100,12 +103,14 @@ test("a vertical swipe changes no run, wherever it starts", async () => {
 test("arming a tool moves no replica", async () => {
   await person.visit("v=1&story=a9&at=40");
   const places = () => page.locator("vsr-stage .node").evaluateAll((nodes) => nodes.map((node) => node.getBoundingClientRect().toJSON()));
+  await person.idle();
   const before = await places();
   assert.ok(before.length >= 5, `${before.length} nodes on the stage of five replicas`);
   for (const tool of ["Crash", "Clog", "Partition"]) {
     await person.button(tool).tap();
     await person.button("Cancel").waitFor();
-    assert.deepEqual(await places(), before, tool);
+    const armed = await places();
+    assert.deepEqual(armed, before, tool);
   }
   await person.button("Cancel").tap();
 });
@@ -133,7 +138,7 @@ test("the card of a liveness violation has room for the fault's chip and the his
   for (const link of ["story=a32&mutations=M37&at=3300", "story=m55&mutations=M55&at=3600"]) {
     await person.visit(`v=1&${link}`);
     await page.getByRole("button", { name: /show its history/ }).waitFor();
-    assert.deepEqual((await page.evaluate(inspect)).faults, [], link);
+    await poll(() => page.evaluate(inspect), link).toMatchObject({ faults: [] });
   }
 });
 
@@ -144,16 +149,18 @@ sweep("every card of the beginner stories shows the cluster, the logs and its te
     await person.visit(`v=1&story=${story}`);
     const onward = card().getByRole("button", { name: /^(Next|Show me|Skip ahead)$/ });
     await onward.waitFor();
+    await person.idle();
     const { places } = await page.evaluate(inspect);
     const titles = new Set();
     for (let isLast = false; !isLast; ) {
+      await person.idle();
       isLast = (await onward.count()) === 0;
-      await person.stands();
       const text = await card().locator(".words").innerText();
       const shown = [told, ...told.cards].find(({ title }) => text.startsWith(title));
       assert.ok(shown, `the last caption stays: ${text}`);
       titles.add(shown.title);
-      assert.deepEqual(await page.evaluate(inspect), { faults: [], places }, `${story}: ${text}`);
+      const screen = await page.evaluate(inspect);
+      assert.deepEqual(screen, { faults: [], places }, `${story}: ${text}`);
       if (!isLast && (await onward.count()) > 0) await page.touchscreen.tap(places[0] + 20, places[1] + 15);
     }
     assert.ok(titles.size >= 4, `${story}: ${[...titles]}`);
@@ -165,10 +172,10 @@ async function goTo(title) {
   const heading = card().getByRole("heading", { name: title });
   const onward = card().getByRole("button", { name: /^(Next|Show me|Skip ahead)$/ });
   for (let presses = 0; (await heading.count()) === 0; presses += 1) {
-    assert.ok(presses < 100, await card().innerText());
+    assert.ok(presses < 100, `no card is titled “${title}”`);
     await onward.or(heading).first().waitFor();
     await onward.evaluateAll(([button]) => button?.isConnected && button.click());
-    await person.stands();
+    await person.idle();
   }
 }
 
@@ -179,7 +186,7 @@ async function assertOnScreen(target) {
     const { x, y, width, height } = element.getBoundingClientRect();
     return element.isConnected && element.contains(element.getRootNode().elementFromPoint(x + width - 2, y + height - 2));
   };
-  for (let frames = 0; !(await target.evaluate(isHit)); frames += 1) assert.ok(frames < 200, `${target} is not on screen`);
+  await poll(() => target.evaluate(isHit), `${target} is not on screen`).toBe(true);
 }
 
 test("what a card refers to is on its screen: a read's result, the group, timestamps, long notes and the executor", async () => {
@@ -187,7 +194,7 @@ test("what a card refers to is on its screen: a read's result, the group, timest
   await goTo("An acknowledged write is lost");
   const read = page.getByTestId("read-back");
   await assertOnScreen(read);
-  assert.match(await read.innerText(), /: “first”$/);
+  await expect(read).toHaveText(/: “first”$/, { useInnerText: true });
 
   await person.visit("v=1&story=a17");
   await goTo("The metadata primary goes silent");
@@ -196,7 +203,8 @@ test("what a card refers to is on its screen: a read's result, the group, timest
   await person.visit("v=1&story=a44");
   await goTo("A primary with a correct clock");
   await assertOnScreen(person.logs.getByRole("cell", { name: "+1 h" }));
-  assert.deepEqual((await person.logsDrawing.getByText(/^\+/).allTextContents()).slice(-3), ["+1 µs", "+1 µs", "+1 h"]);
+  const timestamps = person.logsDrawing.getByText(/^\+/);
+  await poll(async () => (await timestamps.allTextContents()).slice(-3)).toEqual(["+1 µs", "+1 µs", "+1 h"]);
 
   await person.visit("v=1&story=halves");
   await goTo("The power fails");
@@ -212,12 +220,15 @@ test("what a card refers to is on its screen: a read's result, the group, timest
 
 test("a challenge's card leaves the whole cluster in view, and no card covers Find bugs", async () => {
   await person.visit("v=1&challenge=disruptive-backup");
+  await person.idle();
   const before = await person.replica(0).boundingBox();
   await person.button("Hint").tap();
   await page.getByText("Hint 1 of").waitFor();
-  assert.deepEqual(await person.replica(0).boundingBox(), before);
+  const hinted = await person.replica(0).boundingBox();
+  assert.deepEqual(hinted, before);
   await person.findBugs("Fuzz this run");
-  assert.equal(await page.locator("vsr-card").count(), 0);
+  await person.idle();
+  await expect(page.locator("vsr-card")).toHaveCount(0);
 });
 
 test("the Legend button covers none of nine replicas on a small phone", async () => {
@@ -229,17 +240,20 @@ test("the Legend button covers none of nine replicas on a small phone", async ()
     await page.setViewportSize(viewport);
     await person.visit(`v=1&seed=3&replicas=9&clients=${clients}&at=300`);
     await person.replica(8).waitFor();
+    await person.idle();
     // Without a free corner, the button is hidden.
     if (!(await person.button("Legend").isVisible())) continue;
     shown += 1;
-    const legend = await person.button("Legend").boundingBox();
-    for (const node of await person.button(/^(Replica|Client) \d, /).all()) {
-      const { x, y, width, height } = await node.boundingBox();
-      const across = Math.min(x + width, legend.x + legend.width) - Math.max(x, legend.x);
-      const down = Math.min(y + height, legend.y + legend.height) - Math.max(y, legend.y);
-      // A replica's touch target is a little larger than its drawing.
-      assert.ok(Math.min(across, down) < 8, await node.getAttribute("aria-label"));
-    }
+    await eventually(async () => {
+      const legend = await person.button("Legend").boundingBox();
+      for (const node of await person.button(/^(Replica|Client) \d, /).all()) {
+        const { x, y, width, height } = await node.boundingBox();
+        const across = Math.min(x + width, legend.x + legend.width) - Math.max(x, legend.x);
+        const down = Math.min(y + height, legend.y + legend.height) - Math.max(y, legend.y);
+        // A replica's touch target is a little larger than its drawing.
+        assert.ok(Math.min(across, down) < 8, `${node} is covered`);
+      }
+    });
   }
   assert.ok(shown > 0);
 });

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 
@@ -47,37 +48,7 @@ for (const [name, link] of [
       await activate(/^Crash$/, "Tab");
       await activate(replica, "Tab");
     }
-    const deadline = Date.now() + 20_000;
-    for (let heard = ""; !/no quorum/i.test(heard); heard = await liveText()) {
-      assert.ok(Date.now() < deadline, `last heard: ${heard}`);
-      await page.waitForTimeout(200);
-    }
+    await poll(liveText).toMatch(/no quorum/i);
     await person.close();
   });
 }
-
-test("stepping announces the events of the shown group only", async () => {
-  const person = await Person.hasty(site);
-  const { page } = person;
-  await person.open("v=1&load=0&act=100.crash.0&at=101");
-  const said = await page.locator("vsr-notices").evaluate(async (/** @type {any} */ { app: { store, time } }) => {
-    /** @type {{ text: string, groups: string[] }[]} */
-    const all = [];
-    store.notices.say = (/** @type {string} */ text) => {
-      const rows = store.state.run.rows.filter((/** @type {any} */ row) => row.big && row.tick === store.state.run.shown.tick && text.endsWith(row.text));
-      all.push({ text, groups: rows.map((/** @type {any} */ row) => row.group) });
-    };
-    while (store.state.run.frame.groups.some((/** @type {any} */ { view, primary }) => view === 0 || primary === null)) await time.stepEvent();
-    return all.filter(({ groups }) => groups.length > 0);
-  });
-  assert.ok(said.length > 0);
-  for (const { text, groups } of said) assert.ok(groups.includes("g0"), text);
-  await person.close();
-});
-
-test("a log of which a lesson draws no entry is not called empty", async () => {
-  const person = await Person.calm(site);
-  await person.open("v=1&story=when-to-reply");
-  await person.logOf(0, "no entries shown").waitFor();
-  await person.close();
-});

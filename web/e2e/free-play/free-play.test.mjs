@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -21,12 +22,14 @@ for (const [name, options, press] of [
     if (options.hasTouch) await press(person.button(/^Menu/));
     await press(page.getByRole("link", { name: "Free play" }));
     await press(person.button("Settings · 3 replicas"));
-    const [card, last] = [await person.card.boundingBox(), await page.getByLabel("Packet loss").boundingBox()];
-    assert.ok(last.y + last.height < card.y + card.height, "the common settings need no scrolling");
+    await eventually(async () => {
+      const [card, last] = [await person.card.boundingBox(), await page.getByLabel("Packet loss").boundingBox()];
+      assert.ok(last.y + last.height < card.y + card.height, "the common settings need no scrolling");
+    });
     const load = page.getByRole("textbox", { name: "Load" });
     await (options.hasTouch ? load.tap() : load.focus());
     await page.keyboard.type("100\n");
-    assert.equal(await person.lastAct(""), "1.load.1000000");
+    await poll(async () => (await person.place()).acts.at(-1)).toBe("1.load.1000000");
     await press(person.button("More replicas"));
     await person.setting("Topic partitions");
     await press(person.button("More topic partitions"));
@@ -34,7 +37,8 @@ for (const [name, options, press] of [
     await person.replica(3).waitFor();
     await person.openTimeline();
     await page.getByRole("tab", { name: /^topic partition 1/ }).waitFor();
-    assert.match((await person.place()).link, /replicas=4&clients=2&partitions=2&load=1&.*ordered=yes&own-client=yes/);
+    const resized = /replicas=4&clients=2&partitions=2&load=1&.*ordered=yes&own-client=yes/;
+    await poll(async () => (await person.place()).link).toMatch(resized);
     await press(person.button("Settings · 4 replicas"));
     await person.seconds(1);
     await press(person.replica(0));
@@ -50,7 +54,7 @@ for (const [name, options, press] of [
   });
 }
 
-test("replacing a dead machine keeps the write and the crash", async () => {
+test("in a story's run, replacing a dead machine keeps the write and the crash, and a closed story stays closed", async () => {
   const person = await Person.shared(site);
   await person.open("v=1&story=rescue&act=37.crash.0&at=200");
   await person.replica(0, "crashed").click();
@@ -58,14 +62,11 @@ test("replacing a dead machine keeps the write and the crash", async () => {
   await person.seconds(3);
   await person.replica(0, "crashed, safe to switch off").waitFor();
   await person.logOf(3, "“hi”, in the snapshot").waitFor();
-  await person.close();
-});
 
-test("a story that was closed stays closed in its URL", async () => {
-  const person = await Person.shared(site);
   await person.open("v=1&story=rescue&act=5.end-story_357.cut.0-12&at=450");
   await person.button("Send").waitFor();
-  assert.equal(await person.page.getByRole("article", { name: "Story" }).count(), 0);
+  await person.idle();
+  await expect(person.page.getByRole("article", { name: "Story" })).toHaveCount(0);
   await person.close();
 });
 
@@ -84,17 +85,19 @@ test("a paused page or embed asks for no frames, and still follows the system's 
   for (const query of ["", "embed.html?autoplay=1&show=cluster,clients"]) {
     await page.emulateMedia({ colorScheme: "light" });
     await person.open("v=1&faults=heavy&load=1", query);
-    assert.ok((await framesIn(3000)) > 20);
+    const frames = await framesIn(3000);
+    assert.ok(frames > 20, `${frames} frames`);
     await page.getByRole("heading", { name: /acknowledged/ }).waitFor();
     await person.button("Pause").click();
-    let tries = 0;
-    while ((await framesIn(3000)) > 0) assert.ok(++tries < 10, "it never sleeps");
+    for (let tries = 1; (await framesIn(3000)) > 0; tries += 1) {
+      assert.ok(tries < 10, "it never sleeps");
+    }
     const drawing = () => page.locator("vsr-stage .drawing").last().innerHTML();
     const light = await drawing();
     await page.emulateMedia({ colorScheme: "dark" });
     await page.locator("html[data-theme=dark]").waitFor({ state: "attached" });
     await page.clock.runFor(300);
-    assert.notEqual(await drawing(), light);
+    await poll(drawing).not.toBe(light);
   }
   await person.close();
 });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -25,7 +26,7 @@ const replicas = person.button(/^Replica \d, /);
 
 /** A resize is observed, and then drawn. */
 async function settle() {
-  await person.loaded();
+  await person.idle();
   await page.waitForFunction(() => document.fonts.size > 0);
   await page.evaluate(async () => {
     await document.fonts.ready;
@@ -57,28 +58,35 @@ async function assertInSight(target) {
     const { x, width, bottom } = element.getBoundingClientRect();
     return element.contains(element.getRootNode().elementFromPoint(x + width / 2, bottom - 2));
   };
-  assert.ok(await target.evaluate(isHit), `${target} is out of sight`);
+  await poll(() => target.evaluate(isHit), `${target} is out of sight`).toBe(true);
 }
 
 test("an idle cluster has at most 31 controls around it", async () => {
   await show(DESKTOP, `${FREE}&at=100`);
   const controls = "button, a[href], input, select, summary, [role=slider], [role=separator], [role=listbox]";
   const count = (within) => page.locator(within).locator(controls).filter({ visible: true }).count();
-  const around = (await count("vsr-page")) - (await count("vsr-stage")) - (await count("vsr-try-this"));
-  assert.ok(around >= 20 && around <= 31, `${around} controls`);
+  await eventually(async () => {
+    const around = (await count("vsr-page")) - (await count("vsr-stage")) - (await count("vsr-try-this"));
+    assert.ok(around >= 20 && around <= 31, `${around} controls`);
+  });
 });
 
 test("a small screen gives the cluster half of its height, and five replicas targets of 44 px", async () => {
+  await person.visit(`${FREE}&replicas=5&at=100`);
   for (const viewport of [SHORT, { width: 360, height: 640 }, PHONE]) {
-    await show(viewport, `${FREE}&replicas=5&at=100`);
-    const { height } = await page.locator("vsr-stage").boundingBox();
-    assert.ok(height >= viewport.height / 2, `${height} of ${viewport.height} px`);
+    await show(viewport);
+    await eventually(async () => {
+      const { height } = await page.locator("vsr-stage").boundingBox();
+      assert.ok(height >= viewport.height / 2, `${height} of ${viewport.height} px`);
+    });
     await assertInSight(person.button("Play"));
   }
   await assertInSight(person.button("Send"));
-  const targets = await boxesOf(page.locator("vsr-stage .node"));
-  assert.equal(targets.length, 7);
-  for (const { width, height } of targets) assert.ok(Math.min(width, height) >= 44, `${width}×${height} px`);
+  await eventually(async () => {
+    const targets = await boxesOf(page.locator("vsr-stage .node"));
+    assert.equal(targets.length, 7);
+    for (const { width, height } of targets) assert.ok(Math.min(width, height) >= 44, `${width}×${height} px`);
+  });
 });
 
 test("the headline is above the picture, and its length does not move it", async () => {
@@ -87,9 +95,10 @@ test("the headline is above the picture, and its length does not move it", async
     await show(viewport, `${FREE}&at=100`);
     const [stage] = await boxesOf(page.locator("vsr-stage"));
     await show(viewport, `${FREE}&act=100.crash.0_200.hold.2to1.DoViewChange&at=680`);
-    assert.equal(await headline.innerText(), "The view is changing, with R1 as the next primary.");
-    assert.deepEqual(await boxesOf(page.locator("vsr-stage")), [stage]);
-    assert.ok((await boxesOf(headline))[0].bottom <= stage.top);
+    await expect(headline).toHaveText("The view is changing, with R1 as the next primary.", { useInnerText: true });
+    const [stages, [text]] = [await boxesOf(page.locator("vsr-stage")), await boxesOf(headline)];
+    assert.deepEqual(stages, [stage]);
+    assert.ok(text.bottom <= stage.top);
   }
 });
 
@@ -123,13 +132,16 @@ test("Reset offers the way back in a notice that covers no replica, and keeps th
     const before = await person.place();
     await person.button("Reset").click();
     await person.at(0);
-    assert.deepEqual((await person.place()).acts, []);
+    await poll(() => person.place()).toMatchObject({ acts: [] });
     await person.button("Return to the last run").waitFor();
-    const [notice] = await boxesOf(page.locator("vsr-notices .notice"));
-    for (const replica of await boxesOf(replicas)) assert.ok(isApart(notice, replica), `${viewport.width} px`);
+    await eventually(async () => {
+      const [notice] = await boxesOf(page.locator("vsr-notices .notice"));
+      const covered = (await boxesOf(replicas)).filter((replica) => !isApart(notice, replica));
+      assert.deepEqual(covered, [], `${viewport.width} px`);
+    });
     await person.button("Return to the last run").click();
     await person.at(200);
-    assert.equal((await person.place()).hash, before.hash);
+    await poll(() => person.place()).toMatchObject({ hash: before.hash });
   }
   await person.panel("Runs and branches");
   await person.button(/^crash R1 at 1\.50 s, after crash R0/).waitFor();
@@ -144,7 +156,7 @@ test("in a very low window, the answers cover no row of a decision", async () =>
   for (let presses = 0; (await page.locator("vsr-decision").count()) === 0; presses += 1) {
     assert.ok(presses < 100);
     await person.button(/^(Next|Skip ahead)$/).evaluateAll(([button]) => button?.click());
-    await person.stands();
+    await person.idle();
   }
   await page.locator("vsr-decision table").waitFor();
   await settle();
@@ -165,7 +177,8 @@ test("on paper that is narrower than the window, every replica is printed", asyn
     return found;
   });
   assert.ok(margins.length >= 5 && Math.min(...margins) >= 0, margins.join());
-  assert.match((await page.pdf({ format: "A4" })).toString("latin1"), /\/Count 1\b/, "on one sheet");
+  const pdf = await page.pdf({ format: "A4" });
+  assert.match(pdf.toString("latin1"), /\/Count 1\b/, "on one sheet");
 });
 
 sweep("opening a card moves no replica in an embed", async () => {

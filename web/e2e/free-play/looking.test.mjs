@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { randomOf } from "../../test/truth/generate.mjs";
+import { poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -30,7 +31,7 @@ const drawn = ({ page }, text) => page.locator("vsr-timeline .drawing").getByTex
 /** Waits until the levels and cards have finished their replays, after which one could still have moved the run. */
 async function settled(person) {
   await person.page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))));
-  await person.stands();
+  await person.idle();
   await person.card.locator("[aria-busy=true]").first().waitFor({ state: "detached" });
 }
 
@@ -97,7 +98,8 @@ sweep("random presses that only look leave the tick and the run in the URL alone
         if (name === undefined) continue;
         pressed.push(name);
         await settled(person);
-        assert.deepEqual([await person.place(), runInUrl()], before, `sequence ${seed}: ${pressed.join("; ")}`);
+        const now = [await person.place(), runInUrl()];
+        assert.deepEqual(now, before, `sequence ${seed}: ${pressed.join("; ")}`);
       }
       await page.keyboard.press("Escape");
       await settled(person);
@@ -111,19 +113,19 @@ test("after Why?, Tasks and Messages, there is a way back, and the next action k
   await person.open(CUT);
   const before = await person.place();
   await person.view("Messages");
-  assert.deepEqual(await person.place(), before);
+  await poll(() => person.place()).toEqual(before);
   await person.button("Back to 2.95 s").click();
   await person.page.locator("vsr-timeline .targets:focus").waitFor({ state: "attached" });
   await person.page.locator("vsr-timeline .surface .hand").waitFor();
   await person.view("Tasks");
   await person.view("Overview");
-  assert.deepEqual(await person.place(), before);
+  await poll(() => person.place()).toEqual(before);
   await person.seconds(2);
   await drawn(person, "Why?").click({ force: true });
   await person.card.getByText(/^Cause:/).waitFor();
   await person.replica(2).click();
   await person.acts(person.button("Crash replica 2"));
-  assert.deepEqual((await person.place()).acts, ["152.cut.0-12", "496.crash.2"]);
+  await poll(() => person.place()).toMatchObject({ acts: ["152.cut.0-12", "496.crash.2"] });
   await person.close();
 });
 
@@ -138,7 +140,7 @@ test("a message and a decision that come after the playhead have their cards", a
   await drawn(person, /chooses the log$/).click({ force: true });
   await person.card.getByText(/R1 merged the logs/).waitFor();
   await person.card.locator("code[aria-current]").waitFor();
-  assert.equal((await person.place()).tick, 600);
+  await poll(() => person.place()).toMatchObject({ tick: 600 });
   await person.close();
 });
 

@@ -6,6 +6,7 @@ import { freePlayLink } from "../../pure/new-run.js";
 import { FREE_PLAY_SEED } from "../../pure/routes.js";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -55,7 +56,7 @@ for (const [way, options, use] of WAYS.slice(0, sized(1, WAYS.length))) {
     await watchFor(drawn(/^“hi” waiting/));
     await watchFor(person.replica(1, "primary, view 1"));
     await person.logOf(0, "“hi”, on disk").waitFor();
-    assert.equal(await drawn("no “hi”").count(), 2);
+    await expect(drawn("no “hi”")).toHaveCount(2);
     await press(person.button("Heal"));
     // The retry can reach the new primary before the old one truncates.
     await watchFor(drawn(/^truncated/), drawn("“hi” acknowledged"));
@@ -65,7 +66,7 @@ for (const [way, options, use] of WAYS.slice(0, sized(1, WAYS.length))) {
 }
 
 test("the word opens its card, which reads it back, and the client's card has earlier writes", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(`${FREE}&act=50.send.c0.one_100.send.c0.two&at=200`);
   await isClean(person, "the own client");
@@ -81,7 +82,18 @@ test("the word opens its card, which reads it back, and the client's card has ea
   await person.button("Show its messages").click();
   await page.getByRole("tab", { name: "Messages", selected: true }).waitFor();
   await page.waitForURL(/range=\d\d?-/);
-  assert.deepEqual(await person.place(), before);
+  await poll(() => person.place()).toEqual(before);
+  await person.close();
+});
+
+test("without the setting, a write and a read that wait behind generated load are queued", async () => {
+  const person = await Person.shared(site);
+  const acts = "100.cut.0c0-12_200.send.c0.stale_220.read-back.c0";
+  await person.open(`v=1&seed=211&load=0.1&retry=50&ordered=yes&act=${acts}&at=900`);
+  const writes = person.page.getByRole("list", { name: "Latest writes" });
+  await expect(writes).toHaveText(/stale.*queued/s, { useInnerText: true });
+  await expect(person.page.getByTestId("read-back")).toHaveText(/queued/, { useInnerText: true });
+  await expect(person.button(/^Your client/)).toHaveCount(0);
   await person.close();
 });
 
@@ -93,16 +105,7 @@ test("an embed has one field, in the drawing, unless its controls leave out Send
   await person.button(/^“<b>” /).waitFor();
   await person.open(`${FREE}&at=100`, "embed.html?autoplay=1&controls=crash");
   await person.button(/^Your client/).waitFor();
-  assert.equal(await field(person).count(), 0);
-  await person.close();
-});
-
-test("without the setting, a write and a read that wait behind generated load are queued", async () => {
-  const person = await Person.calm(site);
-  const acts = "100.cut.0c0-12_200.send.c0.stale_220.read-back.c0";
-  await person.open(`v=1&seed=211&load=0.1&retry=50&ordered=yes&act=${acts}&at=900`);
-  assert.match(await person.page.getByRole("list", { name: "Latest writes" }).innerText(), /stale.*queued/s);
-  assert.match(await person.page.getByTestId("read-back").innerText(), /queued/);
-  assert.equal(await person.button(/^Your client/).count(), 0);
+  await person.idle();
+  await expect(field(person)).toHaveCount(0);
   await person.close();
 });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after } from "node:test";
 import { freePlayLink } from "../../pure/new-run.js";
 import { isSoak, sweep, test } from "../../test/soak.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -26,7 +27,7 @@ function centres({ page }) {
 }
 
 async function assertUnmoved(person, before, what) {
-  await person.loaded();
+  await person.idle();
   const moves = (await centres(person)).map(({ x, y }, id) => Math.hypot(x - before[id].x, y - before[id].y));
   assert.ok(moves.length === before.length && Math.max(...moves) <= 2, `${what}: ${moves}`);
 }
@@ -50,15 +51,19 @@ async function hold({ page }, input, from, to) {
 
 for (const [input, options] of Object.entries(SCREENS)) {
   const press = (target) => (input === "touch" ? target.tap() : target.click());
+  let shared;
+  /** Both tests use one page. */
+  const visitor = async () => (shared ??= await Person.calm(site, options));
 
   if (isSoak || input === "touch") {
     sweep(`by ${input}, cards, picks, crashes and writes move none of 3, 5 or 9 replicas`, async () => {
-      const person = await Person.calm(site, options);
+      const person = await visitor();
       let before;
       for (const count of [3, 5, 9]) {
         await person.visit(`${FREE}&replicas=${count}&at=200`);
         await person.page.waitForFunction(() => document.fonts.size > 0);
         await person.replica(count - 1).waitFor();
+        await person.idle();
         before = await centres(person);
         const picks = [person.button("Partition"), person.replica(1), person.replica(2), person.button("Cancel")];
         for (const target of [person.replica(1), person.button("Close the card"), ...picks]) {
@@ -72,26 +77,27 @@ for (const [input, options] of Object.entries(SCREENS)) {
       }
       await person.seconds(1);
       await assertUnmoved(person, before, "the word's tiles");
-      await person.close();
+      assert.deepEqual(person.complaints, []);
     });
   }
 
   test(`by ${input}, a drag isolates a replica or changes its side, and one Undo takes it back`, async () => {
-    const person = await Person.calm(site, options);
+    const person = await visitor();
     const drag = async (from, to, promise, sides) => {
       const release = await hold(person, input, from, to);
       await person.page.getByText(promise).waitFor();
       await release();
       await person.page.getByRole("group", { name: `partitioned: ${sides}` }).waitFor();
     };
-    await person.open(`${FREE}&at=200`);
+    await person.visit(`${FREE}&at=200`);
+    await person.idle();
     const [, right] = await centres(person);
     await drag(right, { x: right.x + 20, y: right.y + 70 }, "Release to isolate R1", "R0 R2 | R1");
     const [first, second] = await centres(person);
     await drag(first, second, "Release to move R0 to R1’s side", "R2 | R0 R1");
     await person.button(/^Undo/).click();
     await person.page.getByRole("group", { name: "partitioned: R0 R2 | R1" }).waitFor();
-    assert.deepEqual((await person.place()).acts, ["201.cut.1-02"]);
+    await poll(() => person.place()).toMatchObject({ acts: ["201.cut.1-02"] });
     await person.close();
   });
 }
@@ -107,10 +113,11 @@ test("a drag needs the Partition tool in a challenge or an embed, and Escape can
     await person.replica(1).waitFor();
     const [, from] = await centres(person);
     const release = await hold(person, "mouse", from, { x: from.x + 120, y: from.y });
-    assert.equal(await person.page.getByText("Release to isolate R1").count(), Number(isAllowed));
+    await person.idle();
+    await expect(person.page.getByText("Release to isolate R1")).toHaveCount(Number(isAllowed));
     if (isAllowed) await person.page.keyboard.press("Escape");
     await release();
-    assert.deepEqual((await person.place()).acts, []);
+    await poll(() => person.place()).toMatchObject({ acts: [] });
   }
   await person.close();
 });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after } from "node:test";
 import { sized, sweep } from "../../test/soak.mjs";
+import { poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 import { RandomInput } from "../random-input.mjs";
@@ -30,10 +31,13 @@ async function screenOf(person) {
 async function share(person, loading) {
   const { page } = person;
   // The last press may have asked for a dialog whose code is still loading.
-  await page.waitForTimeout(300);
-  while (loading.size > 0 || (await page.locator("dialog[open], vsr-presenter").count()) > 0) {
-    if (loading.size === 0) await page.keyboard.press("Escape");
-    await page.waitForTimeout(200);
+  for (let presses = 0; ; presses += 1) {
+    await person.idle();
+    await poll(() => loading.size).toBe(0);
+    await person.idle();
+    if ((await page.locator("dialog[open], vsr-presenter").count()) === 0) break;
+    assert.ok(presses < 100, "Escape closes no dialog");
+    await page.keyboard.press("Escape");
   }
   if (await page.getByRole("group", { name: "Menu" }).isVisible()) await person.button(/^Menu/).click();
   // A draft is not shared. The editor loads in two stages, with no request pending between them.
@@ -47,7 +51,7 @@ async function share(person, loading) {
   await page.locator("vsr-header").getByRole("button", { name: "Share" }).press("Enter");
   await page.getByRole("dialog").getByRole("tab").first().press("Enter");
   const url = await page.getByRole("dialog").getByRole("textbox", { name: "URL", exact: true }).inputValue();
-  await person.stands();
+  await person.idle();
   // The visitor may have typed a public address.
   return { url: url.replace(/^\w+:\/\/[^/]+\//, site.url), screen: await screenOf(person) };
 }
@@ -71,7 +75,6 @@ for (let seed = first; seed <= last; seed += 1) {
     await page.goto(url);
     await person.stands();
     // The card and the panels follow the run.
-    for (let tries = 0; tries < 50 && JSON.stringify(await screenOf(person)) !== JSON.stringify(screen); tries += 1) await page.waitForTimeout(100);
-    assert.deepEqual({ url, log, ...(await screenOf(person)) }, { url, log, ...screen });
+    await poll(() => screenOf(person), [url, ...log].join("\n")).toEqual(screen);
   });
 }

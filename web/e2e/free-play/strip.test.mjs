@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -17,8 +18,10 @@ const cardOf = ({ page }, name = "Outage") => page.getByRole("region", { name, e
 const listOf = ({ page }) => page.getByRole("list", { name: "Overview as a list" });
 
 async function centreOf(locator) {
-  const { x, y, width, height } = await locator.boundingBox();
-  return [x + width / 2, y + height / 2];
+  return eventually(async () => {
+    const { x, y, width, height } = await locator.boundingBox();
+    return [x + width / 2, y + height / 2];
+  });
 }
 
 test("an outage late in a run opens with its facts and proved cause, survives sharing, and plays beside the run without it", async () => {
@@ -26,6 +29,7 @@ test("an outage late in a run opens with its facts and proved cause, survives sh
   const { page } = person;
   await person.open(CHAOS);
   const outages = person.timeline.locator(".outage");
+  await outages.first().waitFor();
   const followed = await outages.count();
   await person.timelineMenu("Whole run");
   await outages.nth(followed).waitFor();
@@ -33,9 +37,9 @@ test("an outage late in a run opens with its facts and proved cause, survives sh
   const cause = await cardOf(person)
     .getByText(/^Cause: R\d/)
     .innerText();
-  const facts = await cardOf(person).getByRole("listitem").allInnerTexts();
-  assert.match(facts.join(), /\(primary\).*voted.*change to view.*became primary.*got a reply/s);
-  assert.equal((await person.place()).live, 9000);
+  const facts = async () => (await cardOf(person).getByRole("listitem").allInnerTexts()).join();
+  await poll(facts).toMatch(/\(primary\).*voted.*change to view.*became primary.*got a reply/s);
+  await poll(() => person.place()).toMatchObject({ live: 9000 });
   await isClean(person, "an outage's card");
 
   await person.button("Share").click();
@@ -45,37 +49,42 @@ test("an outage late in a run opens with its facts and proved cause, survives sh
   await cardOf(person).getByText(cause).waitFor();
   await person.button("Watch both runs").click();
   await page.getByRole("region", { name: /^Without “R\d/ }).waitFor();
-  await page.waitForURL(/compare=/);
-  assert.match(atob(new URL(page.url()).searchParams.get("compare")), /act=\d+\.omit\.1/);
+  await poll(() => atob(new URL(page.url()).searchParams.get("compare") ?? "")).toMatch(/act=\d+\.omit\.1/);
   await person.close();
 });
 
-test("by keyboard, the list has the same spans, and removing a fault opens a branch without its outage", async () => {
-  const person = await Person.calm(site);
+test("the list has the same spans, removing a fault opens a branch without its outage, and Share saves an image", async () => {
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open(SCRIPT);
   await person.timelineMenu("As a list", (control) => control.press("Enter"));
   const entries = listOf(person).getByRole("button", { name: /^\d+\.\d\d s/ });
-  await entries.first().waitFor();
-  assert.match((await entries.allInnerTexts()).join(), /R0 is primary of view 0.*R3–R4 cut, for 3\.0 s.*Outage: no reply for.*R1 is primary of view 1/s);
+  await poll(async () => (await entries.allInnerTexts()).join()).toMatch(
+    /R0 is primary of view 0.*R3–R4 cut, for 3\.0 s.*Outage: no reply for.*R1 is primary of view 1/s,
+  );
   await entries.filter({ hasText: "Outage" }).press("Enter");
   await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
-  assert.deepEqual((await cardOf(person).innerText()).match(/.{8}R3–R4/gs), ["Healed: R3–R4"]);
+  await poll(async () => (await cardOf(person).innerText()).match(/.{8}R3–R4/gs)).toEqual(["Healed: R3–R4"]);
   await person.button("Back to the list").press("Enter");
   await entries.filter({ hasText: "R0 crashed" }).press("Enter");
   await person.button("Remove this fault").press("Enter");
   await person.at(1500);
-  assert.deepEqual((await person.place()).acts, ["100.cut.3-4", "400.heal"]);
+  await poll(() => person.place()).toMatchObject({ acts: ["100.cut.3-4", "400.heal"] });
   await person.timeline.locator(".outage").waitFor({ state: "detached" });
   await page.getByRole("button", { name: /^Go to branch/ }).click();
   await person.timeline.locator(".outage").waitFor();
+
+  await person.share("Image");
+  await page.getByLabel("Content").selectOption("Overview");
+  const [download] = await Promise.all([page.waitForEvent("download"), person.button("Save as SVG").click()]);
+  const svg = Buffer.concat(await (await download.createReadStream()).toArray()).toString();
+  assert.match(svg, /writes acknowledged, 0 lost.*no reply for.*primary, view 1/s);
   await person.close();
 });
 
 test("a card names no cause by chance, selects its outage's group, and measures a slowdown", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const openLast = async (link, hasText) => {
-    await person.page.goto("about:blank");
     await person.open(link);
     await person.timelineMenu("As a list");
     await listOf(person).getByRole("button").filter({ hasText }).last().click();
@@ -84,21 +93,22 @@ test("a card names no cause by chance, selects its outage's group, and measures 
   await cardOf(person).getByText("No replay showed a cause.").waitFor();
   await openLast("v=1&load=0.2&partitions=2&act=300.filter.0to12.all.g1&at=700", "Outage");
   await cardOf(person).getByText("Cause: R0 → R1, R2 drops everything in g1.").waitFor();
-  assert.equal(await person.page.locator("vsr-span-card").evaluate((card) => card.state.run.frame.group), "g1");
+  await poll(() => person.page.locator("vsr-span-card").evaluate((card) => card.state.run.frame.group)).toBe("g1");
   await openLast("v=1&load=1&act=500.delay.0to12.70&at=3000", "delayed");
   await cardOf(person, "Fault").getByText("During it: 1.2 replies/s").waitFor();
   await person.close();
 });
 
 test("a fault's chip opens its card, which leads to the outage and undoes the fault", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&load=1&act=100.cut.1-2_150.heal_200.crash.0&at=1000");
   const card = cardOf(person, "Fault");
   await person.button("Explain: R0 crashed").click();
   await card.getByText("You injected it at 2.00 s.").waitFor();
   await card.getByRole("button", { name: "Remove this fault" }).waitFor();
   await isClean(person, "a fault's card", { part: "vsr-details" });
-  assert.equal(await person.acts(card.getByRole("button", { name: "Restart" })), "1001.restart.0");
+  const restart = await person.acts(card.getByRole("button", { name: "Restart" }));
+  assert.equal(restart, "1001.restart.0");
   await card.getByText("You injected it at 2.00 s, for 8.0 s.").waitFor();
   await card.getByRole("button", { name: /Outage: no reply/ }).click();
   await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
@@ -125,8 +135,9 @@ test("a card that was opened during an outage follows it to its end", async () =
 });
 
 test("a timeout and a view change open their cards, which lead to the messages", async () => {
-  const person = await Person.calm(site, { viewport: { width: 1440, height: 900 } });
+  const person = await Person.shared(site);
   const { page } = person;
+  await page.setViewportSize({ width: 1440, height: 900 });
   await person.open("v=1&seed=4&act=200.crash.0_900.restart.0&at=1500");
   await page.mouse.click(...(await centreOf(person.timeline.getByText("waiting 5 s for a heartbeat from R0"))));
   await cardOf(person, "Timeout").getByText("R1, 5 s from 1.96 s").waitFor();
@@ -134,14 +145,42 @@ test("a timeout and a view change open their cards, which lead to the messages",
   await person.timelineMenu("As a list");
   await listOf(person).getByRole("button", { name: "View change to view 1" }).click();
   await cardOf(person, "View").getByText("R1 became primary after 130 ms.").waitFor();
-  assert.match(await cardOf(person, "View").innerText(), /R1 voted.*R2 voted.*merged the logs.*started view 1/s);
+  const steps = /R1 voted.*R2 voted.*merged the logs.*started view 1/s;
+  await expect(cardOf(person, "View")).toHaveText(steps, { useInnerText: true });
   await person.button("Show messages").click();
   await page.locator("vsr-timeline .drawing").getByText("2 of 2 logs").waitFor();
   await person.close();
 });
 
+test("an embed shows the strip with its cards", async () => {
+  const person = await Person.calm(site, { viewport: { width: 720, height: 420 } });
+  const { page } = person;
+  await page.goto(`${site.url}embed.html?show=clients#${SCRIPT}`);
+  await person.button(/Play/).click();
+  await page.getByRole("heading", { name: /writes acknowledged, 0 lost/ }).waitFor();
+  await page.mouse.click(...(await centreOf(person.timeline.locator(".outage"))));
+  await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
+  await person.close();
+});
+
+test("a new size says that it replaced the visitor's run, and offers it back", async () => {
+  const person = await Person.shared(site);
+  await person.open("v=1&load=1&at=100");
+  await person.replica(0).click();
+  const crash = await person.acts(person.button("Crash replica 0"));
+  await (await person.setting("Replicas")).fill("4");
+  await person.button("Start").click();
+  await person.replica(3).waitFor();
+  await person.button("Return to the last run").click();
+  await person.replica(0, "crashed").waitFor();
+  await poll(() => person.place()).toMatchObject({ acts: [crash] });
+  await person.open("v=1&replicas=4&members=012&act=10.members.013&at=300");
+  await person.button(/^Settings.*3 replicas/).waitFor();
+  await person.close();
+});
+
 test("the second of two runs is drawn while they play, and keeps up with each step", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&load=1&act=20.crash.2&at=30");
   await person.button("Explain: R2 crashed").click();
   await person.button("Watch both runs").click();
@@ -156,39 +195,5 @@ test("the second of two runs is drawn while they play, and keeps up with each st
     return bars.length === 2 && bars[0] === bars[1];
   };
   await person.page.waitForFunction(endTogether, await person.timeline.elementHandle());
-  await person.close();
-});
-
-test("an embed shows the strip with its cards, and Share saves it as an image", async () => {
-  const person = await Person.calm(site, { viewport: { width: 720, height: 420 } });
-  const { page } = person;
-  await page.goto(`${site.url}embed.html?show=clients#${SCRIPT}`);
-  await person.button(/Play/).click();
-  await page.getByRole("heading", { name: /writes acknowledged, 0 lost/ }).waitFor();
-  await page.mouse.click(...(await centreOf(person.timeline.locator(".outage"))));
-  await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
-  await page.setViewportSize({ width: 1280, height: 720 });
-  await person.open(SCRIPT);
-  await person.share("Image");
-  await page.getByLabel("Content").selectOption("Overview");
-  const [download] = await Promise.all([page.waitForEvent("download"), person.button("Save as SVG").click()]);
-  const svg = Buffer.concat(await (await download.createReadStream()).toArray()).toString();
-  assert.match(svg, /writes acknowledged, 0 lost.*no reply for.*primary, view 1/s);
-  await person.close();
-});
-
-test("a new size says that it replaced the visitor's run, and offers it back", async () => {
-  const person = await Person.calm(site);
-  await person.open("v=1&load=1&at=100");
-  await person.replica(0).click();
-  const crash = await person.acts(person.button("Crash replica 0"));
-  await (await person.setting("Replicas")).fill("4");
-  await person.button("Start").click();
-  await person.replica(3).waitFor();
-  await person.button("Return to the last run").click();
-  await person.replica(0, "crashed").waitFor();
-  assert.deepEqual((await person.place()).acts, [crash]);
-  await person.open("v=1&replicas=4&members=012&act=10.members.013&at=300");
-  await person.button(/^Settings.*3 replicas/).waitFor();
   await person.close();
 });

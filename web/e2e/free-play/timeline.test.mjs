@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -21,7 +22,7 @@ const hasQuery = ({ page }, key, value) => page.waitForURL((url) => url.searchPa
 
 async function atLevel(person, name) {
   await person.page.getByRole("region", { name, exact: true }).waitFor();
-  await person.stands();
+  await person.idle();
 }
 
 /** Waits for the lanes to be drawn at their present size. */
@@ -29,8 +30,18 @@ async function centreOf(locator) {
   await locator.page().evaluate(async () => {
     for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
   });
-  const { x, y, width, height } = await locator.boundingBox();
-  return [x + width / 2, y + height / 2];
+  return eventually(async () => {
+    const { x, y, width, height } = await locator.boundingBox();
+    return [x + width / 2, y + height / 2];
+  });
+}
+
+const visitors = new Map();
+
+/** One page for each kind of screen. It stays open, so a test checks its complaints instead of closing it. */
+async function visitorWith(options) {
+  if (!visitors.has(options)) visitors.set(options, await Person.calm(site, options));
+  return visitors.get(options);
 }
 
 const label = ({ page }, text) => page.locator("vsr-timeline .drawing").getByText(text).first();
@@ -72,8 +83,8 @@ const WAYS = {
 
 for (const [name, { options, mark, button }] of Object.entries(WAYS).slice(sized(1, 0))) {
   sweep(`by ${name}, two presses lead from an outage to its messages, and two more to the poll`, async () => {
-    const person = await Person.calm(site, options);
-    await person.open(`${RUN}&at=1000`);
+    const person = await visitorWith(options);
+    await person.visit(`${RUN}&at=1000`);
     await person.openTimeline();
     await mark(person, OUTAGE);
     await button(person.button("Show messages"));
@@ -85,10 +96,12 @@ for (const [name, { options, mark, button }] of Object.entries(WAYS).slice(sized
     await atLevel(person, "Tasks");
     await person.page.locator("vsr-poll-card").getByText(CHOICE).first().waitFor();
     for (const part of [marked, marks(person), person.button("Play")]) {
-      const [, y] = await centreOf(part);
-      assert.ok(y > 0 && y < options.viewport.height, `${part} is in view`);
+      await eventually(async () => {
+        const [, y] = await centreOf(part);
+        assert.ok(y > 0 && y < options.viewport.height, `${part} is in view`);
+      });
     }
-    await person.close();
+    assert.deepEqual(person.complaints, []);
   });
 }
 
@@ -112,9 +125,15 @@ test("the URL keeps the level and the range, through a reload, Back and Share", 
   await hasQuery(person, "range", null);
   await page.goBack();
   await isRestored();
-  assert.match(await (await person.share()).getByRole("textbox").first().inputValue(), /view=messages&range=690-730/);
+  await expect((await person.share()).getByRole("textbox").first()).toHaveValue(/view=messages&range=690-730/);
+  await page.keyboard.press("Escape");
   for (const query of ["?view=messages&range=9-x", "?view=executor&range=0-999999999", "?range=5000-6000"]) {
-    await person.open(`${RUN}&at=730`, query);
+    // The page opens a history entry as it opens its first URL, without the cost of a load.
+    await page.evaluate((url) => {
+      history.pushState(null, "", url);
+      dispatchEvent(new PopStateEvent("popstate"));
+    }, `${query}#${RUN}&at=730`);
+    await person.idle();
     await label(person, "R1").waitFor();
   }
   await person.close();
@@ -133,7 +152,7 @@ test("a drag pans, a pinch or a double press changes the level, and the grip cha
   await person.open(`${RUN}&at=1000`, "?view=messages&range=700-706");
   await drag(marks(person), -445, 0);
   await hasQuery(person, "range", "702-708");
-  assert.equal((await person.place()).tick, 1000, "panning leaves the playhead alone");
+  await poll(() => person.place(), "panning leaves the playhead alone").toMatchObject({ tick: 1000 });
   const { width } = await person.timeline.boundingBox();
   await drag(page.locator("vsr-run-bar .window"), width / 100, 0);
   await hasQuery(person, "range", "712-718");
@@ -159,20 +178,23 @@ test("a drag pans, a pinch or a double press changes the level, and the grip cha
   const grip = page.getByRole("separator", { name: "Height of the timeline" });
   const before = await height();
   await drag(grip, 0, -80);
-  assert.ok(Math.abs((await height()) - before - 80) < 2);
+  await poll(async () => Math.abs((await height()) - before - 80)).toBeLessThan(2);
   await grip.press("ArrowDown");
-  assert.ok(Math.abs((await height()) - before - 35) < 2);
+  await poll(async () => Math.abs((await height()) - before - 35)).toBeLessThan(2);
   await person.close();
 });
 
 test("a fault tool brings the cluster back in place of Logs, until it has its target", async () => {
-  const person = await Person.calm(site);
-  await person.open("v=1&at=100", "?view=messages&table=logs");
-  assert.equal(await person.replica(1).count(), 0);
+  const person = await visitorWith(DESKTOP);
+  await person.visit("v=1&at=100");
+  await person.view("Messages");
+  await person.view("Logs");
+  await expect(person.replica(1)).toHaveCount(0);
   await person.button("Crash").click();
-  assert.equal(await person.acts(person.replica(1)), "101.crash.1");
+  await person.replica(1).click();
+  await poll(() => person.place()).toMatchObject({ acts: ["101.crash.1"] });
   await person.page.locator("vsr-logs").waitFor();
-  await person.close();
+  assert.deepEqual(person.complaints, []);
 });
 
 test("a paused page sleeps at each level", async () => {
@@ -194,7 +216,7 @@ test("a paused page sleeps at each level", async () => {
   await person.open(`${RUN}&at=730`, "?panels=list");
   for (const name of ["Messages", "Tasks", "Charts"]) {
     await person.view(name);
-    for (let tries = 0; !(await person.page.evaluate(isAsleep)); tries += 1) assert.ok(tries < 50, `${name} never sleeps`);
+    await poll(() => person.page.evaluate(isAsleep), `${name} never sleeps`).toBe(true);
   }
   await person.close();
 });

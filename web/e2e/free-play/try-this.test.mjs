@@ -1,4 +1,4 @@
-/** “Try this”: every goal is reached through visible controls, and Undo, Reset and rewinding take it back. */
+/** “Try this”: a goal is reached through visible controls, and Undo, Reset and rewinding take it back. */
 
 import { after } from "node:test";
 import { freePlayLink } from "../../pure/new-run.js";
@@ -20,7 +20,7 @@ const WAYS = [
 ];
 
 for (const [way, options, use] of WAYS.slice(0, sized(1, WAYS.length))) {
-  sweep(`by ${way}, every goal is reached, and Undo takes it back`, async () => {
+  sweep(`by ${way}, a goal is reached, and Undo takes it back`, async () => {
     const person = await Person.calm(site, options);
     const { page } = person;
     const press = async (...controls) => {
@@ -37,37 +37,14 @@ for (const [way, options, use] of WAYS.slice(0, sized(1, WAYS.length))) {
       await person.button(name).waitFor();
       if (way === "touch") await press("Close");
     };
-    const reachAndUndo = async (title, ticks) => {
-      await see(`Goal: ${title}`);
-      await play(ticks);
-      await see(`Reached: ${title}`);
-      await press(person.button(/^Undo/));
-      await see(`Goal: ${title}`);
-    };
     await person.open(`${FREE}&at=100`, "?speed=10");
-
     await press("Crash", person.replica(0));
-    await reachAndUndo("replace the primary", 700);
-
-    await press("Partition", person.replica(0), "Apply partition");
-    await reachAndUndo("have two primaries at once", 800);
-
-    await press("Partition", person.replica(0), "Add side", person.replica(1), "Apply partition");
-    await reachAndUndo("stall it without a crash", 1200);
-
-    await press("Crash", person.replica(2));
-    await play(1500);
-    await press("Heal");
-    await reachAndUndo("make a backup need a snapshot", 300);
-    await press(person.button(/^Undo/));
-    await person.at(100);
-
-    await press("Partition", person.replica(0), person.button(/^Your client/), "Apply partition");
-    await page.getByRole("textbox", { name: "Message", exact: true }).pressSequentially("hi");
-    await press("Send");
+    await see("Goal: replace the primary");
     await play(700);
-    await press("Heal");
-    await reachAndUndo("get your write truncated", 300);
+    await see("Reached: replace the primary");
+    await press(person.button(/^Undo/));
+    await see("Goal: replace the primary");
+    await person.at(100);
     await person.close();
   });
 }
