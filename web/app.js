@@ -52,6 +52,7 @@ class App extends HTMLElement {
       if (!document.documentElement.hasAttribute("data-next")) return;
       document.documentElement.removeAttribute("data-next");
       await commands.send("edit", async (controls) => {
+        if (store.state.run.hasActed) return;
         await goToCard(controls, 1);
         if (!calm.matches) await goOn(controls);
       });

@@ -46,6 +46,8 @@ export class Address {
   /** The state before the latest change, which is what a history entry that is being left must keep. */
   #previous;
   #position = newVisit();
+  /** The entry that the visitor last navigated to. */
+  #visited = this.#position;
   /** The URL and the entry, as last opened or written. */
   #known = { href: "", hash: "", entry: "" };
   /** The number of history entries that are being opened. */
@@ -67,7 +69,7 @@ export class Address {
     for (const type of ["popstate", "hashchange"]) addEventListener(type, () => this.#navigated(), { signal });
     addEventListener("vsr-reload", () => this.#write(), { signal });
     const unsubscribe = this.#app.store.subscribe((state) => this.#changed(state));
-    void this.#restore(false).then(onOpened);
+    void this.#restore(false).then((isShown) => isShown && onOpened());
     return () => {
       listeners.abort();
       unsubscribe();
@@ -194,7 +196,7 @@ export class Address {
     history.go(isBack ? -1 : 1);
   }
 
-  /** Shows the current history entry. @param {boolean} isSameRun whether its run is already loaded */
+  /** Shows the current history entry. @param {boolean} isSameRun whether its run is already loaded @returns whether it was shown */
   async #restore(isSameRun) {
     const { store, commands } = this.#app;
     /** @type {Partial<Entry> | null} */
@@ -203,12 +205,13 @@ export class Address {
     const [link, query] = [hash.slice(1), new URLSearchParams(location.search)];
     const position = entry?.visit ? { visit: entry.visit, depth: entry.depth ?? 0, isFirst: entry.isFirst ?? true } : newVisit();
     this.#position = position;
+    this.#visited = position;
     this.#accept();
     this.#restoring += 1;
     const panel = PANEL_NAMES.find((name) => name === entry?.panel);
     const onShown = () => {
       // A command that went first, during the download, may have added an entry.
-      if (this.#position !== position) {
+      if (this.#position !== position && this.#visited === position) {
         this.#position = position;
         this.#put("pushState", store.state, href);
       }
@@ -224,11 +227,12 @@ export class Address {
     };
     try {
       const how = { isCalm: store.state.preferences.isCalm, reusesBranch: true, words: entry?.words ?? null, onShown };
-      if (!(await (isSameRun ? commands.send("edit", showEntry) : commands.open(link, how, showEntry)))) return;
+      if (!(await (isSameRun ? commands.send("edit", showEntry) : commands.open(link, how, showEntry)))) return false;
       await showExtras(this.#app, query);
       // A history in the URL has taken the place of the panel that was open over it.
       if (panel && query.has("follow")) store.route.showPanel(panel);
       if (entry?.target?.kind === "verdict") store.selection.select(entry.target);
+      return true;
     } finally {
       this.#restoring -= 1;
       // What the URL itself opened has no entry of its own, or Back could not leave the page.

@@ -124,7 +124,7 @@ function press(key, { shiftKey, repeat }, app) {
   const work = replica === null ? table[key] : () => tools.pickNode(String(replica), shiftKey);
   if (!work) return false;
   // A key that is held down must not pile up steps, which would go on after its release.
-  if (!repeat || (REPEATED.has(key) && commands.isIdle)) work();
+  if (!repeat || (REPEATED.has(key) && !(key.startsWith("Arrow") && commands.isRunning))) work();
   return true;
 }
 

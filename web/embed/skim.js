@@ -1,6 +1,6 @@
 /**
  * Reads what a poster needs from a story's Markdown. The story parser is several times larger than all that an
- * unstarted embed may load. `e2e/embed/agreement.test.mjs` compares the two.
+ * unstarted embed may load. `test/embed/skim.test.mjs` compares the two.
  */
 
 import { isRightToLeft } from "../pure/story/language.js";

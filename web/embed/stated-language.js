@@ -1,6 +1,6 @@
 /**
  * Parses the value of a `Language:` field for a poster, as `engine/src/scenario/story/language.rs` does for the player.
- * `e2e/embed/agreement.test.mjs` tries every word of both tables on both.
+ * `test/embed/skim.test.mjs` tries every word of both tables on both.
  */
 
 /** Each code, with the names that people write in its place. */

@@ -82,7 +82,10 @@ export class Panel extends LitElement {
 
   /** @param {Readonly<State>} state */
   #consider(state) {
-    if (this.#awaitsSeek && !this.app.now.isBusy) this.requestUpdate();
+    if (this.#awaitsSeek && !this.app.now.isBusy) {
+      this.#awaitsSeek = false;
+      this.requestUpdate();
+    }
     if (this.#timer !== 0) return;
     const now = this.watched(state);
     if (now.length === this.#seen.length && now.every((value, index) => value === this.#seen[index])) return;

@@ -197,7 +197,7 @@ export class StoryContent extends CardSource {
     /** @type {Record<CaptionStep, CardButton[]>} */
     const buttons = {
       card: [onCard, ...back],
-      way: [forward, ...back],
+      way: [isPlaying ? { ...forward, work: () => audience.skip() } : forward, ...back],
       challenge: [],
       end: story?.given || isLesson(story) ? [...next, ...back] : endButtons,
       outcome: ahead === "nothing" ? withMain([...choices, ...onward, ...retry]) : [...choices, forward, ...retry],

@@ -37,7 +37,7 @@ function seekByKey(app, event) {
   event.preventDefault();
   event.stopPropagation();
   if (event.key === "End") void app.commands.returnToLive();
-  else if (!event.repeat || app.commands.isIdle) void app.commands.send("step", (controls) => stepWithin(controls, step));
+  else if (!event.repeat || !app.commands.isRunning) void app.commands.send("step", (controls) => stepWithin(controls, step));
 }
 
 /** @param {import("../../state/run/commands.js").Controls} controls @param {number} ticks */

@@ -84,6 +84,7 @@ export class EditorSession {
   #line = 1;
   /** The check of the current text, once it has begun. @type {Check | null} */
   #check = null;
+  #hasChecked = false;
 
   /** @param {import("../parts.js").App} app @param {() => void} changed */
   constructor(app, changed) {
@@ -139,7 +140,8 @@ export class EditorSession {
     this.#preview.release();
     this.#setDraft(draft);
     if (draft) this.#beginCheck(draft);
-    this.#app.commands.postpone(draft && shows ? this.#showCursor : null);
+    if (draft && shows) this.#showAfterCheck();
+    else this.#app.commands.postpone(null);
   }
 
   /** Saves at once, and replays after a pause in typing. @param {string} text @param {number} [epoch] */
@@ -149,8 +151,7 @@ export class EditorSession {
     if (saved.id !== this.draft.id) this.warning = "Another tab changed this draft, so your version is now a separate copy. Both are under Drafts.";
     this.#setDraft(saved);
     this.#timer = Number(setTimeout(() => this.#beginCheck(saved), TYPING_PAUSE_MS));
-    // Any input meanwhile is meant for the new text's run, and the preview would replace it.
-    this.#app.commands.postpone(this.#showCursor);
+    this.#showAfterCheck();
   }
 
   /** Makes an earlier version current, and keeps the current text as a version. @param {Draft} version */
@@ -188,11 +189,14 @@ export class EditorSession {
   moveTo(line) {
     if (line === this.#line) return;
     this.#line = line;
-    if (!this.isChecked) this.#app.commands.postpone(this.#showCursor);
-    else if (this.errors.length === 0) this.#showCursor();
+    if (this.isChecked && this.errors.length === 0) void this.#show(this.#line);
+    else if (!this.isChecked && this.#check?.isAwaited) this.#showAfterCheck();
   }
 
-  #showCursor = () => void this.#show(this.#line);
+  /** An action meanwhile is meant for the new text's run, so it waits. The first check may download the parser, so none waits for that. */
+  #showAfterCheck() {
+    this.#app.commands.postpone({ send: () => void this.#show(this.#line), holdsEdits: this.#hasChecked });
+  }
 
   /** @returns {Promise<boolean>} whether the current text has no errors and is now shown from its start */
   async rewind() {
@@ -208,6 +212,7 @@ export class EditorSession {
     check.isAwaited = true;
     const show = async (/** @type {import("../run/commands.js").Controls} */ controls) => {
       const playable = await check.playable;
+      if (!this.draft) return;
       const answer = playable?.answers?.findLast(({ story }) => (story.answered?.alternative.line ?? 0) <= line);
       const shown = (line > 0 && answer) || playable;
       if (!shown) return;
@@ -243,7 +248,7 @@ export class EditorSession {
   async #runCheck(draft, isAwaited) {
     const version = this.#version;
     const isCurrent = () => version === this.#version;
-    const isWanted = () => isCurrent() || isAwaited();
+    const isWanted = () => isCurrent() || (isAwaited() && this.draft !== null);
     let shownAt = performance.now();
     const { problems, playable, story, stale } = await this.#checker.check(draft.text, isWanted, (progress) => {
       if (!isCurrent() || performance.now() - shownAt < PROGRESS_INTERVAL_MS) return;
@@ -252,6 +257,7 @@ export class EditorSession {
       this.#changed();
     });
     const otherEpoch = await findOtherEpoch(draft, story);
+    this.#hasChecked = true;
     if (!isCurrent()) return playable;
     Object.assign(this, { problems, stale, otherEpoch, progress: null });
     this.playable = playable ?? this.playable;

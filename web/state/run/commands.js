@@ -25,12 +25,17 @@ import { Runs } from "./runs.js";
  * @property {Runs} runs
  */
 
+/**
+ * @typedef {{ send: () => void, holdsEdits: boolean }} Postponed holdsEdits: an edit or an open sends it early, and
+ *   goes after it. Otherwise an open drops it
+ */
+
 export class Commands {
   #queue;
   #player;
   /** @type {Controls} */
   #controls;
-  /** @type {(() => void) | null} */
+  /** @type {Postponed | null} */
   #postponed = null;
 
   /**
@@ -48,7 +53,7 @@ export class Commands {
       wait,
       moves: new Moves(store, seeker, player, story),
       actions: new Actions(store, seeker, player),
-      runs: new Runs(store, seeker, wait, (text, how) => this.open(text, how)),
+      runs: new Runs(store, seeker, queue, (text, how) => this.open(text, how)),
     };
   }
 
@@ -61,8 +66,7 @@ export class Commands {
    * @returns {Promise<T | undefined>} undefined if a later command superseded it
    */
   send(kind, work, key) {
-    if (kind === "open") this.#postponed = null;
-    this.sendPostponed();
+    if (kind === "edit" && this.#postponed?.holdsEdits) this.sendPostponed();
     const { store, seeker, story, wait } = this.#controls;
     const command = async () => {
       const { playback, run } = store.state;
@@ -85,18 +89,21 @@ export class Commands {
   }
 
   /**
-   * Keeps the place of a command that is not ready, such as the preview of text that is being typed.
-   * The next command sends it first, and an open drops it.
-   * @param {(() => void) | null} send
+   * Announces a command that is not ready, such as the preview of text that is being typed.
+   * @param {Postponed | null} postponed
    */
-  postpone(send) {
-    this.#postponed = send;
+  postpone(postponed) {
+    this.#postponed = postponed;
   }
 
   sendPostponed() {
-    const send = this.#postponed;
+    const postponed = this.#postponed;
     this.#postponed = null;
-    send?.();
+    postponed?.send();
+  }
+
+  get isRunning() {
+    return !this.#queue.isEmpty;
   }
 
   get isIdle() {
@@ -123,6 +130,8 @@ export class Commands {
    */
   async open(input, how, afterwards) {
     const { screen } = this.#controls.store.state.route;
+    if (this.#postponed?.holdsEdits) this.sendPostponed();
+    this.#postponed = null;
     const isShown = await this.#queue.runOpen(async (download) => {
       const text = typeof input === "string" ? input : await download(input);
       for (let isGiven = how.isGiven ?? false; ; isGiven = false) {

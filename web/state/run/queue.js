@@ -4,7 +4,8 @@
  * @typedef {"step" | "move" | "switch" | "open" | "edit"} Kind
  *   step: goes on from the shown position; move: goes to a given position; switch: goes to another branch, or to a new
  *   run made from the shown one; open: shows a run that does not depend on the shown one; edit: must not be left out
- * @typedef {{ kind: Kind, key: string | undefined, controller: AbortController }} Command
+ * @typedef {{ kind: Kind, key: string | undefined, controller: AbortController, download: AbortController | null }} Command
+ *   download: of the open that was pending when it was sent
  */
 
 /** A command aborts these kinds directly before it, since it would undo their effect. @type {Record<Kind, Kind[]>} */
@@ -84,7 +85,7 @@ export class CommandQueue {
   send(kind, work, key) {
     this.#supersede(kind, key);
     const controller = new AbortController();
-    this.#commands.push({ kind, key, controller });
+    this.#commands.push({ kind, key, controller, download: this.#download });
     const run = async () => {
       try {
         controller.signal.throwIfAborted();
@@ -125,6 +126,11 @@ export class CommandQueue {
    * @param {Promise<T>} promise
    */
   wait = (promise) => abortable(promise, this.#commands[0].controller.signal);
+
+  /** For a running command that opens a run of its own, which a download that began before it must not replace. */
+  cancelEarlierDownload() {
+    this.#commands[0].download?.abort(SUPERSEDED);
+  }
 
   /** @param {Kind} kind @param {string | undefined} key */
   #supersede(kind, key) {

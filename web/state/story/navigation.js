@@ -70,7 +70,10 @@ export class StoryNavigation {
 
   /** Seeks to the next card. */
   skip() {
-    return this.#commands.send("step", (controls) => goToCard(controls, this.#playback.last + 1));
+    return this.#commands.send("step", (controls) => {
+      this.waitForReader();
+      return goToCard(controls, this.#playback.last + 1);
+    });
   }
 
   /** @param {number} card its index; 0 is the cover */

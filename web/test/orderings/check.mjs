@@ -115,7 +115,7 @@ async function overlapped({ scene: sceneName, inputs, seed = 1, isEarly = false 
   if (errors.length > 0) throw errors[0];
   assert.deepEqual(namesOf(blocked), [], "these inputs waited for a download, or never ended");
   assert.deepEqual(namesOf(pending()), [], "these inputs never ended");
-  return { state: stateOf(page), history };
+  return { state: stateOf(page), history, entries: globalThis.history.length };
 }
 
 const namesOf = (inputs) => inputs.map(({ name }) => name);
@@ -125,14 +125,22 @@ function* orders(history, placed = []) {
   const input = history[placed.length];
   if (!input) {
     const kept = history.filter(({ index }) => placed[index] !== null);
-    yield kept.sort((a, b) => placed[a.index] - placed[b.index]);
+    kept.sort((a, b) => placed[a.index] - placed[b.index]);
+    const typed = kept.filter(({ control }) => control === "editor");
+    if (typed.every(({ index }, position) => position === 0 || typed[position - 1].index < index)) yield kept;
     return;
   }
+  const later = history.slice(input.index + 1);
   if (!input.isOpen) {
     yield* orders(history, [...placed, input.index]);
+    // The editor shows a text when its check ends, so moves may go first.
+    for (const other of input.control === "editor" ? later : []) {
+      if (!other.isMove && other.control !== "editor") break;
+      if (other.control !== "editor") yield* orders(history, [...placed, other.index + 0.1 + input.index / 100]);
+    }
     return;
   }
-  const isCancellable = history.some(({ isOpen, index }) => isOpen && index > input.index && index < input.until);
+  const isCancellable = later.some(({ isOpen, opensVariant, index }) => (isOpen || opensVariant) && index < input.until);
   if (isCancellable) yield* orders(history, [...placed, null]);
   for (let sent = input.until; sent >= input.from; sent--) yield* orders(history, [...placed, sent - 0.5]);
 }
@@ -142,11 +150,7 @@ function isSuperseded(order, position) {
   const input = order[position];
   const later = order.slice(position + 1);
   const isTimely = (other) => other.index < input.until;
-  if (input.control) {
-    const next = later[0];
-    const replacesText = input.control === "editor" && next?.isOpen && next.supersedesMoves;
-    return Boolean(next && isTimely(next) && (next.control === input.control || replacesText));
-  }
+  if (input.control) return later[0]?.control === input.control && isTimely(later[0]);
   if (!input.isMove) return false;
   const end = later.findIndex(({ isMove }) => !isMove);
   const candidates = end < 0 ? later : later.slice(0, end + 1);
@@ -169,9 +173,9 @@ function allowed(history) {
   return lists.sort((a, b) => surprises(a) - surprises(b));
 }
 
-/** Throws unless the sequence ends in an allowed state. @param {Sequence} sequence @returns that state */
+/** Throws unless the sequence ends in an allowed state. @param {Sequence} sequence @returns that state, and the length of the browser's history */
 export async function check(sequence) {
-  const { state, history } = await overlapped(sequence);
+  const { state, history, entries } = await overlapped(sequence);
   const lists = allowed(history);
   for (const list of lists) {
     if (!isDeepStrictEqual(state, await oneByOne(sequence.scene, namesOf(list)))) continue;
@@ -179,8 +183,9 @@ export async function check(sequence) {
     counts.overlaps += history.some(({ isPending, index, until, value }) => !isPending && value && until > index + 1) ? 1 : 0;
     counts.leftOut += list.length < history.length ? 1 : 0;
     counts.overtaken += list.some(({ index }, position) => index < list[position - 1]?.index) ? 1 : 0;
-    return state;
+    return { ...state, entries };
   }
+  assert.ok(lists.length > 0, "an open was cancelled, although no later one was sent");
   const whole = lists.toSorted((a, b) => b.length - a.length)[0];
   const expected = await oneByOne(sequence.scene, namesOf(whole));
   const difference = Object.keys(state)

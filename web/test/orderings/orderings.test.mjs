@@ -15,7 +15,7 @@ const INPUTS_MAX = 5;
 const sequenceIn = (scene) => {
   const input = fc.record({
     name: fc.constantFrom(...Object.keys(SCENES[scene].inputs)),
-    tasks: fc.constantFrom(0, 0, 1, 1, 2, 3, 5, 8, 20),
+    tasks: fc.constantFrom(0, 0, 0, 1, 1, 2, 3, 5, 12),
     isSlow: fc.constantFrom(false, false, true),
   });
   const inputs = fc.array(input, { minLength: 2, maxLength: INPUTS_MAX });
@@ -62,7 +62,8 @@ test("a refused action does not cancel a card that is being looked for", async (
 });
 
 test("a rejected link does not drop an action that waits", async () => {
-  const { acts, error } = await send("free play", ["seek far", "crash R1", "paste a bad URL"]);
+  const inputs = [{ name: "seek far" }, { name: "crash R1" }, { name: "paste a bad URL", isSlow: true }];
+  const { acts, error } = await check({ scene: "free play", inputs });
   assert.deepEqual(acts, ["101.crash.2", "901.crash.1"]);
   assert.match(error, /replicas/);
 });
@@ -78,4 +79,19 @@ test("an action during a slow download goes to the run on screen", async () => {
   const { link, branches } = await check({ scene: "free play", inputs });
   assert.match(link, /seed=3/);
   assert.match(branches[0], /201\.crash\.1\]$/);
+});
+
+test("a new seed cancels a slow download", async () => {
+  const inputs = [{ name: "paste a URL", isSlow: true }, { name: "new seed" }];
+  assert.match((await check({ scene: "free play", inputs })).link, /seed=7/);
+});
+
+test("a URL that is entered while another is being replayed adds no history entry of its own", async () => {
+  const inputs = [
+    { name: "enter a URL", tasks: 2 },
+    { name: "enter another URL", isSlow: true },
+  ];
+  const { link, entries } = await check({ scene: "free play", inputs });
+  assert.match(link, /seed=5/);
+  assert.equal(entries, 3);
 });

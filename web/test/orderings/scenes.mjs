@@ -17,8 +17,10 @@ const step = (send) => ({ send, isMove: true });
 const goTo = (send) => ({ send, isMove: true, supersedesMoves: true });
 /** Is never left out. */
 const edit = (send) => ({ send });
+/** An edit that opens a variant of the shown run, and so cancels the download of an earlier open. */
+const rerun = (send) => ({ send, opensVariant: true });
 /** Of several in a row from the same control, only the last must count. */
-const drag = (control, send) => ({ send, control });
+const drag = (control, send) => ({ ...rerun(send), control });
 const open = (send) => ({ send, isOpen: true, supersedesMoves: true });
 /** An open that shows an error. It cancels the download of an earlier one, and nothing else. */
 const rejected = (send) => ({ send, isOpen: true });
@@ -43,11 +45,13 @@ const COMMON = {
 const NAVIGATION = {
   "paste an old URL": open(paste("v=1&seed=4&load=0&epoch=3&at=20")),
   "enter a URL": open(() => enterFragment("v=1&seed=3&load=0&act=30.crash.0&at=300")),
+  "enter another URL": open(() => enterFragment("v=1&seed=5&load=0&at=20")),
 };
 
 const CARDS = {
   next: edit(({ audience }) => audience.goOn()),
   back: step(({ audience }) => audience.back()),
+  "skip ahead to a card": step(({ audience }) => audience.skip()),
   "card 1": goTo(({ audience }) => audience.showCard(1)),
   "card 4": goTo(({ audience }) => audience.showCard(4)),
   replay: goTo(({ audience }) => audience.again()),
@@ -67,8 +71,8 @@ export const SCENES = {
       ...NAVIGATION,
       "insert an action": edit(({ commands }) => commands.send("edit", ({ actions }) => actions.insert("150.luck.1", "reseed"))),
       "first branch": { ...goTo(({ commands }) => commands.switchBranch(1)), isSwitch: true },
-      "new seed": edit(({ commands }) => commands.send("edit", (controls) => restartWith(controls, { seed: 7 }))),
-      "add a spare": edit(({ commands }) => commands.send("edit", (controls) => addSpares(controls, 1))),
+      "new seed": rerun(({ commands }) => commands.send("edit", (controls) => restartWith(controls, { seed: 7 }))),
+      "add a spare": rerun(({ commands }) => commands.send("edit", (controls) => addSpares(controls, 1))),
     },
   },
   lesson: {
@@ -87,8 +91,8 @@ export const SCENES = {
     inputs: {
       ...COMMON,
       ...CARDS,
-      answer: edit(({ audience }) => audience.decide(DECISION.card, DECISION.answer)),
-      "ask again": edit(({ audience }) => audience.decide(DECISION.card, null)),
+      answer: rerun(({ audience }) => audience.decide(DECISION.card, DECISION.answer)),
+      "ask again": rerun(({ audience }) => audience.decide(DECISION.card, null)),
     },
   },
   challenge: {
@@ -96,8 +100,8 @@ export const SCENES = {
     inputs: {
       ...COMMON,
       "skip ahead": edit((page) => new Lesson(page).skip()),
-      "undo the move": edit((page) => new Lesson(page).undo()),
-      "start over": edit((page) => new Lesson(page).startOver()),
+      "undo the move": rerun((page) => new Lesson(page).undo()),
+      "start over": rerun((page) => new Lesson(page).startOver()),
     },
   },
   editor: {

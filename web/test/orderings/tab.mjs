@@ -9,7 +9,11 @@ export function openTab(fragment) {
     globalThis.history.state = structuredClone(state);
     globalThis.location = new URL(url, PAGE);
   };
-  globalThis.history = { pushState: show, replaceState: show };
+  const pushState = (...entry) => {
+    globalThis.history.length += 1;
+    show(...entry);
+  };
+  globalThis.history = { length: 1, pushState, replaceState: show };
   globalThis.addEventListener = events.addEventListener.bind(events);
   globalThis.dispatchEvent = events.dispatchEvent.bind(events);
   show(null, "", `#${fragment}`);
