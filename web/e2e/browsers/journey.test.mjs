@@ -75,6 +75,7 @@ epochTest(epochs, "an earlier epoch rewinds to the same hash in Firefox", async 
     await visitor.until((link) => document.querySelector("vsr-app").link !== link, start.link);
     const { tick, hash, link } = await visitor.restsAt(1, 2000);
     await visitor.open(page + link);
-    assert.equal(hash, (await visitor.restsAt(tick)).hash, `epoch ${epoch}`);
+    const replayed = await visitor.restsAt(tick);
+    assert.equal(hash, replayed.hash, `epoch ${epoch}`);
   }
 });

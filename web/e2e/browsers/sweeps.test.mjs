@@ -50,42 +50,31 @@ testEach("every run of the golden table has its hash", async (visitor) => {
 });
 
 testEach("a URL opens verified, and an embed runs when it is pressed", async (visitor) => {
-  const seen = await visitor.evaluate(async () => {
-    const until = async (/** @type {() => any} */ look) => {
-      for (let tries = 0; tries < 600; tries += 1) {
-        const there = look();
-        if (there) return there;
-        await new Promise((resolve) => setTimeout(resolve, 100));
-      }
-      throw new Error(`never seen: ${look}`);
-    };
-    const open = (/** @type {string} */ address) => {
-      const frame = document.createElement("iframe");
-      frame.width = "900";
-      frame.height = "600";
-      frame.src = address;
-      document.body.append(frame);
-      return frame;
-    };
-    const first = open("./site/#v=1&seed=9&at=500");
-    const pageOf = (/** @type {HTMLIFrameElement} */ frame) => /** @type {any} */ (frame.contentDocument?.querySelector("vsr-app"));
-    const link = await until(() => pageOf(first)?.tick === 500 && pageOf(first).link);
-    const again = open(`./site/#${link}`);
-    await until(() => pageOf(again)?.tick === 500);
-    /** @type {(node: any) => string} */
-    const textOf = (node) => [node.textContent, ...[...node.querySelectorAll("*")].map((each) => (each.shadowRoot ? textOf(each.shadowRoot) : ""))].join(" ");
-    await until(() => /verified/i.test(textOf(again.contentDocument)));
-    // An off-screen embed does not play, so remove the frames above it.
-    first.remove();
-    again.remove();
-    const figure = open("./site/embed.html#v=1&story=a3");
-    (await until(() => figure.contentDocument?.querySelector("#play:not([hidden])"))).click();
-    await until(() => pageOf(figure)?.tick > 0);
-    return "all";
+  // An off-screen embed does not play, so each frame replaces the one before.
+  const open = (address) =>
+    visitor.evaluate((src) => {
+      document.body.replaceChildren(Object.assign(document.createElement("iframe"), { width: 900, height: 600, src }));
+    }, address);
+  const linkAtTick500 = () => {
+    const app = frames[0].document.querySelector("vsr-app");
+    return app?.tick === 500 && app.link;
+  };
+  await open("./site/#v=1&seed=9&at=500");
+  const link = await visitor.until(linkAtTick500);
+  await open(`./site/#${link}`);
+  await visitor.until(linkAtTick500);
+  await visitor.until(() => {
+    const shadowRoots = (node) => [...node.querySelectorAll("*")].flatMap(({ shadowRoot }) => shadowRoot ?? []);
+    const isVerified = (node) => /verified/i.test(node.textContent) || shadowRoots(node).some(isVerified);
+    return isVerified(frames[0].document);
   });
-  assert.equal(seen, "all");
+  await open("./site/embed.html#v=1&story=a3");
+  await visitor.until(() => frames[0].document.querySelector("#play:not([hidden])") !== null);
+  await visitor.evaluate(() => frames[0].document.querySelector("#play").click());
+  await visitor.until(() => frames[0].document.querySelector("vsr-app")?.tick > 0);
 });
 
 testEach("an embed fits a narrow column in every layout", async (visitor) => {
-  assert.deepEqual(await visitor.evaluate(overflowingLayouts, "./site/embed.js"), []);
+  const overflowing = await visitor.evaluate(overflowingLayouts, "./site/embed.js");
+  assert.deepEqual(overflowing, []);
 });

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
+import { eventually, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
 
@@ -47,18 +48,19 @@ sweep("every link that is put into the address opens, also when the page is abou
       const app = /** @type {any} */ (document.querySelector("vsr-app"));
       return app.link.includes(`seed=${wanted}&`) && !app.isSeeking;
     }, seed);
-    assert.match(await fragment(person), new RegExp(`seed=${seed}&`));
+    await poll(() => fragment(person)).toMatch(new RegExp(`seed=${seed}&`));
     await person.write();
   }
   await person.close();
 });
 
 test("the address carries a run once something was done in it, and steps back lead to the one before", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const links = [`v=1&seed=3&${QUICK}&at=50`, `v=1&seed=4&${QUICK}&at=60`];
   await person.open(links[0] ?? "");
   await goTo(person, links[1] ?? "");
-  assert.equal(await fragment(person), links[1]);
+  await person.idle();
+  await poll(() => fragment(person)).toBe(links[1]);
   await person.write();
   await person.page.waitForFunction(() => /\.send\.c0\.hello&at=61\.1&epoch=\d+&hash=/.test(location.hash));
   const acted = await fragment(person);
@@ -66,24 +68,24 @@ test("the address carries a run once something was done in it, and steps back le
   await person.card.waitFor({ state: "detached" });
   await person.page.goBack();
   await person.at(50);
-  assert.equal(await fragment(person), links[0]);
+  await poll(() => fragment(person)).toBe(links[0]);
   await person.page.goForward();
   await person.at(61);
   await person.page.getByText("verified", { exact: true }).waitFor();
-  assert.equal(await fragment(person), acted);
+  await poll(() => fragment(person)).toBe(acted);
 
   await person.panel("Runs and branches");
   await person.page.getByRole("textbox", { name: "URL or command line" }).fill(`${site.url}#v=1&seed=5&${QUICK}&at=70`);
   await person.button("Open").click();
   await person.at(70);
-  assert.equal(await fragment(person), `v=1&seed=5&${QUICK}&at=70`, "a link opened by hand can be copied, too");
+  await poll(() => fragment(person), "a link opened by hand can be copied, too").toBe(`v=1&seed=5&${QUICK}&at=70`);
   await person.page.goBack();
   await person.at(61);
   await person.close();
 });
 
 sweep("the memory of runs that were left comes back", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&seed=1&at=300");
   const devtools = await person.page.context().newCDPSession(person.page);
   /** Every memory of the engine that anything still holds. What packs images has one as well, small and for all runs. */
@@ -99,17 +101,23 @@ sweep("the memory of runs that were left comes back", async () => {
     await devtools.send("Runtime.releaseObject", { objectId: objects.objectId ?? "" });
     return /** @type {number[]} */ (result.value).filter((bytes) => bytes > 2 ** 20);
   };
-  const before = await held();
-  // The run, the copy that runs ahead of it, and the xz decoder.
-  assert.ok(before.length >= 1 && before.length <= 3, `${before.length} memories`);
+  await eventually(async () => {
+    const { length } = await held();
+    // The run, the copy that runs ahead of it, and the xz decoder.
+    assert.ok(length >= 1 && length <= 3, `${length} memories`);
+  });
   for (let seed = 2; seed <= sized(9, 41); seed += 1) await goTo(person, `v=1&seed=${seed}&at=300`);
-  const after = await held();
-  assert.ok(after.length <= 3, `${after.length} memories, ${Math.round(after.reduce((sum, bytes) => sum + bytes, 0) / 2 ** 20)} MiB`);
+  await person.idle();
+  await eventually(async () => {
+    const after = await held();
+    const mebibytes = Math.round(after.reduce((sum, bytes) => sum + bytes, 0) / 2 ** 20);
+    assert.ok(after.length <= 3, `${after.length} memories, ${mebibytes} MiB`);
+  });
   await person.close();
 });
 
 test("a reload returns to the story's card, also if another card has the same tick", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   const card = page.getByRole("article", { name: "Story" });
   await person.open("v=1&story=raft");

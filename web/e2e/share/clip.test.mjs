@@ -10,6 +10,7 @@ import { withCacheFaults } from "../../sim/frames.js";
 import { packetsOf } from "../../sim/packets.js";
 import { isSoak, sized, soakTest, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { engine, Person, QUICK } from "../person.mjs";
 
@@ -43,7 +44,7 @@ async function save(person, format) {
 
 /** Lists in `window.drawn` every text that is drawn on a canvas. @param {Person} person */
 function recordTexts({ page }) {
-  return page.addInitScript(() => {
+  return page.evaluate(() => {
     const { fillText } = CanvasRenderingContext2D.prototype;
     window.drawn = new Set();
     CanvasRenderingContext2D.prototype.fillText = function (...args) {
@@ -56,8 +57,8 @@ function recordTexts({ page }) {
 test("from the bare page, three presses save a looping GIF of the crash and the recovery, and its Markdown opens the run", async () => {
   const person = await Person.hasty(site, { reducedMotion: "no-preference" });
   const { page } = person;
-  await recordTexts(person);
   await person.open("");
+  await recordTexts(person);
   await person.button("Survives").click();
   await page.getByRole("heading", { name: "It survived" }).waitFor();
   await openClip(person);
@@ -69,32 +70,38 @@ test("from the bare page, three presses save a looping GIF of the crash and the 
   }
 
   await page.getByLabel("Preview position").press("End");
-  const gif = await page.locator("vsr-clip canvas").evaluate(async (preview, base64) => {
-    const decoder = new ImageDecoder({ type: "image/gif", data: Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0)) });
-    await decoder.tracks.ready;
-    const { frameCount, repetitionCount } = decoder.tracks.selectedTrack;
-    const [first, last] = [(await decoder.decode()).image, (await decoder.decode({ frameIndex: frameCount - 1 })).image];
-    const context = new OffscreenCanvas(180, 120).getContext("2d", { willReadFrequently: true });
-    context.imageSmoothingQuality = "high";
-    const [expected, ...frames] = [preview, first, last].map((image) => {
-      context.drawImage(image, 0, 0, 180, 120);
-      return context.getImageData(0, 0, 180, 120).data;
-    });
-    const differences = frames.map((pixels) => pixels.filter((value, at) => Math.abs(value - expected[at]) > 60).length);
-    return { size: [last.displayWidth, last.displayHeight], frameCount, loops: repetitionCount === Number.POSITIVE_INFINITY, differences };
-  }, bytes.toString("base64"));
-  assert.deepEqual([gif.size, gif.loops], [[720, 480], true]);
-  assert.ok(gif.frameCount > 50, `${gif.frameCount} frames`);
-  // The last frame is the sum of all the partial frames before it.
-  assert.ok(gif.differences[0] > 1000 && gif.differences[1] < 100, `the first and last frames differ from the ending in ${gif.differences} values`);
+  await eventually(async () => {
+    const gif = await page.locator("vsr-clip canvas").evaluate(async (preview, base64) => {
+      const decoder = new ImageDecoder({ type: "image/gif", data: Uint8Array.from(atob(base64), (letter) => letter.charCodeAt(0)) });
+      await decoder.tracks.ready;
+      const { frameCount, repetitionCount } = decoder.tracks.selectedTrack;
+      const [first, last] = [(await decoder.decode()).image, (await decoder.decode({ frameIndex: frameCount - 1 })).image];
+      const context = new OffscreenCanvas(180, 120).getContext("2d", { willReadFrequently: true });
+      context.imageSmoothingQuality = "high";
+      const [expected, ...frames] = [preview, first, last].map((image) => {
+        context.drawImage(image, 0, 0, 180, 120);
+        return context.getImageData(0, 0, 180, 120).data;
+      });
+      const differences = frames.map((pixels) => pixels.filter((value, at) => Math.abs(value - expected[at]) > 60).length);
+      return { size: [last.displayWidth, last.displayHeight], frameCount, loops: repetitionCount === Number.POSITIVE_INFINITY, differences };
+    }, bytes.toString("base64"));
+    assert.deepEqual([gif.size, gif.loops], [[720, 480], true]);
+    assert.ok(gif.frameCount > 50, `${gif.frameCount} frames`);
+    // The last frame is the sum of all the partial frames before it.
+    assert.ok(gif.differences[0] > 1000 && gif.differences[1] < 100, `the first and last frames differ from the ending in ${gif.differences} values`);
+  });
 
   const shared = await person.place();
-  const [, image, url] = /^\[!\[.+\]\((.+)\)\]\((.+)\)$/.exec(await page.getByLabel("Markdown", { exact: true }).inputValue());
-  assert.equal(image, name);
-  const from = Number(await page.getByLabel("From tick").inputValue());
-  await person.open(new URL(url).hash.slice(1));
-  assert.deepEqual([from, new URL(url).hash.includes("at=")], [0, false]);
-  assert.deepEqual((await person.place()).acts, shared.acts);
+  const url = await eventually(async () => {
+    const markdown = await page.getByLabel("Markdown", { exact: true }).inputValue();
+    const [, image, target] = /^\[!\[.+\]\((.+)\)\]\((.+)\)$/.exec(markdown);
+    assert.equal(image, name);
+    return new URL(target);
+  });
+  await expect(page.getByLabel("From tick")).toHaveValue("0");
+  assert.ok(!url.hash.includes("at="), url.hash);
+  await person.open(url.hash.slice(1));
+  await poll(async () => (await person.place()).acts).toEqual(shared.acts);
   // It plays to the answer by itself.
   await page.getByRole("heading", { name: "It survived" }).waitFor();
   await person.close();
@@ -111,15 +118,18 @@ soakTest("a range gives the same GIF under CPU throttling", async () => {
   await (await person.page.context().newCDPSession(person.page)).send("Emulation.setCPUThrottlingRate", { rate: 4 });
   await openClip(person);
   await setRange(person, "198", "204");
-  assert.ok((await save(person, "GIF")).bytes.equals(quick.bytes));
+  const slow = await save(person, "GIF");
+  assert.ok(slow.bytes.equals(quick.bytes));
   await person.close();
 });
 
 test("a video is MP4 where H.264 can be encoded, else WebM, and a failed encoder saves nothing", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   const player = await page.context().newPage();
   const open = async (/** @type {() => void} */ limitBrowser) => {
+    // The muxer library remembers which codecs the browser has, so each case needs a page load.
+    await page.goto("about:blank");
     await person.open(CRASHED);
     await page.evaluate(limitBrowser);
     await openClip(person);
@@ -139,7 +149,8 @@ test("a video is MP4 where H.264 can be encoded, else WebM, and a failed encoder
       await video.play();
       return [video.videoWidth, video.videoHeight, Math.round(video.duration)];
     }, bytes.toString("base64"));
-    assert.deepEqual(video, [1280, 720, Number.parseInt(await page.getByText(/s of playback/).innerText(), 10)]);
+    const seconds = async () => Number.parseInt(await page.getByText(/s of playback/).innerText(), 10);
+    await poll(async () => [1280, 720, await seconds()]).toEqual(video);
   }
 
   // H.264 passes the probe, and then fails.
@@ -155,8 +166,10 @@ test("a video is MP4 where H.264 can be encoded, else WebM, and a failed encoder
       configure.call(this, config);
     };
   });
-  assert.equal((await save(person, "video")).name, "vsr-211-196-198.webm");
-  assert.deepEqual(await page.evaluate(() => window.configs.filter((config) => config.endsWith(" 20"))), ["avc 20", "vp0 20"]);
+  const fallback = await save(person, "video");
+  assert.equal(fallback.name, "vsr-211-196-198.webm");
+  const configs = () => page.evaluate(() => window.configs.filter((config) => config.endsWith(" 20")));
+  await poll(configs).toEqual(["avc 20", "vp0 20"]);
 
   let downloads = 0;
   page.on("download", () => (downloads += 1));
@@ -205,7 +218,7 @@ sweep("on a phone, a bad or long range is rejected before an encoder loads, and 
   await setRange(person, "196", "198");
   await save(person, "GIF");
   assert.deepEqual(downloads, ["vsr-211-196-198.gif"]);
-  assert.equal((await person.place()).hash, hash);
+  await poll(() => person.place()).toMatchObject({ hash });
   await person.close();
 });
 
@@ -214,14 +227,15 @@ test("markup and emoji in a whole story stay text", async () => {
   const { page } = person;
   const text = '</text><img src=x onerror="alert(1)"> &amp; 💥';
   const story = `# A ](title) 🎉\n\nThe hook.\n\n## The crash\n\n    4.crash.0\n\n\`${text}\`\n`;
-  await recordTexts(person);
   await person.open(`v=1&do=4.crash.0&text=${await packStory(story)}`);
+  await recordTexts(person);
   await openClip(person);
   await save(person, "GIF");
-  assert.equal(await page.getByRole("combobox", { name: "Range" }).inputValue(), "story");
+  await expect(page.getByRole("combobox", { name: "Range" })).toHaveValue("story");
   const drawn = await page.evaluate(() => [...window.drawn]);
   for (const line of ["A ](title) 🎉", text]) assert.ok(drawn.includes(line), `${line} in ${drawn}`);
-  assert.match(await page.getByLabel("Markdown", { exact: true }).inputValue(), /^\[!\[A &#93;\(title\) 🎉\]\(vsr-211-0-4\.gif\)\]\(http\S+&text=[\w-]+\)$/);
+  const markdown = /^\[!\[A &#93;\(title\) 🎉\]\(vsr-211-0-4\.gif\)\]\(http\S+&text=[\w-]+\)$/;
+  await expect(page.getByLabel("Markdown", { exact: true })).toHaveValue(markdown);
   await person.close();
 });
 

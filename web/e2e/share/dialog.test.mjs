@@ -3,26 +3,29 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { isClean } from "../axe.mjs";
+import { eventually, expect } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
+import { visitUrl } from "../shell/visit-url.mjs";
 
 const site = await openSite();
 after(() => site.close());
 
 test("the three tabs stay put while a part loads, changes and scrolls, at every size", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open("v=1&at=20");
   await person.share();
   await person.button("Copy URL").and(page.locator(":focus")).waitFor();
   const tabs = page.getByRole("tablist", { name: "Ways to share" });
-  assert.deepEqual(await tabs.getByRole("tab").allInnerTexts(), ["Link", "Picture", "Embed"]);
+  await expect(tabs.getByRole("tab")).toHaveText(["Link", "Picture", "Embed"], { useInnerText: true });
 
   const start = await tabs.boundingBox();
   const download = new Promise((resolve) => void page.route("**/app-clip-*", resolve));
   await page.getByRole("tab", { name: "Picture" }).click();
   await page.getByText("Loading the clip export").waitFor();
-  assert.deepEqual(await tabs.boundingBox(), start);
+  const loading = await tabs.boundingBox();
+  assert.deepEqual(loading, start);
   await (await download).continue();
 
   for (const [width, height, ...parts] of [
@@ -35,28 +38,34 @@ test("the three tabs stay put while a part loads, changes and scrolls, at every 
     for (const part of parts) {
       const dialog = await person.share(part);
       await dialog.getByRole("button").last().scrollIntoViewIfNeeded();
-      assert.deepEqual(await tabs.boundingBox(), before, `${part} at ${width} px`);
+      const scrolled = await tabs.boundingBox();
+      assert.deepEqual(scrolled, before, `${part} at ${width} px`);
     }
   }
   await isClean(person, "Share");
+  await page.setViewportSize({ width: 1280, height: 800 });
   await person.close();
 });
 
 test("Share offers what is on screen, and names a run that is not", async () => {
-  const person = await Person.calm(site);
-  const read = async (part, role, name) => (await person.share(part)).getByRole(role, { name, exact: true }).inputValue();
-  await person.open("v=1&seed=7&at=20", "?view=messages&table=disk");
-  assert.equal(await read("Image", "combobox", "Content"), "disks");
-  assert.match(await read("Playground", "textbox", "Code"), /show=messages\+logs&amp;table=disk/);
+  const person = await Person.shared(site);
+  const field = async (part, role, name) => (await person.share(part)).getByRole(role, { name, exact: true });
+  await visitUrl(person, "?view=messages&table=disk#v=1&seed=7&at=20");
+  await expect(await field("Image", "combobox", "Content")).toHaveValue("disks");
+  await expect(await field("Playground", "textbox", "Code")).toHaveValue(/show=messages\+logs&amp;table=disk/);
   await person.button("Close").click();
 
   await person.library();
-  assert.equal(await read("URL", "textbox", "URL"), `${site.url}?view=stories`);
+  await expect(await field("URL", "textbox", "URL")).toHaveValue(`${site.url}?view=stories`);
   await (await person.share("Image")).getByText("open last: seed 7, at tick 20").waitFor();
 
-  await person.open("", "?bug=early-reply&first=1");
-  const url = new URL(await read("URL", "textbox", "URL"));
-  assert.deepEqual([url.pathname, url.searchParams.get("bug")], ["/", "early-reply"], "no story's preview page");
-  assert.match(await read("Playground", "textbox", "Code"), /embed\.html\?bug=early-reply&amp;first=1&[^"]*show=bug/);
+  await visitUrl(person, "?bug=early-reply&first=1");
+  const urlField = await field("URL", "textbox", "URL");
+  await eventually(async () => {
+    const url = new URL(await urlField.inputValue());
+    assert.deepEqual([url.pathname, url.searchParams.get("bug")], ["/", "early-reply"], "no story's preview page");
+  });
+  const code = await field("Playground", "textbox", "Code");
+  await expect(code).toHaveValue(/embed\.html\?bug=early-reply&amp;first=1&[^"]*show=bug/);
   await person.close();
 });

@@ -6,6 +6,7 @@ import { after, test } from "node:test";
 import MarkdownIt from "markdown-it";
 import { packStory } from "../../pure/story/url.js";
 import { parse } from "../../test/share/figures.mjs";
+import { expect, poll } from "../expect.mjs";
 import { frameOf, openHost, pressPlay } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 import { openFigureEditor } from "./figure-editor.mjs";
@@ -16,14 +17,15 @@ after(() => host.close());
 test("each view has its own poster, which outlasts an edit, and the figure outlasts a reload", async () => {
   const { person, dialog, view, sentence, savePoster, copy } = await openFigureEditor(host.site);
   const address = dialog.getByLabel("Public address");
-  assert.ok((await address.boundingBox()).y < 400, "the address is above the fold");
+  const field = dialog.getByLabel("Code", { exact: true });
+  await poll(async () => (await address.boundingBox()).y, "the address is above the fold").toBeLessThan(400);
   await address.fill("/vsr/");
   const first = (await savePoster()).suggestedFilename();
   await view.selectOption("messages");
   const name = (await savePoster()).suggestedFilename();
   assert.notEqual(name, first);
   await sentence.fill("The backups wait.");
-  assert.ok((await copy()).includes(`poster="${name}"`));
+  await poll(() => field.inputValue()).toContain(`poster="${name}"`);
   await dialog.getByLabel("Height").fill("380");
   await sentence.focus();
   await dialog.getByText("Save its poster again.").waitFor();
@@ -34,47 +36,46 @@ test("each view has its own poster, which outlasts an edit, and the figure outla
   await person.page.reload();
   await person.at(900);
   await person.share("Figure");
-  assert.equal(await copy(), code);
+  await expect(field).toHaveValue(code);
   await person.button("New figure").click();
-  assert.doesNotMatch(await copy(), /backups wait|poster=|height=/);
+  await expect(field).toHaveValue(/^(?!.*(backups wait|poster=|height=))<script /s);
   await dialog.getByRole("button", { name: "Undo" }).click();
-  assert.equal(await copy(), code);
+  await expect(field).toHaveValue(code);
   await view.selectOption("crashes");
-  assert.match(await copy(), / link="[^"]*epoch=\d/);
+  await expect(field).toHaveValue(/ link="[^"]*epoch=\d/);
   await person.close();
 });
 
 /** @returns {Promise<string[]>} the code of each part of Share, rendered as a Markdown post */
 async function postsOf(link, parts) {
-  const person = await Person.calm(host.site);
-  await person.page.goto(`${host.site.url}#${link}`);
+  const person = await Person.shared(host.site);
+  await person.open(link);
+  await person.idle();
   await person.page.getByRole("article", { name: "Story" }).waitFor();
   const posts = [];
   for (const part of parts) {
     const field = (await person.share(part)).getByLabel("Code", { exact: true });
-    await person.page.waitForFunction(({ value }) => value !== "", await field.elementHandle());
+    await expect(field).toHaveValue(/./);
     posts.push(new MarkdownIt({ html: true }).render(await field.inputValue()));
   }
   await person.close();
   return posts;
 }
 
-test("a story's figure keeps its decision", async () => {
-  const [post] = await postsOf("v=1&story=late-prepare", ["Figure"]);
-  const { embed, close } = await host.post(post, { reducedMotion: "reduce" });
+test("a story's figure keeps its decision, the rules that were disabled, and the cards that tell of it", async () => {
+  const { rules, broken } = parse(await readFile(new URL("../../../engine/stories/a3.md", import.meta.url), "utf8"));
+  const [decision] = await postsOf("v=1&story=late-prepare", ["Figure"]);
+  const [mutation] = await postsOf(`v=1&story=a3&mutations=${rules.join("-")}`, ["Figure"]);
+  assert.match(mutation, new RegExp(`<vsr-playground [^>]* mutations="${rules.join("-")}"`));
+  const { page, embed, close } = await host.post(decision + mutation, { reducedMotion: "reduce" });
   await embed.getByRole("slider").press("End");
   await embed.getByRole("button", { name: "Store it" }).click();
   await embed.getByRole("button", { name: "Store it", pressed: true }).waitFor();
-  await close();
-});
 
-test("a story's figure keeps the rules that were disabled, and the cards that tell of it", async () => {
-  const { rules, broken } = parse(await readFile(new URL("../../../engine/stories/a3.md", import.meta.url), "utf8"));
-  const [post] = await postsOf(`v=1&story=a3&mutations=${rules.join("-")}`, ["Figure"]);
-  assert.match(post, new RegExp(`<vsr-playground [^>]* mutations="${rules.join("-")}"`));
-  const { embed, close } = await host.post(post, { reducedMotion: "reduce" });
-  await embed.getByRole("slider").press("End");
-  await embed.getByText(broken.cards.at(-1).title).first().waitFor();
+  await page.locator("vsr-playground").last().scrollIntoViewIfNeeded();
+  const second = frameOf(page, "vsr-playground >> nth=1");
+  await second.getByRole("slider").press("End");
+  await second.getByText(broken.cards.at(-1).title).first().waitFor();
   await close();
 });
 

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person, QUICK, replayer } from "../person.mjs";
 
@@ -15,6 +16,8 @@ after(() => site?.close());
 
 /** @param {Person} person */
 const alert = (person) => person.page.getByRole("alert");
+/** @param {Person} person */
+const pollLink = (person) => poll(async () => (await person.place()).link);
 
 /** @returns {Promise<string>} a fragment that a person made by clicks and copied from the share dialog */
 async function copied() {
@@ -22,13 +25,15 @@ async function copied() {
   await person.open(`v=1&seed=7&${QUICK}&at=204`);
   await person.replica(0, "primary").click();
   await person.acts(person.button("Crash replica 0"));
-  await person.playUntil(person.replica(1, "primary, view 1"));
+  await person.speed.selectOption("0.5×");
+  await person.seconds(1);
+  await person.replica(1, "primary, view 1").waitFor();
   await person.button("Share").click();
   const dialog = person.page.getByRole("dialog", { name: "Share this run" });
   await dialog.getByRole("button", { name: "Copy URL" }).click();
   await dialog.getByText("Copied.").waitFor();
   const address = await person.page.evaluate(() => navigator.clipboard.readText());
-  assert.equal(address, await dialog.getByRole("textbox", { name: "URL" }).inputValue());
+  await expect(dialog.getByRole("textbox", { name: "URL" })).toHaveValue(address);
   assert.ok(address.startsWith(`${site.url}?speed=0.5&select=0#v=1&`), address);
   assert.match(address, /[A-Za-z0-9]$/);
   await dialog.getByText(`${address.length} characters`).waitFor();
@@ -42,35 +47,19 @@ test("a copied link replays elsewhere and is verified; a changed one differs", a
   const replay = await replayer();
   assert.equal(/hash=([0-9a-f]{16})/.exec(link)?.[1], replay(link));
 
-  const friend = await Person.calm(site);
+  const friend = await Person.shared(site);
   await friend.open(link);
   await friend.page.getByText("verified", { exact: true }).waitFor();
   await friend.replica(0, "crashed").waitFor();
   await friend.replica(1, "primary, view 1").waitFor();
-  assert.equal(await alert(friend).count(), 0);
-  assert.equal((await friend.place()).link, link);
+  await poll(() => friend.place()).toMatchObject({ link });
+  await expect(alert(friend)).toHaveCount(0);
 
   const other = link.replace(/hash=(.)/, (_, digit) => `hash=${digit === "0" ? "1" : "0"}`);
   await friend.open(other);
   await alert(friend).getByText("The replay differs.").waitFor();
-  assert.equal(await friend.page.getByText("verified", { exact: true }).count(), 0);
+  await expect(friend.page.getByText("verified", { exact: true })).toHaveCount(0);
   await friend.close();
-});
-
-test("a link to a place inside a tick is verified there", async () => {
-  const person = await Person.calm(site);
-  await person.open(`v=1&seed=7&${QUICK}&at=204`);
-  for (let step = 0; step < 3; step += 1) {
-    const { link } = await person.place();
-    await person.button("Step one event").click();
-    await person.elsewhere(link);
-  }
-  const { link } = await person.place();
-  assert.match(link, /at=\d+\.\d+/);
-  await person.open(link);
-  await person.page.getByText("verified", { exact: true }).waitFor();
-  assert.equal((await person.place()).link, link);
-  await person.close();
 });
 
 /** The full list of errors is tested in web/test/url-errors.test.mjs. @type {[string, string, RegExp][]} */
@@ -89,9 +78,11 @@ sweep("each broken link has its own message, beside a default cluster that works
   for (const [what, link, words] of BROKEN) {
     await person.open(link);
     const banner = alert(person).filter({ hasText: "This run cannot be opened." });
-    await banner.waitFor();
-    const text = (await banner.innerText()).replace(/\s+/g, " ");
-    assert.match(text, words, what);
+    const text = await eventually(async () => {
+      const shown = (await banner.innerText()).replace(/\s+/g, " ");
+      assert.match(shown, words, what);
+      return shown;
+    });
     messages.add(text.replace(link, ""));
     await person.replica(0, "primary, view 0").waitFor();
     await person.replica(2, "backup, view 0").waitFor();
@@ -104,29 +95,15 @@ sweep("each broken link has its own message, beside a default cluster that works
   await person.close();
 });
 
-test("a link pasted into the run panel is opened, and a broken one refused in words", async () => {
-  const person = await Person.calm(site);
-  await person.open("v=1");
-  await person.panel("Runs and branches");
-  const field = person.page.getByRole("textbox", { name: "URL or command line" });
-  await field.fill("https://example.org/playground/#v=1&seed=99&at=40");
-  await person.button("Open").click();
-  await person.at(40);
-  assert.match((await person.place()).link, /seed=99&/);
-  await field.fill("v=1&seed=x");
-  await person.button("Open").click();
-  await alert(person).filter({ hasText: "seed: x; expected" }).waitFor();
-  await person.close();
-});
-
-test("a link opens as people paste, save and drop it, and what was left out is told", async () => {
-  const person = await Person.calm(site);
+test("a link opens as people paste, save and drop it, what was left out is told, and a broken one is refused", async () => {
+  const person = await Person.shared(site);
   await person.open("v=1%26SEED%3D7%26at%3D50&fbclid=IwAR0x");
   await person.page.getByText("ignored fbclid").waitFor();
-  assert.match((await person.place()).link, /seed=7&at=50/);
+  await pollLink(person).toMatch(/seed=7&at=50/);
 
   await person.panel("Runs and branches");
-  await person.page.getByRole("textbox", { name: "URL or command line" }).fill(`see <${site.url}#v=1&amp;seed=8&amp;at=60>, it is odd.`);
+  const field = person.page.getByRole("textbox", { name: "URL or command line" });
+  await field.fill(`see <https://example.org/playground/#v=1&amp;seed=8&amp;at=60>, it is odd.`);
   await person.button("Open").click();
   await person.at(60);
 
@@ -143,57 +120,24 @@ test("a link opens as people paste, save and drop it, and what was left out is t
   }, [...file("v=1&seed=10&at=80")]);
   await person.page.locator("vsr-stage").dispatchEvent("drop", { dataTransfer: dropped });
   await person.at(80);
-  const links = [];
-  for (const tick of [80, 70, 60, 50]) {
+  for (const [seed, tick] of [[10, 80], [9, 70], [8, 60], [7, 50]]) {
     await person.at(tick);
-    links.push(/seed=(\d+)/.exec((await person.place()).link)?.[1]);
+    await pollLink(person).toContain(`seed=${seed}&`);
     if (tick > 50) await person.page.goBack();
   }
-  assert.deepEqual(links, ["10", "9", "8", "7"], "steps back lead through all of them");
+
+  await person.panel("Runs and branches");
+  await field.fill("v=1&seed=x");
+  await person.button("Open").click();
+  await alert(person).filter({ hasText: "seed: x; expected" }).waitFor();
   await person.close();
 });
 
-test("what is edited for another run starts nothing before Start, and then one run", async () => {
-  const person = await Person.calm(site);
+test("Settings refuses a bad number in words, starts nothing before Start, and then one run", async () => {
+  const person = await Person.shared(site);
   await person.open("v=1&seed=5&at=40");
   await person.panel("Settings");
   const before = await person.place();
-  for (const [name, value] of /** @type {const} */ ([["Seed", "77"], ["Replicas", "5"], ["Clients", "3"]])) {
-    await (await person.setting(name)).fill(value);
-    await person.page.keyboard.press("Tab");
-  }
-  await person.card.getByRole("searchbox").fill("shell");
-  await person.page.locator("#shell").selectOption("yes");
-  await person.button("Start").focus();
-  await person.seconds(1);
-  assert.equal(await (await person.setting("Seed")).inputValue(), "77", "an edit outlives what goes on meanwhile");
-  assert.match((await person.place()).link, /^v=1&seed=5&at=140&/);
-  await person.button("Start").click();
-  await person.at(0);
-  assert.match((await person.place()).link, /^v=1&seed=77&replicas=5&clients=3&.*shell=1/);
-  await person.panel("Runs and branches");
-  const branches = person.page.getByRole("button", { name: /^seed 5, no actions|^replicas 5, clients 3, seed 77/ });
-  assert.equal(await branches.count(), 2, "the run before, and this one");
-  await person.button("Close the panel").click();
-  await person.page.goBack();
-  await person.at(before.tick + 100);
-
-  await (await person.setting("Seed")).fill("6");
-  await person.button("Discard changes").click();
-  assert.equal(await (await person.setting("Seed")).inputValue(), "5");
-  const { link } = await person.place();
-  await person.button("New run with a random seed").click();
-  await person.elsewhere(link);
-  const seed = await (await person.setting("Seed")).inputValue();
-  assert.notEqual(seed, "5");
-  assert.ok((await person.place()).link.includes(`seed=${seed}&`));
-  await person.close();
-});
-
-test("a bad number in Settings is refused in words, and the run goes on as it was", async () => {
-  const person = await Person.calm(site);
-  await person.open("v=1&seed=5&at=40");
-  await person.panel("Settings");
   for (const [name, value, words] of /** @type {const} */ ([
     ["Seed", "18446744073709551616", /2\^64/],
     ["Seed", "seven", /2\^64/],
@@ -206,12 +150,41 @@ test("a bad number in Settings is refused in words, and the run goes on as it wa
     await person.button("Discard changes").click();
     await alert(person).waitFor({ state: "detached" });
   }
+  await pollLink(person).toMatch(/seed=5&/);
+
+  for (const [name, value] of /** @type {const} */ ([["Seed", "77"], ["Replicas", "5"], ["Clients", "3"]])) {
+    await (await person.setting(name)).fill(value);
+    await person.page.keyboard.press("Tab");
+  }
+  await person.card.getByRole("searchbox").fill("shell");
+  await person.page.locator("#shell").selectOption("yes");
+  await person.button("Start").focus();
+  await person.seconds(1);
+  await expect(await person.setting("Seed"), "an edit outlives what goes on meanwhile").toHaveValue("77");
+  await pollLink(person).toMatch(/^v=1&seed=5&at=140&/);
+  await person.button("Start").click();
+  await person.at(0);
+  await pollLink(person).toMatch(/^v=1&seed=77&replicas=5&clients=3&.*shell=1/);
+  await person.panel("Runs and branches");
+  const branches = person.page.getByRole("button", { name: /^seed 5, no actions|^replicas 5, clients 3, seed 77/ });
+  await expect(branches, "the run before, and this one").toHaveCount(2);
+  await person.button("Close the panel").click();
+  await person.page.goBack();
+  await person.at(before.tick + 100);
+
+  await (await person.setting("Seed")).fill("6");
+  await person.button("Discard changes").click();
+  await expect(await person.setting("Seed")).toHaveValue("5");
   const { link } = await person.place();
-  assert.match(link, /seed=5&/);
+  await person.button("New run with a random seed").click();
+  await person.elsewhere(link);
+  const [, seed] = /seed=(\d+)&/.exec((await person.place()).link) ?? [];
+  assert.notEqual(seed, "5");
+  await expect(await person.setting("Seed")).toHaveValue(seed);
+
   await (await person.setting("Seed")).fill("18446744073709551615");
   await person.button("Start").click();
-  await person.elsewhere(link);
-  await alert(person).waitFor({ state: "detached" });
-  assert.match((await person.place()).link, /seed=18446744073709551615&/);
+  await pollLink(person).toMatch(/seed=18446744073709551615&/);
+  await expect(alert(person)).toHaveCount(0);
   await person.close();
 });

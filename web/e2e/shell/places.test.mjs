@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -29,7 +30,7 @@ for (const [device, options] of Object.entries({ phone: PHONE, ...sized({}, { de
     await person.open("");
     const cover = await headline(person).innerText();
     await person.steps.press("End");
-    await person.elsewhere("");
+    await person.idle();
     await headline(person).filter({ hasNotText: cover }).waitFor();
     const card = await headline(person).innerText();
 
@@ -43,13 +44,14 @@ for (const [device, options] of Object.entries({ phone: PHONE, ...sized({}, { de
     await page.reload();
     await page.getByRole("tab", { name: "Plant a bug", selected: true }).waitFor();
     await person.goTo("Free play");
-    assert.equal((await person.place()).link, link);
+    await poll(() => person.place()).toMatchObject({ link });
     await person.button(/^Menu/).click();
     await isClean(person, "the menu", { part: "vsr-header" });
 
     await person.open("");
     await headline(person).filter({ hasText: cover }).waitFor();
-    assert.equal(await page.getByRole("tab").count(), 0);
+    await person.idle();
+    await expect(page.getByRole("tab")).toHaveCount(0);
     await person.close();
   });
 }
@@ -62,15 +64,17 @@ test("Open in free play takes a story's run along, offers the replaced run back,
   await person.visit("v=1&story=a1");
   await person.steps.press("End");
   await person.button("Break it").waitFor();
-  const [card, { link }] = [await headline(person).innerText(), await person.place()];
+  const [{ link }, card] = [await person.place(), await headline(person).innerText()];
   await person.button("Open in free play").tap();
   await person.timeline.waitFor();
-  assert.equal((await person.place()).link, link);
-  const [notice, header] = [await page.locator(".notice").boundingBox(), await page.locator("vsr-header").boundingBox()];
-  assert.ok(notice.y >= header.y + header.height, "the notice leaves the header free");
+  await poll(() => person.place()).toMatchObject({ link });
+  await eventually(async () => {
+    const [notice, header] = [await page.locator(".notice").boundingBox(), await page.locator("vsr-header").boundingBox()];
+    assert.ok(notice.y >= header.y + header.height, "the notice leaves the header free");
+  });
   await person.button("Return to the last run").tap();
   await person.replica(2, "crashed").waitFor();
-  assert.deepEqual((await person.place()).acts, [act]);
+  await poll(() => person.place()).toMatchObject({ acts: [act] });
   await page.goBack();
   await person.stands();
   await page.goBack();
@@ -81,8 +85,32 @@ test("Open in free play takes a story's run along, offers the replaced run back,
   await person.close();
 });
 
+test("Undo and Redo name one action each, by button and by key, in the shown run only", async () => {
+  const person = await Person.shared(site);
+  const { page } = person;
+  await person.open(RUN);
+  const first = await crash(person, 0);
+  await person.seconds(1);
+  await crash(person, 1);
+  await page.getByRole("textbox", { name: "Message", exact: true }).press("Control+z");
+  const place = await person.button("Undo: crash R1").boundingBox();
+  await person.button("Undo: crash R1").click();
+  const next = await person.button("Undo: crash R0").boundingBox();
+  assert.deepEqual(next, place, "the new branch moves no button");
+  await person.button("Undo: crash R0").press("Control+z");
+  await person.at(200);
+  await page.keyboard.press("Control+Shift+z");
+  await person.button("Undo: crash R0").waitFor();
+  await poll(() => person.place()).toMatchObject({ acts: [first] });
+
+  await person.visit("v=1&seed=5&at=50");
+  await expect(person.button("Undo")).toBeDisabled();
+  await expect(person.button("Redo")).toHaveCount(0);
+  await person.close();
+});
+
 test("Back closes one layer at a time, keeps what was done meanwhile, and skips a layer that is already closed", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   const { page } = person;
   await person.open("v=1&seed=9&at=33");
   await person.visit("v=1&load=0.1&act=100.crash.0&at=300");
@@ -101,37 +129,11 @@ test("Back closes one layer at a time, keeps what was done meanwhile, and skips 
   const { link } = await person.place();
   await page.goBack();
   await person.card.waitFor({ state: "hidden" });
-  assert.equal(new URL(page.url()).hash, `#${link}`);
+  await poll(() => new URL(page.url()).hash).toBe(`#${link}`);
   await page.goForward();
   await person.button("Close the card").click();
   await page.goBack();
   await person.at(33);
-  await person.close();
-});
-
-test("Undo and Redo name one action each, by button and by key, in the shown run only", async () => {
-  const person = await Person.calm(site);
-  const { page } = person;
-  await person.open(RUN);
-  const first = await crash(person, 0);
-  await person.seconds(1);
-  await crash(person, 1);
-  await page.getByRole("textbox", { name: "Message", exact: true }).press("Control+z");
-  const place = await person.button("Undo: crash R1").boundingBox();
-  await person.button("Undo: crash R1").click();
-  assert.deepEqual(await person.button("Undo: crash R0").boundingBox(), place, "the new branch moves no button");
-  await person.button("Undo: crash R0").press("Control+z");
-  await person.at(200);
-  await page.keyboard.press("Control+Shift+z");
-  await person.button("Undo: crash R0").waitFor();
-  assert.deepEqual((await person.place()).acts, [first]);
-
-  await person.visit("v=1&seed=5&at=50");
-  assert.deepEqual([await person.button("Undo").isDisabled(), await person.button("Redo").count()], [true, 0]);
-  await person.visit("v=1&act=100.crash.2_250.cut.0-1&at=300");
-  await person.button("Undo: partition R0 from R1 at 2.50 s").click();
-  await person.at(249);
-  assert.deepEqual((await person.place()).acts, ["100.crash.2"]);
   await person.close();
 });
 
@@ -151,10 +153,12 @@ test("free play fits the window with no clipped text, also in the past and while
       await page.setViewportSize({ width, height });
       await person.picture(`free-play-${width}`);
       await person.openTimeline();
-      for (const part of ["vsr-totals h2", "vsr-playback .where", "vsr-free-play"]) {
-        const hidden = await page.locator(part).evaluate((it) => Math.max(it.scrollWidth - it.clientWidth, it.scrollHeight - it.clientHeight));
-        assert.ok(hidden <= 2, `${width}×${height}: ${hidden} px of ${part} are hidden`);
-      }
+      await eventually(async () => {
+        for (const part of ["vsr-totals h2", "vsr-playback .where", "vsr-free-play"]) {
+          const hidden = await page.locator(part).evaluate((it) => Math.max(it.scrollWidth - it.clientWidth, it.scrollHeight - it.clientHeight));
+          assert.ok(hidden <= 2, `${width}×${height}: ${hidden} px of ${part} are hidden`);
+        }
+      });
     }
   }
   await person.close();

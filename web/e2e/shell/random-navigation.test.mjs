@@ -1,9 +1,9 @@
 /** Random moves between places, with Back, Forward and reload, never lose the run of free play unannounced. More seeds: pass `FIRST..LAST`. */
 
-import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { after } from "node:test";
 import { sized, sweep } from "../../test/soak.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -13,11 +13,27 @@ const STEPS = sized(20, 40);
 const site = await openSite();
 after(() => site.close());
 
-/** Back and Forward may go on to a further entry. */
+/** Runs in the page. Back and Forward may go on to a further entry, so this sets a flag until the last has arrived. */
+function watchTraversals() {
+  const { go, pushState } = History.prototype;
+  history.go = (delta) => {
+    window.isTraversing = delta < 0 ? navigation.canGoBack : navigation.canGoForward;
+    go.call(history, delta);
+  };
+  // A new entry cancels a traversal.
+  history.pushState = (...entry) => {
+    window.isTraversing = false;
+    pushState.apply(history, entry);
+  };
+  addEventListener("popstate", () => {
+    window.isTraversing = false;
+  });
+}
+
 async function settle(person) {
-  const entry = () => person.page.evaluate(() => navigation.currentEntry.index);
-  for (let before = -1; before !== (await entry()); await person.page.waitForTimeout(80)) before = await entry();
+  await person.page.waitForFunction(() => !window.isTraversing);
   await person.stands();
+  await person.idle();
 }
 
 for (let seed = first; seed <= last; seed += 1) {
@@ -28,6 +44,7 @@ for (let seed = first; seed <= last; seed += 1) {
     const pick = (values) => values[createHash("sha256").update(`${seed} ${draws++}`).digest().readUInt32LE() % values.length];
     const pressIfShown = async (control) => (await control.isVisible()) && control.press("Enter");
     const back = person.button("Return to the last run");
+    await page.addInitScript(watchTraversals);
     // A notice goes after a while, which a slow machine could miss.
     await page.addInitScript(() => {
       const real = setTimeout;
@@ -39,12 +56,12 @@ for (let seed = first; seed <= last; seed += 1) {
     const check = async () => {
       await settle(person);
       if (own && (await page.locator("vsr-free-play").isVisible()) && (await person.place()).acts.join() !== own) {
-        assert.ok(await back.first().isVisible(), `lost ${own} after ${log}`);
+        await expect(back.first(), `lost ${own} after ${log}`).toBeVisible();
         if (pick([true, false])) {
           log.push("return");
           await back.last().press("Enter");
           await settle(person);
-          assert.equal((await person.place()).acts.join(), own, log.join());
+          await poll(async () => (await person.place()).acts.join(), log.join()).toBe(own);
         } else own = null;
       }
       await person.button("Dismiss").evaluateAll((all) => all.map((button) => button.click()));
@@ -63,8 +80,8 @@ for (let seed = first; seed <= last; seed += 1) {
       seed: () => pressIfShown(person.button("New run with a random seed")),
       panel: () => pressIfShown(page.locator("vsr-verdict button")),
       escape: () => page.keyboard.press("Escape"),
-      back: () => page.evaluate(() => navigation.currentEntry.index > 1 && history.back()),
-      forward: () => page.evaluate(() => history.forward()),
+      back: () => page.evaluate(() => navigation.currentEntry.index > 1 && history.go(-1)),
+      forward: () => page.evaluate(() => history.go(1)),
       reload: () => page.reload(),
     };
     await person.open("");

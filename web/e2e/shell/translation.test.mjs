@@ -6,6 +6,7 @@ import { LESSONS } from "../../pure/story/course.js";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { dist } from "../../tools/server.mjs";
 import { builtInChallenges } from "../../tools/story-files.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openHost, STORY } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 import { RandomInput } from "../random-input.mjs";
@@ -44,25 +45,29 @@ test("a translated lesson and free play say what the original says, also after S
     ["vsr-card", "v=1&story=two-logs&at=0", /can keep only one/i],
     ["vsr-card", "v=1&story=late-prepare&at=0", /that has since crashed/i],
   ];
-  const read = async (before) => {
-    const texts = [];
-    for (const [selector, link, late] of places) {
-      await person.visit(link);
-      if (late) await page.locator(selector).filter({ hasText: late }).waitFor({ state: "attached" });
-      await frames(page);
-      await page.evaluate(before);
-      texts.push(await page.locator(selector).evaluate(capitalsOf));
-    }
-    return texts;
+  const show = async ([selector, link, late]) => {
+    await person.visit(link);
+    await person.idle();
+    if (late) await page.locator(selector).filter({ hasText: late }).waitFor({ state: "attached" });
+    await frames(page);
+    return () => page.locator(selector).evaluate(capitalsOf);
   };
-  const expected = await read("0");
+  const expected = [];
+  for (const place of places) {
+    const read = await show(place);
+    expected.push(await read());
+  }
   assert.equal(new Set(expected).size, places.length);
   await page.evaluate(installTranslator, "font");
   for (const style of STYLES) {
-    assert.deepEqual(await read(`translator.style = "${style}"; translator.translate()`), expected, style);
+    for (const [index, place] of places.entries()) {
+      const read = await show(place);
+      await page.evaluate(`translator.style = "${style}"; translator.translate()`);
+      await poll(read, style).toBe(expected[index]);
+    }
   }
   await page.evaluate("translator.revert()");
-  assert.equal(await page.locator("vsr-card").evaluate(capitalsOf), expected.at(-1));
+  await poll(() => page.locator("vsr-card").evaluate(capitalsOf)).toBe(expected.at(-1));
   await person.close();
 });
 
@@ -72,7 +77,8 @@ test("an embed keeps its story when the post is translated, and its translated c
   const source = await page.locator("iframe").getAttribute("src");
   await page.evaluate(installTranslator, "font");
   await page.evaluate("translator.translate()");
-  assert.equal(await page.locator("iframe").getAttribute("src"), source);
+  await frames(page);
+  await expect(page.locator("iframe")).toHaveAttribute("src", source);
   await page.evaluate("a.step(1)");
   const card = embed.locator("vsr-card article").first();
   await card.getByText("C0 sends a request.").first().waitFor();
@@ -81,10 +87,10 @@ test("an embed keeps its story when the post is translated, and its translated c
   await frame.evaluate("translator.translate()");
   await page.evaluate("a.step(2)");
   await page.waitForFunction("a.status.step === 2");
+  await poll(() => card.evaluate(capitalsOf)).toMatch(/HOW MANY REPLICAS WERE NEEDED/);
   await frames(frame);
   const { shown, stale } = await frame.evaluate("translator.check()");
   assert.deepEqual([shown > 0, stale], [true, []]);
-  assert.match(await card.evaluate(capitalsOf), /HOW MANY REPLICAS WERE NEEDED/);
   await close();
 });
 

@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { after, before, test } from "node:test";
 import { dist } from "../../tools/server.mjs";
+import { poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 
 const TYPES = { html: "text/html", js: "text/javascript", css: "text/css" };
@@ -60,16 +61,13 @@ test("one wrong response for the engine or a story is replaced in the cache", as
   assert.deepEqual([...files, "sim-wasm_bg.wasm"].map(count), [2, 2, 0]);
 });
 
-test("without the .xz file the page uses the .wasm file", async (context) => {
-  const { count, runs } = await visit(context, (file) => (file.endsWith(".xz") ? 404 : undefined));
+test("without the .xz file the page uses the .wasm file, and a wrong response for its glue is bypassed", async (context) => {
+  const { count, runs } = await visit(context, (file, nth) => {
+    if (file.endsWith(".xz")) return 404;
+    return file === "sim-glue.js" && nth === 1 ? 200 : undefined;
+  });
   await runs();
-  assert.equal(count("sim-wasm_bg.wasm"), 1);
-});
-
-test("a wrong response for the engine's glue is bypassed", async (context) => {
-  const { count, runs } = await visit(context, (file, nth) => (file === "sim-glue.js" && nth === 1 ? 200 : undefined));
-  await runs();
-  assert.equal(count("sim-glue.js"), 2);
+  assert.deepEqual(["sim-wasm_bg.wasm", "sim-glue.js"].map(count), [1, 2]);
 });
 
 test("an embed replaces a cached 404 for any of its scripts and styles", async (context) => {
@@ -77,7 +75,7 @@ test("an embed replaces a cached 404 for any of its scripts and styles", async (
   const fault = (/** @type {string} */ file, /** @type {number} */ nth) => (files.includes(file) && nth === 1 ? 404 : undefined);
   const { page, count } = await visit(context, fault, "embed.html?figure&show=clients&to=50");
   await page.locator("vsr-figure-view text").first().waitFor();
-  for (const file of files) assert.ok(count(file) > 1, file);
+  for (const file of files) await poll(() => count(file), file).toBeGreaterThan(1);
 });
 
 test("after a wrong response for the page's bundle, a reload works", async (context) => {

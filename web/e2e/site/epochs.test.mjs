@@ -10,6 +10,7 @@ import { epochTest, NEWEST_EPOCH, sized, test } from "../../test/soak.mjs";
 import { epochsOnDemand } from "../../tools/epochs.mjs";
 import { glueUrl } from "../../tools/glue.mjs";
 import { dist } from "../../tools/server.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
 
@@ -53,6 +54,8 @@ const PLAIN = `v=1&seed=7&${QUICK}&act=101.crash.0&at=220`;
 const frameOf = (person) => person.page.frameLocator("iframe");
 /** @param {Person} person */
 const fragment = (person) => person.page.evaluate(() => location.hash.slice(1));
+/** @param {Person} person */
+const pollLink = (person) => poll(async () => (await person.place()).link);
 
 /**
  * Waits until the address says something.
@@ -72,7 +75,7 @@ epochTest([OLD], "a link of an earlier epoch is verified by its own build, which
   await frame.getByText("verified", { exact: true }).waitFor();
   await frame.getByRole("button", { name: /^Replica 0, crashed/ }).waitFor();
   await person.page.getByText(/Made with an earlier build/).waitFor();
-  assert.equal(await person.page.getByRole("button", { name: "Share" }).count(), 0, "today's page keeps out of the way");
+  await expect(person.page.getByRole("button", { name: "Share" }), "today's page keeps out of the way").toHaveCount(0);
 
   await frame.getByRole("button", { name: /^Replica 0, crashed/ }).click();
   await frame.getByRole("button", { name: "Restart replica 0", exact: true }).click();
@@ -85,14 +88,14 @@ epochTest([OLD], "a link of an earlier epoch is verified by its own build, which
 
   await person.page.getByRole("link", { name: "Open in the current build" }).click();
   await person.stands();
-  assert.equal(await person.page.locator("iframe").count(), 0);
-  assert.match((await person.place()).link, new RegExp(`restart\\.0&at=221(\\.1)?&epoch=${EPOCH}`));
+  await expect(person.page.locator("iframe")).toHaveCount(0);
+  await pollLink(person).toMatch(new RegExp(`restart\\.0&at=221(\\.1)?&epoch=${EPOCH}`));
   await person.page.goBack();
   await frame.getByText("verified", { exact: true }).waitFor();
-  assert.equal(await fragment(person), copied);
+  await poll(() => fragment(person)).toBe(copied);
   await person.page.goForward();
   await person.stands();
-  assert.match((await person.place()).link, new RegExp(`restart\\.0&at=221(\\.1)?&epoch=${EPOCH}`));
+  await pollLink(person).toMatch(new RegExp(`restart\\.0&at=221(\\.1)?&epoch=${EPOCH}`));
   await person.close();
 });
 
@@ -104,7 +107,7 @@ epochTest([3], "a solution URL from 74866c6 is judged by that build, and by the 
   await person.page.getByRole("link", { name: "Open in the current build" }).click();
   await person.stands();
   await person.page.locator(card).getByText("Trigger a failover").waitFor();
-  assert.deepEqual((await person.place()).acts, ["53.crash.0"]);
+  await poll(() => person.place()).toMatchObject({ acts: ["53.crash.0"] });
   await person.close();
 });
 
@@ -137,25 +140,6 @@ epochTest([4], "an experiment URL from 990ed43c runs in that build, and in the c
   await person.close();
 });
 
-epochTest([OLD], "the line above an earlier build takes its theme", async () => {
-  const person = await Person.calm(site);
-  await person.page.goto(`${site.url}#${await earlierLink()}`);
-  const frame = frameOf(person);
-  /** Epoch 1 has one button that cycles through the themes, and the newest has one for each in its menu. */
-  const choose = async (current, next) => {
-    if (OLD === 1) return frame.getByRole("button", { name: `Theme: ${current}` }).click();
-    const button = frame.getByRole("group", { name: "Theme" }).getByRole("button", { name: next });
-    if (!(await button.isVisible())) await frame.getByRole("button", { name: "Menu", exact: true }).click();
-    await button.click();
-  };
-  await choose("system", "light");
-  await choose("light", "dark");
-  await person.page.waitForFunction(() => document.documentElement.dataset.theme === "dark");
-  await choose("dark", "system");
-  await person.page.waitForFunction(() => document.documentElement.dataset.theme === "light");
-  await person.close();
-});
-
 epochTest([1], "a link of today opened inside an earlier build comes back to today's page", async () => {
   const person = await Person.calm(site);
   await person.page.goto(`${site.url}#${await earlierLink()}`);
@@ -165,8 +149,8 @@ epochTest([1], "a link of today opened inside an earlier build comes back to tod
   await frame.getByRole("button", { name: "Open", exact: true }).click();
   await frame.getByRole("link", { name: `epoch ${EPOCH}` }).click();
   await person.at(40);
-  assert.equal(await person.page.locator("iframe").count(), 0);
-  assert.match((await person.place()).link, /seed=99&/);
+  await expect(person.page.locator("iframe")).toHaveCount(0);
+  await pollLink(person).toMatch(/seed=99&/);
   // The earlier build points below itself, where nothing is.
   assert.match(person.complaints.splice(0).join("\n"), /404/);
   await person.close();
@@ -181,16 +165,16 @@ test("where the earlier build cannot be had, today's plays the run, and says so 
   const banner = person.page.getByRole("alert").filter({ hasText: "made with an earlier build, which this site does not host" });
   await banner.getByText("The page of epoch 1 is built from a commit that this shallow clone lacks.").waitFor();
   await person.replica(0, "crashed").waitFor();
-  assert.match((await person.place()).link, new RegExp(`at=220&epoch=${EPOCH}`));
+  await pollLink(person).toMatch(new RegExp(`at=220&epoch=${EPOCH}`));
   await banner.getByRole("button", { name: "Close" }).click();
   await banner.waitFor({ state: "detached" });
-  assert.equal(await person.page.getByRole("alert").count(), 0);
+  await expect(person.page.getByRole("alert")).toHaveCount(0);
   assert.match(person.complaints.splice(0).join("\n"), /^console error: .*404[^\n]*$/);
   await person.close();
   await bare.close();
 });
 
-epochTest([OLD], "while the site is still making the earlier build it says so, and the run opens when it is there", async () => {
+epochTest([OLD], "the site says that it is making the earlier build, then opens the run, and takes its theme", async () => {
   /** @type {() => void} */
   let finish = () => {};
   const slow = await siteThatMakes("slow", async (place) => {
@@ -200,34 +184,46 @@ epochTest([OLD], "while the site is still making the earlier build it says so, a
   const person = await Person.calm(slow);
   await person.page.goto(`${slow.url}#${await earlierLink()}`);
   await person.page.getByText(`The page of epoch ${OLD} is being built, which takes a few minutes the first time.`).waitFor();
-  assert.equal(await person.page.getByRole("link", { name: "Open in the current build" }).count(), 1);
+  await expect(person.page.getByRole("link", { name: "Open in the current build" })).toHaveCount(1);
   finish();
   await frameOf(person).getByText("verified", { exact: true }).waitFor();
   assert.match(person.complaints.splice(0).join("\n"), /503/);
+
+  const frame = frameOf(person);
+  /** Epoch 1 has one button that cycles through the themes, and the newest has one for each in its menu. */
+  const choose = async (current, next) => {
+    if (OLD === 1) return frame.getByRole("button", { name: `Theme: ${current}` }).click();
+    const button = frame.getByRole("group", { name: "Theme" }).getByRole("button", { name: next });
+    if (!(await button.isVisible())) await frame.getByRole("button", { name: "Menu", exact: true }).click();
+    await button.click();
+  };
+  await choose("system", "light");
+  await choose("light", "dark");
+  await person.page.waitForFunction(() => document.documentElement.dataset.theme === "dark");
+  await choose("dark", "system");
+  await person.page.waitForFunction(() => document.documentElement.dataset.theme === "light");
   await person.close();
   await slow.close();
 });
 
-test("a link of a newer epoch says so, and offers to reload", async () => {
+test("a link of no epoch or the current one plays without a notice; a newer one offers to reload", async () => {
   const person = await Person.calm(site);
-  await person.open(`${PLAIN}&epoch=77&hash=0123456789abcdef`);
+  for (const link of [PLAIN, `${PLAIN}&epoch=${EPOCH}`]) {
+    await person.visit(link);
+    await person.idle();
+    await person.replica(0, "crashed").waitFor();
+    await expect(person.page.getByRole("alert")).toHaveCount(0);
+    await expect(person.page.locator("iframe")).toHaveCount(0);
+  }
+
+  await person.visit(`${PLAIN}&epoch=77&hash=0123456789abcdef`);
   const banner = person.page.getByRole("alert").filter({ hasText: "made with a newer build" });
   await banner.waitFor();
   await person.replica(0, "crashed").waitFor();
-  assert.equal(await person.page.getByRole("alert").count(), 1, "that the hash is another goes without saying");
+  await person.idle();
+  await expect(person.page.getByRole("alert"), "that the hash is another goes without saying").toHaveCount(1);
   const [response] = await Promise.all([person.page.waitForResponse(site.url), banner.getByRole("button", { name: "Reload" }).click()]);
   assert.equal(response.status(), 200);
   await banner.waitFor();
-  await person.close();
-});
-
-test("a link without an epoch, or of today's, is played here and nothing is said", async () => {
-  const person = await Person.calm(site);
-  for (const link of [PLAIN, `${PLAIN}&epoch=${EPOCH}`]) {
-    await person.open(link);
-    await person.replica(0, "crashed").waitFor();
-    assert.equal(await person.page.getByRole("alert").count(), 0);
-    assert.equal(await person.page.locator("iframe").count(), 0);
-  }
   await person.close();
 });

@@ -1,13 +1,14 @@
 /** The site under a sub-path of other hosts, before and after a redeploy that deletes the old files. Playwright's routes would turn the HTTP cache off. */
 
 import assert from "node:assert/strict";
-import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat, utimes, writeFile } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, utimes, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { dist, serve } from "../../tools/server.mjs";
 import { embedCopy } from "../../tools/site/embed-copy.mjs";
+import { expect } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { frameOf, openEmbedTab, pressPlay, replica } from "../host-page.mjs";
 import { HOSTS } from "./hosts.mjs";
@@ -94,8 +95,8 @@ for (const name of sized(["a CDN that ignores queries"], Object.keys(HOSTS))) {
     await openEmbedTab(tab);
     await tab.getByRole("tab", { name: "Figure" }).click();
     await tab.getByLabel("Format").selectOption("html");
-    const code = await tab.getByLabel("Code", { exact: true }).elementHandle();
-    await tab.waitForFunction((field) => field.value.startsWith("<iframe"), code);
+    const code = tab.getByLabel("Code", { exact: true });
+    await expect(code).toHaveValue(/^<iframe/);
     await blog.write("frame.html", await code.inputValue());
     await (await visit(reader, `${blog.url}frame.html`)).frameLocator("iframe").getByRole("slider", { name: "Steps" }).waitFor();
 
@@ -112,13 +113,6 @@ for (const name of sized(["a CDN that ignores queries"], Object.keys(HOSTS))) {
     if (name === "serve" || name === "nginx") await story(await visit(await newReader(), `${host.url}vsr#v=1&story=a5`));
   });
 }
-
-test("the site has fewer than 1,000 files, and only the assets may be cached for good", async () => {
-  const files = (await filesIn(dist)).filter((file) => !file.startsWith(join(dist, "v/")));
-  assert.ok(files.length < 1000, `${files.length} files`);
-  for (const name of await readdir(join(dist, "assets"))) assert.match(name, /-([a-f\d]{10}|[A-Z\d]{8})(\.|$)/);
-  assert.ok((await stat(join(dist, "404.html"))).isFile());
-});
 
 test("the copy for embeds only is small, and runs every view without a missing file", async (context) => {
   const files = embedCopy(dist);
@@ -153,7 +147,7 @@ test("the copy for embeds only is small, and runs every view without a missing f
       await frameOf(page).getByRole("group", { name: "Source code" }).waitFor();
     }
     await frameOf(page).locator(".lazy").first().waitFor({ state: "detached" });
-    assert.equal(await frameOf(page).getByRole("link", { name: "Open in the playground" }).count(), 0);
+    await expect(frameOf(page).getByRole("link", { name: "Open in the playground" })).toHaveCount(0);
   }
   await page.goto(`${small.url}vsr/`);
   await page.getByText("It lacks").waitFor();

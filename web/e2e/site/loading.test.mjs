@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { BROWSERS } from "../../pure/browsers.js";
 import { watchDownloads } from "../../tools/visit.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -15,26 +16,10 @@ before(async () => {
 });
 after(() => site?.close());
 
-test("title, image and progress show, and the engine downloads once, before the bundle arrives", async () => {
-  const person = await Person.calm(site);
-  const { page } = person;
+test("the engine downloads once behind a loading screen, which is laid out as the first card will be", async () => {
+  const { page, close } = await site.open({ reducedMotion: "reduce" });
   let downloads = 0;
   page.on("request", (request) => (downloads += Number(request.url().includes(".wasm"))));
-  /** @type {Promise<import("playwright-core").Route>} */
-  const bundle = new Promise((resolve) => void page.route("**/app-main-*", resolve));
-  await page.goto(site.url, { waitUntil: "commit" });
-  await page.getByRole("heading", { name: "VSR Playground" }).waitFor();
-  await page.getByRole("img", { name: /cluster/ }).waitFor();
-  await page.locator('progress[value="1"]').waitFor();
-  await (await bundle).continue();
-  await person.stands();
-  assert.equal(await page.locator("#loading").count(), 0);
-  assert.equal(downloads, 1);
-  await person.close();
-});
-
-test("the loading screen has its title, replicas and button where the first card will", async () => {
-  const { page, close } = await site.open({ reducedMotion: "reduce" });
   const bundle = new Promise((resolve) => void page.route("**/app-main-*", resolve));
   const screens = ["1440x900", "1280x720", "390x844", "844x390"].map((size) => size.split("x").map(Number));
   const measure = async (card, picture) => {
@@ -52,6 +37,9 @@ test("the loading screen has its title, replicas and button where the first card
     return centres;
   };
   await page.goto(site.url, { waitUntil: "commit" });
+  await page.getByRole("heading", { name: "VSR Playground" }).waitFor();
+  await page.getByRole("img", { name: /cluster/ }).waitFor();
+  await page.locator('progress[value="1"]').waitFor();
   await page.waitForFunction(() => document.styleSheets.length > 0);
   const before = await measure(page.locator("#loading"), page.locator("#loading"));
   await (await bundle).continue();
@@ -60,6 +48,8 @@ test("the loading screen has its title, replicas and button where the first card
   const moves = before.map(({ name, x, y }, index) => ({ name, x: after[index].x - x, y: after[index].y - y }));
   const jumps = moves.filter(({ x, y }) => Math.hypot(x, y) > 16);
   assert.deepEqual(jumps, [], `adjust #loading in style.css, and SIZES in first-paint.mjs: ${JSON.stringify(jumps)}`);
+  await expect(page.locator("#loading")).toHaveCount(0);
+  assert.equal(downloads, 1);
   await close();
 });
 
@@ -113,12 +103,18 @@ test("a first visit downloads at most 950 kB gzipped until the cluster runs, and
   assert.ok(gzipBytes - fontBytes <= 950_000, `${gzipBytes - fontBytes} bytes; see "Download size" in docs/performance.md`);
 });
 
-test("a failed download is reported", async () => {
-  for (const file of ["**/app-main-*", "**/*.wasm*"]) {
+test("a failed download is reported, and a page never runs with the engine of another build", async () => {
+  const emptyModule = { contentType: "application/wasm", body: Buffer.from([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0]) };
+  const wrongFile = "The host sent a wrong file for the simulator. Reload the page.";
+  for (const [file, respond, message] of [
+    ["**/app-main-*", (route) => route.abort(), "Check your connection"],
+    ["**/*.wasm*", (route) => route.abort(), "Check your connection"],
+    ["**/sim-wasm_bg*", (route) => route.fulfill(emptyModule), wrongFile],
+  ]) {
     const { page } = await site.open();
-    await page.route(file, (route) => route.abort());
+    await page.route(file, respond);
     await page.goto(site.url);
-    assert.match(await page.getByRole("alert").innerText(), /Check your connection/);
+    await expect(page.getByRole("alert"), file).toContainText(message, { useInnerText: true });
     await page.close();
   }
 });
@@ -126,22 +122,16 @@ test("a failed download is reported", async () => {
 test("without JavaScript the page asks for it", async () => {
   const { page } = await site.open({ javaScriptEnabled: false });
   await page.goto(site.url);
-  assert.ok(await page.locator("noscript p").isVisible());
-  assert.ok(await page.locator("progress").isHidden());
+  await expect(page.locator("noscript p")).toBeVisible();
+  await expect(page.locator("progress")).toBeHidden();
   await page.close();
 });
 
-test("the engine loads without Web Crypto, as over plain HTTP", async () => {
-  const person = await Person.calm(site);
-  await person.page.addInitScript(() => Object.defineProperty(crypto, "subtle", { value: undefined }));
-  await person.open("v=1&at=10");
-  assert.equal((await person.place()).tick, 10);
-  await person.close();
-});
-
-test("a view or dialog that fails to download says so, and loads on a retry", async () => {
+test("the engine loads without Web Crypto, and a view or dialog that fails to download loads on a retry", async () => {
   const person = await Person.calm(site);
   const { page } = person;
+  // As over plain HTTP.
+  await page.addInitScript(() => Object.defineProperty(crypto, "subtle", { value: undefined }));
   await person.open("v=1&at=15");
   await page.route("**/app-*.js*", (route) => route.abort());
   await person.view("Messages");
@@ -155,7 +145,7 @@ test("a view or dialog that fails to download says so, and loads on a retry", as
   await page.keyboard.press("Escape");
   await person.button("Retry").click();
   await page.getByRole("region", { name: "Messages" }).getByText("R1", { exact: true }).waitFor();
-  assert.equal((await person.place()).tick, 15);
+  await poll(() => person.place()).toMatchObject({ tick: 15 });
   await page.close();
 });
 
@@ -172,7 +162,7 @@ test("Reload recovers from a shared chunk that failed, and keeps the latest acti
   await page.unroute("**/app-chunk-*.js*");
   await page.getByRole("region", { name: "Messages" }).getByRole("button", { name: "Reload" }).click();
   await page.getByRole("region", { name: "Messages" }).getByText("R1", { exact: true }).waitFor();
-  assert.equal((await person.place()).link, link);
+  await poll(() => person.place()).toMatchObject({ link });
   await page.close();
 });
 
@@ -183,9 +173,10 @@ test("without wasm SIMD the page names it, and the README's browsers", async () 
     WebAssembly.validate = (bytes) => !(/** @type {Uint8Array} */ (bytes).includes(0x7b)) && validate(bytes);
   });
   await page.goto(site.url);
-  const text = await page.getByRole("alert").innerText();
-  assert.match(text, /needs WebAssembly SIMD/);
+  for (const words of ["needs WebAssembly SIMD", BROWSERS]) {
+    await expect(page.getByRole("alert")).toContainText(words, { useInnerText: true });
+  }
   const readme = await readFile(new URL("../../../README.md", import.meta.url), "utf8");
-  assert.ok(text.includes(BROWSERS) && readme.replace(/\s+/g, " ").includes(BROWSERS));
+  assert.ok(readme.replace(/\s+/g, " ").includes(BROWSERS));
   await page.close();
 });

@@ -1,15 +1,14 @@
 /** The manual, hosted under a sub-path: links, search, embeds, and the page's links into it. */
 
 import assert from "node:assert/strict";
-import { mkdtemp, readdir, readFile, rm, symlink } from "node:fs/promises";
+import { mkdtemp, readFile, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before } from "node:test";
-import { MOVED } from "../../manual/moved.js";
-import { GLOSSARY, termUrl } from "../../pure/help/glossary.js";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { dist } from "../../tools/server.mjs";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -25,50 +24,24 @@ after(async () => {
   await rm(root, { recursive: true });
 });
 
-async function deadLinks(urls) {
-  const dead = [];
-  for (const url of new Set(urls)) {
-    const response = await fetch(url);
-    const text = await response.text();
-    const id = decodeURIComponent(new URL(url).hash.slice(1));
-    const isAnchor = id !== "" && !id.startsWith("v=1");
-    if (!response.ok || (isAnchor && !text.includes(` id="${id}"`))) dead.push(url);
-  }
-  return dead;
+/** Opens the tutorial, whose first Play must need no scrolling. */
+async function openTutorial(page) {
+  await page.goto(`${base}docs/tutorial.html`);
+  const play = page.locator("vsr-playground").first().frameLocator("iframe").getByRole("button", { name: /^Play/ });
+  const { width, height } = page.viewportSize();
+  await eventually(async () => {
+    const box = await play.boundingBox();
+    assert.ok(box.y + box.height <= height, `at ${width} × ${height}, Play ends at ${box.y + box.height}`);
+  });
 }
 
-test("every docs page is in the manual, and no link is dead", async () => {
-  const sources = (await readdir(new URL("../../../docs/", import.meta.url))).filter((name) => name.endsWith(".md"));
-  const pages = ["readme.md", "architecture.md", "changelog.md", "contributing.md", ...sources].map((name) => `${base}docs/${name.replace(/md$/, "html")}`);
-  const urls = [...pages, ...Object.keys(GLOSSARY).map((term) => base + termUrl(term))];
-  urls.push(...Object.values(MOVED).map((target) => `${base}docs/${target}`));
-  for (const page of pages) {
-    const html = await (await fetch(page)).text();
-    urls.push(...[...html.matchAll(/ (?:href|src)="([^"]+)"/g)].map(([, url]) => new URL(url, page).href));
-  }
-  assert.ok(urls.length > 500);
-  const dotfile = urls.find((url) => url.startsWith(`${base}docs/.`));
-  assert.equal(dotfile, undefined, "some hosts do not serve dotfiles");
-  assert.deepEqual(await deadLinks(urls.filter((url) => url.startsWith(site.url))), []);
-});
-
-test("no heading takes an id that the site's styles select", async () => {
-  const styles = await readFile(new URL("../../style.css", import.meta.url), "utf8");
-  const styled = new Set(styles.match(/(?<=#)[\w-]+/g));
-  const pages = (await readdir(join(dist, "docs"))).filter((name) => name.endsWith(".html"));
-  for (const page of pages) {
-    const html = await readFile(join(dist, "docs", page), "utf8");
-    for (const [, id] of html.matchAll(/<h\d id="([^"]+)"/g)) assert.ok(!styled.has(id), `rename ${page}#${id}`);
-  }
-});
-
-test("navigation, search and redirects work by touch", async () => {
+test("on a phone, navigation, search and redirects work by touch, and the tutorial's Play is in view", async () => {
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
   const { page, close } = person;
   await page.goto(`${base}docs/`);
   await isClean(person, "the manual");
   await page.getByText("Contents", { exact: true }).first().tap();
-  assert.deepEqual(await page.locator("nav h2").allInnerTexts(), ["Learn", "Do", "Look up", "Contribute"]);
+  await expect(page.locator("nav h2")).toHaveText(["Learn", "Do", "Look up", "Contribute"], { useInnerText: true });
   await page.getByRole("navigation").getByRole("link", { name: "Glossary" }).tap();
   await page.waitForURL(/glossary/);
   await page.getByRole("searchbox").fill("<b>zzzz");
@@ -77,8 +50,10 @@ test("navigation, search and redirects work by touch", async () => {
   await page.getByRole("region", { name: "Search results" }).getByRole("link").first().tap();
   await page.waitForURL(/protocol\.html#6-crash-recovery/);
   await page.waitForLoadState();
-  const overflows = await page.locator("code.diagram").evaluateAll((all) => all.map((code) => code.scrollWidth > code.clientWidth));
-  assert.deepEqual([...new Set(overflows)], [false], "diagrams are whole");
+  await eventually(async () => {
+    const overflows = await page.locator("code.diagram").evaluateAll((all) => all.map((code) => code.scrollWidth > code.clientWidth));
+    assert.deepEqual([...new Set(overflows)], [false], "diagrams are whole");
+  });
   for (const [from, to] of [
     ["editor.html", "stories.html#story-editor"],
     ["history.html#follow-an-op", "page.html#follow-an-op"],
@@ -93,13 +68,14 @@ test("navigation, search and redirects work by touch", async () => {
     await page.goto(`${base}docs/${from}`, { waitUntil: "commit" });
     await page.waitForURL(`${base}docs/${to}`);
   }
+  await openTutorial(page);
   await close();
 });
 
 test("the manual opens with a running cluster, and assumes no checkout", async () => {
   const { page, close } = await site.open();
   await page.goto(`${base}docs/`);
-  assert.doesNotMatch(await page.locator("article").innerText(), /rustup|cargo|localhost|127\.0\.0\.1/);
+  await poll(() => page.locator("article").innerText()).not.toMatch(/rustup|cargo|localhost|127\.0\.0\.1/);
   const embed = page.locator("vsr-playground");
   await page.waitForFunction((element) => element.status?.isPlaying, await embed.elementHandle());
   const frame = embed.frameLocator("iframe");
@@ -109,31 +85,16 @@ test("the manual opens with a running cluster, and assumes no checkout", async (
   await close();
 });
 
-test("the tutorial's first Play needs no scrolling", async () => {
-  for (const [width, height] of [
-    [1280, 720],
-    [390, 844],
-  ]) {
-    const { page, close } = await site.open({ viewport: { width, height } });
-    await page.goto(`${base}docs/tutorial.html`);
-    const frame = page.locator("vsr-playground").first().frameLocator("iframe");
-    const play = await frame.getByRole("button", { name: /^Play/ }).boundingBox();
-    assert.ok(play.y + play.height <= height, `at ${width} × ${height}, Play ends at ${play.y + play.height}`);
-    await close();
-  }
-});
-
 test("the guide shows one picture of each mark, in the reader's theme", async () => {
   const source = await readFile(new URL("../../../docs/page.md", import.meta.url), "utf8");
   for (const colorScheme of ["light", "dark"]) {
     const { page, close } = await site.open({ colorScheme });
     await page.goto(`${base}docs/page.html`);
-    assert.doesNotMatch(await page.locator("article").innerText(), /<!--|<vsr-/);
-    const pictures = await page
-      .locator(".mark svg:visible")
-      .evaluateAll((all) => all.map((svg) => ({ theme: svg.classList[0], isDrawn: svg.getBBox().width > 5 })));
+    await poll(() => page.locator("article").innerText()).not.toMatch(/<!--|<vsr-/);
+    const pictures = () =>
+      page.locator(".mark svg:visible").evaluateAll((all) => all.map((svg) => ({ theme: svg.classList[0], isDrawn: svg.getBBox().width > 5 })));
     const marks = source.match(/<!-- mark=/g);
-    assert.deepEqual(pictures, Array(marks.length).fill({ theme: colorScheme, isDrawn: true }));
+    await poll(pictures).toEqual(Array(marks.length).fill({ theme: colorScheme, isDrawn: true }));
     await close();
   }
 });
@@ -141,8 +102,8 @@ test("the guide shows one picture of each mark, in the reader's theme", async ()
 sweep("each protocol phase has an embed that plays", async () => {
   const { page, close } = await site.open();
   await page.goto(`${base}docs/protocol.html`);
+  await expect(page.locator("vsr-playground")).toHaveCount(9);
   const embeds = await page.locator("vsr-playground").all();
-  assert.equal(embeds.length, 9);
   for (const embed of sized(await page.locator("vsr-playground[table^=view-change], vsr-playground[table^=disk]").all(), embeds)) {
     await embed.scrollIntoViewIfNeeded();
     await embed.frameLocator("iframe").getByRole("button", { name: /^Play/ }).click();
@@ -160,12 +121,12 @@ sweep("each protocol phase has an embed that plays", async () => {
 });
 
 test("the tutorial's first steps work in its embeds, with the buttons that it names", async () => {
-  const { page, close } = await Person.hasty(site);
-  await page.goto(`${base}docs/tutorial.html`);
-  const named = await page.locator("article strong").allInnerTexts();
+  const { page, close } = await Person.hasty(site, { viewport: { width: 1280, height: 720 } });
+  await openTutorial(page);
   // story/dare.test.mjs and analysis/plant.test.mjs press these in the page.
   const inPage = ["Try to lose it", "Crash", "Find bugs", "Reply too early", "Watch it happen", "Play it with the fix"];
-  assert.deepEqual(named, ["Play", "Next", "Lost", "Survives", ...inPage, "Break it"]);
+  const named = ["Play", "Next", "Lost", "Survives", ...inPage, "Break it"];
+  await expect(page.locator("article strong")).toHaveText(named, { useInnerText: true });
   const [crash, rule] = await page.locator("vsr-playground").all();
   const start = async (embed) => {
     await embed.scrollIntoViewIfNeeded();

@@ -73,8 +73,10 @@ epochTest(BUILT_EPOCHS, "the site's zip", async (context) => {
   await context.test("the documented command makes preview images absolute", { skip: spawnSync("perl", ["-v"]).status !== 0 && "no perl" }, async () => {
     execSync(/^perl .*/m.exec(hosting)?.[0] ?? assert.fail("no command"), { cwd: scratch });
     for (const [page, image] of Object.entries({ "": "preview.png", "story/a1.html": "story/a1.png", "experiment/quorums.html": "experiment/quorums.png" })) {
-      assert.ok((await (await fetch(url + page)).text()).includes(`"og:image" content="https://example.org/vsr/${image}"`), page);
-      assert.ok((await fetch(url + image)).ok, image);
+      const html = await (await fetch(url + page)).text();
+      assert.ok(html.includes(`"og:image" content="https://example.org/vsr/${image}"`), page);
+      const response = await fetch(url + image);
+      assert.ok(response.ok, image);
     }
   });
 });

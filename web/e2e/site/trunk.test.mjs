@@ -37,10 +37,12 @@ async function verifyGoldenUrl(page, url) {
 
 async function assertSameAsDist(folder, isCompared) {
   const list = async (site) => (await readdir(site, { recursive: true })).filter(isCompared).sort();
-  assert.deepEqual(await list(folder), await list(dist));
+  const [built, expected] = await Promise.all([folder, dist].map(list));
+  assert.deepEqual(built, expected);
   // Equal pages prove equal builds, since they name their scripts and the engine by content hash.
   for (const file of ["index.html", "embed.html", "embed.js"]) {
-    assert.equal(await readFile(join(folder, file), "utf8"), await readFile(join(dist, file), "utf8"), file);
+    const [text, expectedText] = await Promise.all([folder, dist].map((site) => readFile(join(site, file), "utf8")));
+    assert.equal(text, expectedText, file);
   }
 }
 
@@ -81,6 +83,6 @@ soakTest("`trunk serve` serves a site on which a golden URL verifies", async (t)
   const site = await openSite();
   t.after(site.close);
   await verifyGoldenUrl(await site.browser.newPage(), free.url);
-  assert.equal((await fetch(`${free.url}embed.js`)).status, 200);
-  assert.equal((await fetch(`${free.url}v/999/`)).status, 404);
+  const [script, archive] = await Promise.all(["embed.js", "v/999/"].map((path) => fetch(free.url + path)));
+  assert.deepEqual([script.status, archive.status], [200, 404]);
 });
