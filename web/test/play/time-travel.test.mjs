@@ -70,8 +70,9 @@ async function stepThereAndBack(link, count) {
 
 test("a step back retraces the steps forwards that have a row in the event log", async () => {
   const { there, back, logged } = await stepThereAndBack(`v=1&seed=7&${QUICK}&at=150`, 12);
-  const expected = there.filter((position) => logged.has(position));
-  assert.ok(expected.length >= 8, `${expected}`);
+  // The first position is a whole tick, and a step back stops at its last event instead.
+  const expected = there.slice(1).filter((position) => logged.has(position));
+  assert.ok(expected.length >= 7, `${expected}`);
   assert.deepEqual(back.slice(-expected.length), expected);
 });
 
