@@ -1,0 +1,188 @@
+/** The story editor's session: generated stories, errors and warnings, and epochs. */
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { sendAction } from "../../pure/data.js";
+import { valueIn } from "../../pure/link.js";
+import { violatedProperties } from "../../pure/violations.js";
+import { Engine } from "../../sim/engine.js";
+import { nextSlice } from "../../sim/replay.js";
+import { sized, sweep, test } from "../soak.mjs";
+import { WAITING_STORY } from "./sample-stories.mjs";
+import { Visitor } from "./visitor.mjs";
+
+const { EditorSession, drafts } = await import("../../state/editor/session.js");
+const { branchOf } = await import("../../state/store.js");
+
+const CARD = "## One\n\n    50.crash.0\n";
+const QUICK = "load=0.2&retry=30&delay-min=2&delay-mean=2&heartbeat=6&heartbeat-wait=18&view-change-wait=60";
+
+const engine = await Engine.make();
+const read = (path) => readFile(new URL(path, import.meta.url), "utf8");
+
+/** Node 20 has no localStorage. */
+const storage = Object.create({
+  getItem: (key) => storage[key] ?? null,
+  setItem: (key, value) => Object.assign(storage, { [key]: value }),
+  removeItem: (key) => delete storage[key],
+});
+Object.defineProperty(globalThis, "localStorage", { value: storage });
+
+/** An editor beside a run. Its preview is off, so the run stays. */
+class Author {
+  static async open(link = "v=1&at=1") {
+    const author = new Author();
+    author.visitor = await Visitor.open(link);
+    author.session = new EditorSession(author.visitor.app, () => {});
+    return author;
+  }
+
+  /** @returns {Promise<string[]>} the problems of the open draft, once it has been checked */
+  async problems() {
+    assert.ok(this.session.draft, this.session.warning);
+    while (!this.session.isChecked) await nextSlice();
+    const describe = ({ line, isWarning, message }) => `${line}${isWarning ? ", warning" : ""}: ${message}`;
+    return this.session.problems.map(describe);
+  }
+
+  async write(markdown) {
+    await this.session.create(markdown);
+    return this.problems();
+  }
+
+  /** Make a story from this run, or Add my actions. @returns {Promise<string>} its Markdown */
+  async makeStory() {
+    await this.session.start({ kind: "run", branch: branchOf(this.visitor.state) });
+    assert.deepEqual([await this.problems(), this.session.warning], [[], ""]);
+    return this.session.draft.text;
+  }
+
+  /** @returns {Promise<string>} the text after Update captions */
+  async updateCaptions() {
+    const markdown = this.session.withFreshCaptions();
+    assert.deepEqual(await this.write(markdown), []);
+    return markdown;
+  }
+}
+
+sweep("a generated story reproduces its run", async () => {
+  const outcome = (link, ticks) => {
+    const sim = engine.start(link);
+    sim.advanceTicks(ticks);
+    const { schedule_hash, replicas, clients, violations } = sim.frame();
+    return { schedule_hash, replicas, clients, violations: violatedProperties(violations).map(({ first }) => first) };
+  };
+  const message = "<b>*a*</b> [x](heal) `_` &amp; 😀 #";
+  const many = Array.from({ length: 300 }, (_, index) => `${index * 3 + 1}.${index % 2 ? "heal" : "cut.0-12"}`);
+  for (const [keys, caption] of [
+    ["seed=3&faults=swarm&at=900", /with no actions/],
+    [`act=${many.join("_")}&at=1000`, /with 300 actions/],
+    ["faults=heavy&mutations=M01&act=100.cut.0-12_110.send.c0.hello_120.restart.1&at=1500", /M01 disabled/],
+    ["story=a3&act=90.end-story_90.crash.1&at=200.1", /- \[x\] R1.*## Crash R1/s],
+    ["clients=2&do=0.warm.3_a5.crash.0&act=20.cut.2-01_90.pick.1.2&at=400", /## Partition R2/],
+    [`load=0&act=50.${sendAction(0, message)}&at=100`, /is acknowledged/],
+  ].slice(sized(-3, 0))) {
+    const tick = Number(/at=(\d+)/.exec(keys)[1]);
+    const author = await Author.open(`v=1&${keys}`);
+    assert.match(await author.makeStory(), caption);
+    assert.deepEqual(outcome(author.session.playable.story.link, tick), outcome(`v=1&${keys}`, tick), keys);
+  }
+});
+
+test("errors and warnings name their line", async () => {
+  const author = await Author.open();
+  const withScript = (script) => `# Mine\n\n## One\n\n    ${script}\n`;
+  const badButtons = WAITING_STORY.replace("(crash.0)", "(crash.2)").replace("(crash.0_", "(restart.0_");
+  const harmless = (await read("../../../engine/stories/two-logs.md")).replace("6 ticks before", "before");
+  for (const [markdown, ...problems] of [
+    [withScript("heal\n    crsh.0"), /^6: .*crash/m],
+    [withScript("restart.0\n    heal"), /^5: .*already running/m],
+    [withScript("never-r0-down\n    crash.0\n    a9.heal"), /^5: .*violating/m],
+    [withScript("heal\n    expect-view-3.20"), /^6: .*timed out/m],
+    [`# Long\n\n${CARD}\n${"word ".repeat(31)}\n`, /^3, warning: a card of 31 words/m],
+    ["# Task\n\nGoal: `new-view`\n\nBudget: 1 action\n\nTols: partition\n", /^7: .*misspelled/m],
+    [badButtons, /\[Crash one\]: no outcome holds within 2000 ticks/, /\[Crash two\]: Action rejected/],
+    [harmless, /this wrong answer has violated no invariant/],
+  ]) {
+    const found = (await author.write(markdown)).join("\n");
+    for (const problem of problems) assert.match(found, problem);
+  }
+});
+
+test("adding an action keeps the header, and captions are flagged once they are stale", async () => {
+  const author = await Author.open(`v=1&seed=7&${QUICK}&act=30.crash.0_31.send.c0.hello&at=200`);
+  const header = ["# My *failover*", "Why R1 takes over. <!-- check this -->", "Tags: mine, failover", "Source: [A paper](https://example.org/paper)\n\n"].join(
+    "\n\n",
+  );
+  const generated = await author.makeStory();
+  const mine = generated.replace(/^.*?(?=Settings)/s, header).replace(/^R0 is down\./m, "My own sentence. $&");
+  const addAction = async (markdown) => {
+    const other = await Author.open(markdown);
+    const { visitor } = other;
+    await visitor.after(visitor.audience.showCard(visitor.caption.told.count));
+    await visitor.after(visitor.commands.act("send.c0.again"));
+    return other.makeStory();
+  };
+  const extended = await addAction(mine);
+  assert.ok(extended.startsWith(mine.slice(0, mine.indexOf("## "))), extended);
+  assert.match(extended, /My own sentence.*\d+\.send.*\d+\.send/s);
+  assert.match(
+    await addAction(`${mine}\n---\n\nLevel: advanced\n`),
+    /^# My \*failover\*\n\nWhy R1.*Level: advanced.*Tags: mine, failover.*example.org\/paper.*## Crash R0/s,
+  );
+
+  const reseeded = await author.write(mine.replace("seed=7", "seed=8").replace("load=0.2", "load=0.05"));
+  assert.match(reseeded.join("\n"), /^\d+, warning: stale caption, not true in this run: .* op \d+/m);
+  assert.match(await author.updateCaptions(), /My own sentence\. R0 is down/);
+
+  assert.equal((await author.write("# R0 crashes\n\n## Crash R0\n\n    100.crash.2\n\nMine. R0 is down.\n")).length, 2);
+  assert.match(await author.updateCaptions(), /^# R2 crashes\n.*## Crash R2\n.*Mine\. R2 is down\./s);
+
+  const marked = await author.write("# T\n\n## Crash R0\n\n    100.crash.2\n\nR0 is down.\n\nMarks: R0\n");
+  assert.match(marked[0], /stale caption/);
+  assert.match(await author.updateCaptions(), /^Marks: R2\b/m);
+});
+
+test("a download states its epoch, in the form that its settings have", async () => {
+  const author = await Author.open();
+  for (const form of [
+    "# T\n\n«Settings: `epoch=N`\n\n»",
+    "# T\n\nThe leader epoch: 7 and settings matter.\n\nSettings: `seed=2&load=0.5«&epoch=N»`\n\n",
+    "# T\n\nSettings: seed=2«&epoch=N», load=0 (quiet)\n\n",
+    "# T\n\nSettings:\n\n«- epoch: N\n»- seed: 2\n\n",
+    "---\ntitle: T\nsettings:\n«  epoch: N\n»  seed: 2\n---\n\n",
+    '+++\ntitle = "T"\n[settings]\n«epoch = N\n»seed = 2\n+++\n\n',
+    "«\n<!-- epoch=N -->\n»",
+  ]) {
+    const whole = form.startsWith("«") ? `No title yet\n${form}` : form + CARD;
+    await author.write(whole.replace(/«.*»/s, ""));
+    assert.equal(await author.session.fileText(), whole.replace(/«(.*)N(.*)»/s, `$1${engine.epoch}$2`));
+  }
+});
+
+test("a challenge of an earlier epoch has no errors", async () => {
+  const author = await Author.open();
+  assert.deepEqual(await author.write("# Old task\n\nSettings: `epoch=2`\n\nGoal: `new-view`\n\nTools: crash\n"), []);
+  assert.equal(valueIn(author.session.playable.story.link, "epoch"), String(engine.epoch));
+});
+
+test("drafts stored by 74866c6 open whole, as epoch 3", async () => {
+  // All of localStorage, captured after editing four stories on that release's site.
+  const stored = JSON.parse(await read("../../e2e/data/local-storage-74866c6.json"));
+  Object.assign(storage, stored);
+  const author = await Author.open();
+  const { session } = author;
+  assert.equal(Object.keys(stored).length, 4);
+  for (const [key, value] of Object.entries(stored)) {
+    const markdown = JSON.parse(value).text;
+    session.open(drafts.list().find(({ id }) => key === `vsr-draft:${id}`));
+    await author.problems();
+    assert.deepEqual([session.draft.text, session.otherEpoch.draft], [markdown, 3]);
+    const parts = (await session.fileText()).split(/&epoch=3|Settings: `epoch=3`\n\n/);
+    assert.deepEqual([parts.length, parts.join("")], [2, markdown]);
+    session.edit(`${markdown}!`);
+    const saved = JSON.parse(storage[key]);
+    assert.deepEqual([saved.text, saved.epoch], [`${markdown}!`, 3]);
+  }
+  session.open(null);
+});
