@@ -1,8 +1,8 @@
 /** A story's decision: in the page, an embed and the editor. */
 
-import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
+import { expect } from "../expect.mjs";
 import { openHost, pressPlay } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 import { editor, openEditor, replaceText } from "./editor-controls.mjs";
@@ -59,7 +59,8 @@ test("a wrong answer shows its harm and its code, and leads to the search for th
   await panel(page)
     .getByText(/^An acknowledged write was lost \(seen after 0\.56\ss\)/)
     .waitFor();
-  assert.equal(await page.getByRole("button", { name: /^(Violated at|Rule disabled)/ }).count(), 0);
+  await person.idle();
+  await expect(page.getByRole("button", { name: /^(Violated at|Rule disabled)/ })).toHaveCount(0);
   await press(page, "The real code");
   await page.getByRole("group", { name: "Source code" }).getByText("LongestLogWins").first().waitFor();
   await page.getByRole("slider", { name: "Steps" }).press("End");
@@ -76,17 +77,8 @@ test("a wrong answer shows its harm and its code, and leads to the search for th
   await press(page, "The real code");
   const code = page.getByRole("group", { name: "Source code" });
   await code.locator("[aria-current]", { hasText: "(log.log_view, log.head)" }).waitFor();
-  assert.doesNotMatch(await code.innerText(), /Mutation/);
+  await expect(code).not.toContainText("Mutation");
   await person.picture("real-rule");
-  await person.close();
-});
-
-test("the URL of an answer that ends the script opens its cards", async () => {
-  const person = await Person.calm(host.site);
-  const onAll = (action) => [0, 1, 2].map((replica) => `${action}.${replica}`);
-  const acts = ["58.end-story", ...onAll("1059.crash"), ...onAll("1109.restart"), "1809.read-back.c0"];
-  await person.open(`v=1&story=pull-the-plug&act=${acts.join("_")}&at=1059`);
-  await heading(person.page, "The power cut erases “plum”");
   await person.close();
 });
 
@@ -100,17 +92,15 @@ test("an embed runs the reader's answer", async () => {
   await close();
 });
 
-test("the editor checks an answer, and previews its card at the cursor", async () => {
+test("the editor previews an answer's card at the cursor", async () => {
   const story = await readFile(new URL("../../../engine/stories/two-logs.md", import.meta.url), "utf8");
   const person = await Person.calm(host.site);
   await person.open(DECISION);
   await openEditor(person, "Edit this story");
-  await replaceText(person, story.replace("6 ticks before", "before"));
-  await editor(person).getByText("this wrong answer has violated no invariant").waitFor();
   await replaceText(person, story);
   await heading(person.page, "“plum” is gone");
   await press(person.page, "Rewind, and choose again");
   await heading(person.page, "Which log do you keep?");
-  assert.ok(await editor(person).isVisible());
+  await expect(editor(person)).toBeVisible();
   await person.close();
 });

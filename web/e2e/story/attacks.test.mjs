@@ -8,6 +8,7 @@ import { sized, sweep, test } from "../../test/soak.mjs";
 import { storyParser } from "../../tools/story-files.mjs";
 import { dist } from "../../tools/server.mjs";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 import { editorIn } from "../rule/editor.mjs";
@@ -48,34 +49,30 @@ async function press(person, steps, how = "click") {
   }
 }
 
+/** @param {Person} person */
+async function checkToolsUncovered(person) {
+  await eventually(async () => {
+    const builder = await person.page.getByRole("group", { name: "Partition builder" }).boundingBox();
+    const tool = await person.button("Crash").boundingBox();
+    assert.ok(builder.y + builder.height <= tool.y, "the partition builder covers the tools");
+  });
+}
+
 for (const how of /** @type {const} */ (["tap", "keyboard"])) {
   sweep(`the attacks work by ${how}`, async () => {
     const person = await Person.calm(site, how === "tap" ? PHONE : {});
     for (const [id, steps] of Object.entries(ATTACKS).slice(0, how === "tap" ? undefined : sized(1, undefined))) {
       await person.visit(`challenge=${id}`);
-      await press(person, steps, how);
+      const [first, ...rest] = steps.split(", ");
+      await press(person, first, how);
+      if (how === "tap" && id === "fix-commit") await checkToolsUncovered(person);
+      await press(person, rest.join(", "), how);
       await heading(person, "You broke it");
-      assert.equal(
-        await person.page
-          .getByText(/\b(M\d\d|I\d+)\b/)
-          .filter({ visible: true })
-          .count(),
-        0,
-        id,
-      );
+      await expect(person.page.getByText(/\b(M\d\d|I\d+)\b/).filter({ visible: true }), id).toHaveCount(0);
     }
     await person.close();
   });
 }
-
-test("on a phone, the partition builder leaves the tools uncovered", async () => {
-  const person = await Person.calm(site, PHONE);
-  await person.open("challenge=fix-commit");
-  await press(person, "Partition", "tap");
-  const builder = await person.page.getByRole("group", { name: "Partition builder" }).boundingBox();
-  assert.ok(builder.y + builder.height <= (await person.button("Crash").boundingBox()).y);
-  await person.close();
-});
 
 test("a reload at any step keeps the attack and a half-typed rule", async () => {
   const person = await Person.calm(site);
@@ -89,19 +86,19 @@ test("a reload at any step keeps the attack and a half-typed rule", async () => 
   const reload = async () => {
     await page.reload();
     await person.stands();
-    assert.equal(await attack(), original);
+    await poll(attack).toBe(original);
   };
   await reload();
   await page.locator("article[aria-busy=false]").waitFor({ state: "attached" });
   await person.button(SKIP).dblclick({ delay: 100 });
   await heading(person, "You broke it");
-  assert.equal(await page.locator("vsr-verdict").count(), 0, "invariants are not taught yet");
+  await expect(page.locator("vsr-verdict"), "invariants are not taught yet").toHaveCount(0);
   await press(person, "Now fix it");
   await editor.field.fill("acks > repl");
   await reload();
-  assert.equal(await editor.field.inputValue(), "acks > repl");
+  await expect(editor.field).toHaveValue("acks > repl");
   await editor.check("acks > 0");
-  assert.equal((await editor.states())[0], "failed");
+  await poll(async () => (await editor.states())[0]).toBe("failed");
   await editor.check("acks > replicas / 2");
   await page.waitForFunction(() => Object.values(localStorage).includes("acks > replicas / 2"), null, CHECK);
   await person.button("Replay your attack").click(CHECK);
@@ -111,7 +108,7 @@ test("a reload at any step keeps the attack and a half-typed rule", async () => 
   await heading(person, "A commit needs a quorum");
   await person.button("Next lesson").waitFor();
   await press(person, "Fix it");
-  assert.equal(await editor.field.inputValue(), "acks > replicas / 2");
+  await expect(editor.field).toHaveValue("acks > replicas / 2");
   await person.close();
 });
 

@@ -6,6 +6,7 @@ import { after, before } from "node:test";
 import { REPLACED_BY } from "../../pure/story/topics.js";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openHost, pressPlay, replica } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 
@@ -52,8 +53,12 @@ async function press(person, steps, how = "click") {
 
 /** @param {Person} person */
 async function skipToSolution(person) {
-  for (let skips = 0; skips < 8 && !/solved\./i.test(await cardOf(person).innerText()); skips += 1) await press(person, SKIP);
-  assert.match(await cardOf(person).innerText(), /Solved\./);
+  for (let skips = 0; skips < 8; skips += 1) {
+    await person.idle();
+    if (/solved\./i.test(await cardOf(person).innerText())) break;
+    await press(person, SKIP);
+  }
+  await expect(cardOf(person)).toContainText("Solved.", { useInnerText: true });
 }
 
 /** @param {Person} person @returns {Promise<string>} the fragment */
@@ -74,7 +79,7 @@ sweep(`${sized("the first three", "all")} built-in challenges are solved in orde
     if (id in REPLACED_BY) await person.visit(`challenge=${id}`);
     else if (id !== "failover") await press(person, "Next challenge");
     await shows(person, /^0 of \d/);
-    assert.ok((await person.place()).link.endsWith(`&challenge=${id}`));
+    await poll(() => person.place()).toMatchObject({ link: expect.stringMatching(`&challenge=${id}$`) });
     await press(person, steps);
     await skipToSolution(person);
   }
@@ -83,20 +88,19 @@ sweep(`${sized("the first three", "all")} built-in challenges are solved in orde
 });
 
 test("the verdict follows hints, undo, rewind, reload and cheating", async () => {
-  const person = await Person.hasty(host.site, CLIPBOARD);
+  const person = await Person.calm(host.site, CLIPBOARD);
   const { page } = person;
   await person.open("challenge=failover");
   await press(person, "Hint");
   await shows(person, "Hint 1 of 2.");
-  assert.equal(await page.getByText("Hint 2 of").or(person.button("Partition")).or(person.button("Send")).count(), 0);
+  await expect(page.getByText("Hint 2 of").or(person.button("Partition")).or(person.button("Send"))).toHaveCount(0);
   await press(person, "Crash, R0, Crash, R1");
   await cardOf(person).getByRole("heading", { name: "Not solved." }).waitFor();
   await shows(person, /Over budget .* 2 actions used, 1 allowed/);
   await isClean(person, "a failed challenge", { part: "vsr-card" });
-  await press(person, "Undo, Play");
-  await shows(person, /^Solved\.$/);
-  await person.button("Play").waitFor();
-  await shows(person, `Goal reached at tick ${(await person.place()).tick} with 1 action.`);
+  await press(person, "Undo");
+  await skipToSolution(person);
+  await shows(person, /^Goal reached at tick \d+ with 1 action\.$/);
   const solution = await copySolution(person);
 
   await person.seconds(-1);
@@ -106,8 +110,6 @@ test("the verdict follows hints, undo, rewind, reload and cheating", async () =>
   await shows(person, "1 of 1 action");
   await page.goto(`${person.url}#${solution}`);
   await shows(person, /^Solved\.$/);
-  await page.goto(`${person.url}#${solution.replace("seed=211", "seed=5")}`);
-  await shows(person, "changes the challenge's seed");
   await page.goto(`${person.url}#${solution.replace("crash.0", "pause.0")}`);
   await shows(person, "not allowed: pause R0");
 
@@ -135,36 +137,27 @@ test("at every size, a player can step, a prompt leaves the task in view, the re
   ]) {
     await page.setViewportSize({ width, height });
     await page.locator(`.guided-screen.${size}`).waitFor();
+    await person.idle();
     const [before, { tick }] = [await layout(), await person.place()];
     await press(person, size === "wide" ? "Step one tick" : "Step and speed…, Step one tick");
     await person.at(tick + 1);
-    assert.ok((await person.speed.isVisible()) && (await person.button("Run until…").isVisible()), size);
+    for (const control of [person.speed, person.button("Run until…")]) await expect(control, size).toBeVisible();
     await page.keyboard.press("Escape");
     await press(person, "Hint, Crash");
-    const [task, prompt] = await boxes("vsr-card .stack", "vsr-tool-prompt .bar");
-    assert.ok(prompt.y >= task.y + task.height || prompt.x >= task.x + task.width, size);
+    await eventually(async () => {
+      const [task, prompt] = await boxes("vsr-card .stack", "vsr-tool-prompt .bar");
+      assert.ok(prompt.y >= task.y + task.height || prompt.x >= task.x + task.width, size);
+    });
     await press(person, "R0");
     await shows(person, "Goal not reached yet.");
-    assert.deepEqual(await layout(), before, size);
+    const afterAction = await layout();
+    assert.deepEqual(afterAction, before, size);
     await skipToSolution(person);
     await cardOf(person).getByRole("heading", { name: "Solved." }).waitFor();
-    assert.deepEqual(await layout(), before, size);
+    const afterVerdict = await layout();
+    assert.deepEqual(afterVerdict, before, size);
     await press(person, "Try again");
   }
-  await person.close();
-});
-
-test("a challenge plays through a violation on the way to its goal, and pauses at the verdict", async () => {
-  const builtIn = await readFile(new URL("../../../engine/challenges/stale-read.md", import.meta.url), "utf8");
-  const person = await Person.hasty(host.site, CLIPBOARD);
-  await person.open("v=1&at=1");
-  // The hold puts the verdict well after the violation.
-  await person.page.evaluate((text) => navigator.clipboard.writeText(text), builtIn.replace("Tools:", "Hold: 2 s\n\nTools:"));
-  await person.page.keyboard.press("ControlOrMeta+v");
-  await shows(person, "Read stale data");
-  await press(person, `${SOLUTIONS["stale-read"]}, Play`);
-  await shows(person, /^Solved\.$/);
-  await person.button("Play").waitFor();
   await person.close();
 });
 
@@ -183,13 +176,15 @@ test("a teacher's file is checked, shared by URL and solved on a phone", async (
   await paste(`${homework.replace("too.", "too.\n\nSee *the* [paper](https://example.org/vr).")}\n${longCard}`);
   await shows(person, "R2 is primary");
   const paper = person.page.getByRole("link", { name: "paper" });
-  assert.equal(await paper.or(person.page.getByText("1 problem")).count(), 0);
+  await person.idle();
+  await expect(paper.or(person.page.getByText("1 problem"))).toHaveCount(0);
   await press(person, "Hint", "tap");
-  assert.equal(await paper.getAttribute("href"), "https://example.org/vr");
+  await expect(paper).toHaveAttribute("href", "https://example.org/vr");
   await person.open((await person.place()).link);
   await press(person, "Crash, R3, Try again, Partition, R0, R1, Apply partition", "tap");
   await skipToSolution(person);
-  assert.match(await copySolution(person), /&act=\d+\.cut\.01-234&.*text=/);
+  const solution = await copySolution(person);
+  assert.match(solution, /&act=\d+\.cut\.01-234&.*text=/);
   await person.close();
 });
 

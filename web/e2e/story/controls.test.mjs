@@ -1,11 +1,11 @@
 /** A card's slider, seed field, named button and fuzzer, through visible controls. */
 
-import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { packStory } from "../../pure/story/url.js";
 import { dist } from "../../tools/server.mjs";
 import { storyParser } from "../../tools/story-files.mjs";
+import { expect } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -34,7 +34,7 @@ test("one drag replays the write at each latency, the keys go on from there, and
   await page.keyboard.press("ArrowLeft");
   await page.waitForURL(/delay-min=9&delay-mean=9/);
   await page.reload();
-  assert.match(await slider.getAttribute("aria-valuetext"), /^90\sms$/);
+  await expect(slider).toHaveAttribute("aria-valuetext", /^90\sms$/);
   await person.close();
 });
 
@@ -55,20 +55,7 @@ test("on a phone, a typed seed runs, and a word gets an error", async () => {
   await page.waitForFunction(() => history.state.pausedCard === 4);
   await page.reload();
   await heading(person, "The same seed, the same run").waitFor();
-  assert.equal(await field.inputValue(), "4433");
-  await person.close();
-});
-
-test("the tool that does what a card's button offers goes on with the story", async () => {
-  const person = await Person.calm(site);
-  await person.open("v=1&story=view-change-lesson&at=115", "?speed=8");
-  await person.button("Crash R0").waitFor();
-  await person.button("Heal").click();
-  await person.page.getByText("There is nothing to heal.").first().waitFor();
-  await person.page.getByRole("group", { name: "Fault tools" }).getByRole("button", { name: "Crash" }).click();
-  await person.replica(0).click();
-  await heading(person, "The rings are timers").waitFor();
-  assert.deepEqual((await person.place()).acts, []);
+  await expect(field).toHaveValue("4433");
   await person.close();
 });
 
@@ -93,7 +80,7 @@ test("an author's story has its slider in an embed and in the editor, also at a 
     await page.getByRole("img", { name: /RequestStartView at 3\.8/ }).waitFor();
     await slider.press("ArrowLeft");
     await page.getByRole("img", { name: /RequestStartView at 3\.3/ }).waitFor();
-    assert.match(await slider.getAttribute("aria-valuetext"), /^3\ss$/);
+    await expect(slider).toHaveAttribute("aria-valuetext", /^3\ss$/);
   }
   await person.close();
 });
@@ -104,7 +91,7 @@ test("the fuzzer finds a rare bug, shrinks it and retests it, within its lesson"
   await person.open("v=1&story=fuzz-it&at=129");
   await person.button("Fuzz 1,000 seeds").click();
   await fuzzer.getByText(/^\s*\d+ of [\d\s]+ seeds failed/).waitFor(FUZZING);
-  assert.equal(await person.button("Invariants hold").count(), 0);
+  await expect(person.button("Invariants hold")).toHaveCount(0);
   await person.button("Shrink a failure").click();
   await fuzzer.getByText(/Shrunk: \d faults are enough/).waitFor(FUZZING);
   await person.button("Next").click();

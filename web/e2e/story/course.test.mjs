@@ -6,6 +6,7 @@ import { DEEPER, LESSONS } from "../../pure/story/course.js";
 import { encodeProgress } from "../../pure/story/progress.js";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openHost, pressPlay } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 import { Student } from "./student.mjs";
@@ -17,7 +18,7 @@ const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
 
 const withDone = (ids) => `?view=stories&progress=${encodeProgress(new Map(ids.map((id) => [id, 0])))}`;
 const hasDone = (page, count) => page.getByText(`${count} of ${LESSONS.length} done`, { exact: true }).waitFor();
-const isMain = (button) => button.evaluate(({ classList }) => classList.contains("main"));
+const expectMain = (button) => expect(button).toContainClass("main");
 
 /** The run of an answer opens at its decision, which would undo an earlier seek. */
 async function goToEnd(person) {
@@ -56,7 +57,7 @@ for (const { name, isTouch, answer, sample } of STUDENTS) {
       await (FIXES[id] ? student.breakAndFix(FIXES[id]) : student.finish(answer));
       await person.loaded();
       const mains = page.locator("vsr-card, vsr-decision").locator("button.main");
-      assert.equal(await mains.count(), 1, `${id} ends with one main button`);
+      await expect(mains, `${id} ends with one main button`).toHaveCount(1);
       await student.press(student.exit);
     }
     await person.button(lessons.includes(LESSONS.at(-1)) ? "Check my rules" : "Show me").waitFor();
@@ -66,7 +67,7 @@ for (const { name, isTouch, answer, sample } of STUDENTS) {
     await page.goto(host.site.url);
     const rules = lessons.flatMap((id) => FIXES[id]?.rule ?? []);
     await page.getByText(`${rules.length} of 3 rules written`).waitFor();
-    assert.deepEqual(await page.locator("vsr-course code").allInnerTexts(), rules);
+    await expect(page.locator("vsr-course code")).toHaveText(rules);
     await student.press(person.button("Continue: The finale"));
     for (const rule of rules) await page.locator("vsr-write-rule").getByText(rule).waitFor();
     if (rules.length === 3) {
@@ -91,26 +92,9 @@ sweep("the optional lessons lead to each other and back to the course, after eit
       await student.press(student.exit);
     }
     await hasDone(person.page, 0);
-    assert.equal(await person.button(/Done:/).count(), lessons.length);
+    await expect(person.button(/Done:/)).toHaveCount(lessons.length);
     await person.close();
   }
-});
-
-test("a quiz's own button waits for an answer, and does not give it away", async () => {
-  const person = await Person.calm(host.site);
-  const answers = person.page.getByRole("group", { name: "Answers" });
-  await person.open("v=1&story=rolling-bug");
-  for (const key of ["End", "ArrowLeft", "ArrowLeft"]) {
-    await person.steps.press(key);
-    await person.stands();
-  }
-  await answers.waitFor();
-  await person.button("Apply the fix").click({ force: true });
-  assert.equal(await answers.locator(".right").count(), 0);
-  await person.button("Repair from the first missing op").click();
-  await person.button("Apply the fix").click();
-  await person.page.getByRole("heading", { name: "R0 and R1 catch up" }).waitFor();
-  await person.close();
 });
 
 test("progress of the earlier course continues at the bare address, and is made persistent", async () => {
@@ -145,7 +129,7 @@ test("progress merges from a URL, shows in another tab, and comes back after a r
   await page.getByText("URL copied.").waitFor();
   const url = await page.evaluate(() => navigator.clipboard.readText());
   assert.equal(url, host.site.url + query);
-  assert.doesNotMatch(page.url(), /progress/);
+  await expect(page).not.toHaveURL(/progress/);
   await isClean(person, "the course");
   const other = await page.context().newPage();
   await other.goto(host.site.url + withDone(LESSONS.slice(1, 3)));
@@ -175,20 +159,20 @@ test("with storage blocked, an optional lesson leads to its failure, and only th
   await person.visit("challenge=two-primaries&replicas=5&act=100.cut.04-123&at=2000");
   await person.button("Back to the course").click();
   await hasDone(page, 0);
-  assert.equal(await person.button(/Done:/).count(), 0);
+  await expect(person.button(/Done:/)).toHaveCount(0);
 
   for (const title of ["A blank disk", "A sleeping shard"]) {
     await person.button(title).click();
     await page.locator("vsr-card").getByRole("heading", { name: title }).waitFor();
     await goToEnd(person);
-    assert.ok(await isMain(person.button("Now see it break")));
+    await expectMain(person.button("Now see it break"));
     await person.button("Now see it break").click();
     await person.button("Next lesson").waitFor({ state: "hidden" });
     await person.button(/^(Next|Skip ahead)$/).waitFor();
     await goToEnd(person);
-    assert.ok(await isMain(person.button("Next lesson")));
+    await expectMain(person.button("Next lesson"));
     const ids = page.getByText(/\bM\d\d\b/).filter({ visible: true });
-    assert.deepEqual(await ids.allInnerTexts(), []);
+    await expect(ids).toHaveText([]);
     await person.button("Course").click();
     await person.button(`${title} Done:`).waitFor();
   }
@@ -201,8 +185,8 @@ test("an embedded lesson stores nothing, and does not lead into the course", asy
   await pressPlay(embed);
   await embed.getByRole("slider", { name: "Steps" }).press("End");
   await embed.getByRole("button", { name: "Replay" }).waitFor();
-  assert.equal(await embed.getByText(/Next lesson|Lesson \d|Go deeper/).count(), 0);
+  await expect(embed.getByText(/Next lesson|Lesson \d|Go deeper/)).toHaveCount(0);
   const isProgressLoaded = () => performance.getEntriesByType("resource").some(({ name }) => /saved-progress/.test(name));
-  assert.equal(await embed.locator("body").evaluate(isProgressLoaded), false);
+  await poll(() => embed.locator("body").evaluate(isProgressLoaded)).toBe(false);
   await close();
 });

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
+import { expect } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -19,7 +20,7 @@ const copies = ({ page }) => page.getByRole("list", { name: "Copies" });
 /** Destroys the four copies without time passing in between: R0's by its log entry, and R2's with the tools. */
 async function destroy(person, how) {
   await title(person, "4 copies left");
-  assert.equal(await copies(person).getByRole("button").count(), 0, "the card does not offer the moves");
+  await expect(copies(person).getByRole("button"), "the card does not offer the moves").toHaveCount(0);
   const { width, height } = await person.logOf(0).boundingBox();
   await person.logOf(0)[how]({ position: { x: width - 16, y: height / 2 } });
   for (const name of ["Corrupt on disk", "Crash R0"]) await person.acts(person.button(name));
@@ -35,6 +36,7 @@ async function destroy(person, how) {
 async function finish(person, how, moves) {
   const heading = person.page.getByRole("heading", { name: `You lost “hi” in ${moves} moves` });
   await heading.or(person.page.getByRole("heading", { name: "0 copies left" })).waitFor();
+  await person.idle();
   await person.page.locator('article[aria-busy="false"]').waitFor();
   if (!(await heading.isVisible())) await person.button("Play")[how]();
   await heading.waitFor();
@@ -47,11 +49,13 @@ for (const [how, options] of Object.entries({ tap: PHONE, ...sized({}, { click: 
     await person.open(END_OF_OPENING);
     await person.button("Try to lose it")[how]();
     await title(person, "4 copies left");
-    assert.equal(await page.getByText("Hint 1.").count(), 0);
+    await person.idle();
+    await expect(page.getByText("Hint 1.")).toHaveCount(0);
     const before = await copies(person).boundingBox();
     await person.button("Hint")[how]();
     await page.getByText("Hint 1.").waitFor();
-    assert.deepEqual(await copies(person).boundingBox(), before, "a shorter text moves nothing");
+    const withHint = await copies(person).boundingBox();
+    assert.deepEqual(withHint, before, "a shorter text moves nothing");
     await isClean(person, "the dare");
     await person.button("Partition")[how]();
     await person.button(/^Replica 1, /)[how]();
@@ -85,21 +89,20 @@ test("the first move starts the clock, and the cluster then copies the write and
   await person.close();
 });
 
-test("a solution and a score of the earlier dare still open", async () => {
+test("a solution and a score of the earlier dare still open, and its moves also work in free play", async () => {
   const person = await Person.calm(site);
   const act = [0, 1, 2].map((id) => `${100 + id}.corrupt.${id}.op2.prepare_${100 + id}.crash.${id}`).join("_");
   await person.open(`challenge=dare&act=${act}&at=200`, "?beat=7");
   await title(person, "You lost “hi” in 6 moves");
   await person.page.getByText("That is the best known score. Your friend needed 7.").waitFor();
-  await person.close();
-});
 
-test("in free play, a log entry can be corrupted", async () => {
-  const person = await Person.shared(site);
-  await person.open("v=1&load=0&act=20.send.c0.hi&at=200");
+  await person.visit("v=1&load=0&act=20.send.c0.hi&at=200");
+  await person.page.locator("vsr-free-play").waitFor();
+  await person.idle();
   const { width, height } = await person.logOf(2).boundingBox();
   await person.logOf(2).click({ position: { x: width - 16, y: height / 2 } });
-  assert.equal(await person.acts(person.button("Corrupt on disk")), "201.corrupt.2.op2.prepare");
+  const action = await person.acts(person.button("Corrupt on disk"));
+  assert.equal(action, "201.corrupt.2.op2.prepare");
   await person.page.getByText("R2 has not noticed").waitFor();
   await person.close();
 });

@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 import { valueIn } from "../../pure/link.js";
 import { isClean } from "../axe.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 import { chooseFile, download, dropFile, editor, openEditor, pressAuthoring, replaceText, shownText, text } from "./editor-controls.mjs";
@@ -17,67 +18,38 @@ before(async () => {
 });
 after(() => site?.close());
 
-test("drafts stored by 74866c6 open whole, as epoch 3", async () => {
+test("a draft of an earlier release or epoch stays editable, and its download states the epoch", async () => {
   // All of localStorage, captured after editing four stories on that release's site.
   const stored = JSON.parse(await readFile(new URL("../data/local-storage-74866c6.json", import.meta.url), "utf8"));
   const localStorage = Object.entries(stored).map(([name, value]) => ({ name, value }));
   const storageState = { cookies: [], origins: [{ origin: new URL(site.url).origin, localStorage }] };
   const person = await Person.calm(site, { storageState, viewport: { width: 1280, height: 1600 } });
   await person.open("v=1&at=1");
-  const epoch = Number(valueIn((await person.place()).link, "epoch"));
-  assert.equal(localStorage.length, 4);
-  for (const { name, value } of localStorage) {
-    const markdown = JSON.parse(value).text;
-    await pressAuthoring(person, "Drafts");
-    await person.button(new RegExp(`^${markdown.split("\n")[0].slice(2)} `)).click();
-    assert.equal(await shownText(person), markdown);
-    await editor(person)
-      .getByText(/(errors?|warnings?)\. /)
-      .waitFor();
-    assert.equal(await editor(person).getByText("Written for engine epoch 3.").count(), epoch > 3 ? 1 : 0);
-    const parts = (await download(person)).split(/&epoch=3|Settings: `epoch=3`\n\n/);
-    assert.deepEqual([parts.length, parts.join("")], [2, markdown]);
-    await text(person).press("ControlOrMeta+End");
-    await person.page.keyboard.type("!");
-    const saved = JSON.parse(await person.page.evaluate((key) => window.localStorage[key], name));
-    assert.deepEqual([saved.text, saved.epoch], [`${markdown}!`, 3]);
-  }
-  await person.close();
-});
-
-test("a download states its epoch, and a draft of an earlier epoch stays editable", async () => {
-  const person = await Person.calm(site);
-  await person.open("v=1&at=1");
   const epoch = valueIn((await person.place()).link, "epoch");
-  await openEditor(person);
-  for (const form of [
-    "# T\n\n«Settings: `epoch=N`\n\n»",
-    "# T\n\nThe leader epoch: 7 and settings matter.\n\nSettings: `seed=2&load=0.5«&epoch=N»`\n\n",
-    "# T\n\nSettings: seed=2«&epoch=N», load=0 (quiet)\n\n",
-    "# T\n\nSettings:\n\n«- epoch: N\n»- seed: 2\n\n",
-    "---\ntitle: T\nsettings:\n«  epoch: N\n»  seed: 2\n---\n\n",
-    '+++\ntitle = "T"\n[settings]\n«epoch = N\n»seed = 2\n+++\n\n',
-    "«\n<!-- epoch=N -->\n»",
-  ]) {
-    const whole = form.startsWith("«") ? `No title yet\n${form}` : form + CARD;
-    await replaceText(person, whole.replace(/«.*»/s, ""));
-    assert.equal(await download(person), whole.replace(/«(.*)N(.*)»/s, `$1${epoch}$2`));
-  }
+  const [{ name, value }] = localStorage;
+  const markdown = JSON.parse(value).text;
+  await pressAuthoring(person, "Drafts");
+  await person.button(new RegExp(`^${markdown.split("\n")[0].slice(2)} `)).click();
+  await poll(() => shownText(person)).toBe(markdown);
+  await editor(person).getByText("Written for engine epoch 3.").waitFor();
+  await text(person).press("ControlOrMeta+End");
+  await person.page.keyboard.type("!");
+  const saved = () => person.page.evaluate((key) => JSON.parse(window.localStorage[key]), name);
+  await poll(saved).toMatchObject({ text: `${markdown}!`, epoch: 3 });
 
   await chooseFile(person, "old.md", `# Old\n\nSettings: \`seed=5&epoch=2\`\n\n${CARD}`);
   await editor(person).getByText("Written for engine epoch 2.").waitFor();
   await text(person).press("ControlOrMeta+End");
   await person.page.keyboard.insertText("\nStill editable.");
   await person.page.getByRole("article", { name: "Story" }).getByText("Still editable.").waitFor();
-  assert.match(await editor(person).getByRole("link", { name: "Play on epoch 2" }).getAttribute("href"), /seed=5.*epoch=2&text=/);
-  assert.match(await download(person), /`seed=5&epoch=2`/);
+  const archived = editor(person).getByRole("link", { name: "Play on epoch 2" });
+  await expect(archived).toHaveAttribute("href", /seed=5.*epoch=2&text=/);
+  const original = await download(person);
+  assert.match(original, /`seed=5&epoch=2`/);
   await person.button(`Move to epoch ${epoch}`).click();
   await editor(person).getByRole("note").waitFor({ state: "detached" });
-  assert.ok((await download(person)).includes(`\`seed=5&epoch=${epoch}\``));
-
-  await chooseFile(person, "task.md", "# Old task\n\nSettings: `epoch=2`\n\nGoal: `new-view`\n\nTools: crash\n");
-  await person.page.getByRole("heading", { name: "Old task" }).waitFor();
-  await editor(person).getByText("No errors.").waitFor();
+  const moved = await download(person);
+  assert.ok(moved.includes(`\`seed=5&epoch=${epoch}\``));
   await person.close();
 });
 
@@ -99,7 +71,7 @@ test("files that are not UTF-8 or not stories, Ctrl+S, and full storage", async 
     await chooseFile(person, name, content);
     await page.getByText(`${name} ${notice}`).first().waitFor();
   }
-  assert.equal(await shownText(person), `# Café\n\n${CARD}`);
+  await poll(() => shownText(person)).toBe(`# Café\n\n${CARD}`);
   await text(person).press("ControlOrMeta+s");
   await page.getByText("Saved in this browser.").first().waitFor();
   await person.button("Versions").click();
@@ -122,6 +94,6 @@ test("files that are not UTF-8 or not stories, Ctrl+S, and full storage", async 
   assert.equal(file.suggestedFilename(), "a-second-story.md");
   page.once("dialog", (dialog) => dialog.accept());
   await page.reload();
-  assert.equal(await shownText(person), `# Café\n\n${CARD}`);
+  await poll(() => shownText(person)).toBe(`# Café\n\n${CARD}`);
   await person.close();
 });

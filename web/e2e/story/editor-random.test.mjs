@@ -7,6 +7,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { after, before } from "node:test";
 import { sized, sweep } from "../../test/soak.mjs";
+import { poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 import { chooseFile, dropFile, editor, pressAuthoring, shownText, text } from "./editor-controls.mjs";
@@ -68,7 +69,7 @@ for (let seed = 1; seed <= SEEDS; seed += 1) {
       const markdown = story();
       await give(markdown);
       await shows(markdown);
-      assert.equal(await shownText(tab), markdown);
+      await poll(() => shownText(tab)).toBe(markdown);
     };
     const operations = {
       async type() {
@@ -109,7 +110,7 @@ for (let seed = 1; seed <= SEEDS; seed += 1) {
         await version.locator("summary").click();
         const wanted = await version.locator("pre").textContent();
         await version.getByRole("button", { name: "Restore" }).click();
-        assert.equal(await shownText(tab), wanted);
+        await poll(() => shownText(tab)).toBe(wanted);
       },
       reload: () => tab.page.reload(),
       // The newest draft is the one that the other tab is editing.

@@ -62,9 +62,10 @@ test("by touch, the slider goes through the cards and the outcomes, and neither 
   ]) {
     await tap(share);
     await isAt(person, title);
-    assert.deepEqual((await places())[1], replica, title);
-    assert.equal((await places())[0].y, slider.y, title);
-    assert.equal(await person.steps.getAttribute("max"), "7", title);
+    const [sliderNow, replicaNow] = await places();
+    assert.deepEqual([sliderNow.y, replicaNow], [slider.y, replica], title);
+    const max = await person.steps.getAttribute("max");
+    assert.equal(max, "7", title);
   }
   await person.steps.press("ArrowLeft");
   await isAt(person, "Two of three is enough");

@@ -1,9 +1,9 @@
 /** The story library: finding a story by pointer and keyboard, playing it, and "Break it". */
 
-import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
+import { expect } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -25,7 +25,7 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
     await person.library();
     const shelf = page.locator("vsr-library");
     await shelf.getByRole("heading", { name: "Try to break it" }).waitFor();
-    assert.equal(await shelf.getByRole("listitem").count(), 15);
+    await expect(shelf.getByRole("listitem")).toHaveCount(15);
     await person.picture(`shelf-${form}`);
     await page.getByRole("searchbox").focus();
     await page.keyboard.type("unclean leader election");
@@ -34,8 +34,9 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
     await page.keyboard.press("Enter");
     const card = page.getByRole("article", { name: "Story" });
     await card.getByRole("button", { name: "Next" }).waitFor();
-    assert.match(await page.evaluate(() => location.hash), /story=a3/);
-    assert.equal(await card.getByRole("link", { name: "Apache Iggy #3824" }).getAttribute("href"), "https://github.com/apache/iggy/pull/3824");
+    await expect(page).toHaveURL(/#.*story=a3/);
+    const source = card.getByRole("link", { name: "Apache Iggy #3824" });
+    await expect(source).toHaveAttribute("href", "https://github.com/apache/iggy/pull/3824");
     await person.picture(`shelf-${form}-told`);
     await person.close();
   });
@@ -48,13 +49,13 @@ test("sections, tags and sources can be browsed by touch", async () => {
   await person.button("All stories").tap();
   const library = person.page.locator("vsr-library .reference");
   await library.getByRole("button", { name: "Real bugs" }).tap();
-  assert.deepEqual(await library.getByRole("heading", { level: 3 }).allInnerTexts(), ["Real bugs"]);
+  await expect(library.getByRole("heading", { level: 3 })).toHaveText(["Real bugs"], { useInnerText: true });
   await library.getByRole("button", { name: "Storage faults", exact: true }).tap();
   await library.getByRole("button", { name: "Search for torn write" }).first().tap();
   await library.getByText("best match first").waitFor();
   const best = library.getByRole("listitem").first();
-  assert.match(await best.innerText(), /Torn write or corruption/);
-  assert.match((await best.getByRole("link").getAttribute("href")) ?? "", /^https:\/\/www\.usenix\.org\//);
+  await expect(best).toContainText("Torn write or corruption", { useInnerText: true });
+  await expect(best.getByRole("link")).toHaveAttribute("href", /^https:\/\/www\.usenix\.org\//);
   await person.picture("shelf-search");
   await library.getByRole("button", { name: "Clear the search" }).tap();
   await library.getByRole("heading", { name: "Storage faults" }).waitFor();
@@ -90,7 +91,7 @@ test("Back returns to the same section and search, Return to the story, and a se
   await person.button("Next").waitFor();
   await page.goBack();
   await page.getByText("best match first").waitFor();
-  assert.equal(await page.getByRole("searchbox").inputValue(), "split brain");
+  await expect(page.getByRole("searchbox")).toHaveValue("split brain");
   await person.page.keyboard.type("blockchain");
   await person.page.getByText("No stories match.").waitFor();
   await page.keyboard.press("Escape");

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -24,6 +25,7 @@ test("story downloads are lazy, can be retried, and never replace a later choice
   const { page } = person;
   const card = page.getByRole("article", { name: "Story" });
   const heading = (/** @type {string} */ name) => card.getByRole("heading", { name }).waitFor();
+  const shownLink = async () => (await person.place()).link;
   const navigate = (/** @type {string} */ link) => page.evaluate((hash) => location.assign(`#${hash}`), link);
   /** @type {string[]} */
   const requests = [];
@@ -59,7 +61,7 @@ test("story downloads are lazy, can be retried, and never replace a later choice
   await navigate("v=1&story=a5");
   await (await slow).continue();
   await heading("Split brain");
-  assert.match((await person.place()).link, /story=a5/);
+  await poll(shownLink).toMatch(/story=a5/);
   assert.deepEqual(
     requests.filter((url) => url.includes("story-wasm")),
     [],
@@ -75,21 +77,21 @@ test("story downloads are lazy, can be retried, and never replace a later choice
   );
   await page.dispatchEvent("vsr-app", "drop", { dataTransfer });
   await retry("Could not load the story parser.", () => heading("“Café”"));
-  const links = await card.getByRole("link").evaluateAll((all) => all.map((link) => link.getAttribute("href")));
-  assert.deepEqual(links, ["http://example.org/a", "docs/protocol.html#4-starting-a-view-change"]);
-  assert.equal(await card.locator("strong em").innerText(), "this");
-  assert.match(await card.innerText(), /not this <script>alert\(1\)<\/script>/);
+  const links = () => card.getByRole("link").evaluateAll((all) => all.map((link) => link.getAttribute("href")));
+  await poll(links).toEqual(["http://example.org/a", "docs/protocol.html#4-starting-a-view-change"]);
+  await expect(card.locator("strong em")).toHaveText("this");
+  await expect(card).toContainText("not this <script>alert(1)</script>", { useInnerText: true });
   await person.picture("story-formatting");
   await card.getByRole("button", { name: "Next" }).click();
   await heading("R0 is down");
   await person.picture("story-button");
   await person.acts(card.getByRole("button", { name: "Bring R0 back" }));
-  assert.match((await person.place()).link, /act=\d+\.restart\.0/);
+  await poll(shownLink).toMatch(/act=\d+\.restart\.0/);
 
   await page.goto("about:blank");
   await page.goto(`${site.url}#v=1&story=a5`);
   await page.getByText("Could not load the stories.").waitFor();
   await person.picture("story-failed");
-  assert.match(page.url(), /#v=1&story=a5$/, "a reload can retry the same URL");
+  await expect(page, "a reload can retry the same URL").toHaveURL(/#v=1&story=a5$/);
   await person.close();
 });

@@ -1,7 +1,8 @@
-/** Story playback, on a virtual clock: autoplay, manual steps, quizzes, user actions and draft stories. */
+/** The card's controls, quizzes, and stories from files. `test/guided` has the order and timing of cards. */
 
-import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { QUIZ_STORY } from "../../test/guided/sample-stories.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -11,39 +12,6 @@ before(async () => {
   site = await openSite();
 });
 after(() => site?.close());
-
-const STORY = `\
-# The next primary knows least
-
-The primary dies right after its promise, and next in line is the one replica that never heard of it.
-
-Settings: \`clients=1&load=0&retry=100&delay-mean=1\`
-
-Rules: M08
-
-## Two of three hold the write
-
-    0.warm.1
-    filter.0to1.Prepare write.c0.to0
-    when-replied-c0-2.expect-r0-executed-c0-2
-
-Nothing with this write reaches replica 1. Replica 2 has it, so the client is told that it is *safe*.
-
-## Replica 0 dies
-
-    crash.0 filter.0to1.none
-
-Who can lead now?
-
-- [ ] Replica 2, which has the write
-- [x] Replica 1, whose turn it is
-
-## The promise holds
-
-    when-r1-primary-v1.expect-executed-c0-2
-
-Replica 1 asked 2 for its log, and fetched what it lacked before it began.
-`;
 
 /**
  * Drops a text on the page as a file.
@@ -75,38 +43,17 @@ const cardOf = (person) => person.page.getByRole("article", { name: "Story" });
 async function passUntil(person, title, ms) {
   const heading = cardOf(person).getByRole("heading", { name: title });
   for (let passed = 0; passed < ms; passed += 250) {
-    if (await heading.isVisible()) return passed;
+    if (await heading.isVisible()) return;
     await person.page.clock.runFor(250);
   }
   throw new Error(`after ${ms} ms the story is not at “${title}”: ${await cardOf(person).innerText()}`);
 }
 
-test("a dropped story plays from its first card to its end without input", async () => {
-  const person = await Person.clocked(site);
-  await person.open("v=1&load=0");
-  await drop(person, STORY);
-  await cardOf(person).getByRole("heading", { name: "The next primary knows least" }).waitFor();
-  assert.equal((await person.place()).tick, 0, "the title is read first");
-  await passUntil(person, "Two of three hold the write", 30_000);
-  const { tick } = await person.place();
-  await person.page.clock.runFor(2000);
-  assert.equal((await person.place()).tick, tick, "time holds at a card");
-  await passUntil(person, "Replica 0 dies", 30_000);
-  const thought = await passUntil(person, "The promise holds", 60_000);
-  assert.ok(thought > 10_000, "a question waits for an answer");
-  const end = await person.place();
-  await person.replica(1, "primary, view 1").waitFor();
-  await person.page.clock.runFor(20_000);
-  assert.equal((await person.place()).tick, end.tick, "a story ends");
-  await cardOf(person).getByRole("button", { name: "Replay" }).waitFor();
-  await person.close();
-});
-
 test("a countdown can be paused, and after Next the words lead the motion and the story waits", async () => {
   const person = await Person.clocked(site);
   const { clock } = person.page;
   await person.open("v=1&load=0");
-  await drop(person, STORY);
+  await drop(person, QUIZ_STORY);
   await cardOf(person).getByRole("heading", { name: "The next primary knows least" }).waitFor();
   await passUntil(person, "Two of three hold the write", 30_000);
   await person.button("Pause").click();
@@ -122,73 +69,64 @@ test("a countdown can be paused, and after Next the words lead the motion and th
   await person.close();
 });
 
-test("Next advances at once, and Back shows the cluster at the previous card", async () => {
+test("a pasted story is stepped through, left, resumed and broken with the card's buttons", async () => {
   const person = await Person.hasty(site);
-  await person.open("v=1&load=0");
-  await drop(person, STORY);
   const card = cardOf(person);
   const heading = (/** @type {string} */ name) => card.getByRole("heading", { name }).waitFor();
+  const press = (/** @type {string} */ name) => card.getByRole("button", { name, exact: true }).click();
+  const shownLink = async () => (await person.place()).link;
+  const paste = (/** @type {string} */ text) =>
+    person.page.evaluate((content) => {
+      const clipboardData = new DataTransfer();
+      clipboardData.setData("text/plain", content);
+      document.body.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, composed: true }));
+    }, text);
+  await person.open("v=1&load=0");
+  const link = await shownLink();
+  await paste("a shopping list");
+  await person.idle();
+  await poll(shownLink).toBe(link);
+  await paste(QUIZ_STORY);
   await heading("The next primary knows least");
-  await card.getByRole("button", { name: "Next" }).click();
+  await press("Next");
   await heading("Two of three hold the write");
-  const first = await person.place();
   await person.page.locator("body").press("Space");
   await heading("Replica 0 dies");
   await person.replica(0, "crashed").waitFor();
-  await card.getByRole("button", { name: "Back" }).click();
+  await press("Back");
   await heading("Two of three hold the write");
-  assert.equal((await person.place()).hash, first.hash);
-  await person.replica(0, "primary, view 0").waitFor();
-  await card.getByRole("button", { name: "Next" }).click();
+  await person.replica(2).click();
+  await person.acts(person.button("Crash replica 2"));
+  await heading("You left the story.");
+  await press("Back to the story");
+  await heading("Two of three hold the write");
+  await press("Next");
   await heading("Replica 0 dies");
-  await card.getByRole("button", { name: "Replica 2, which has the write" }).click();
+  await press("Replica 2, which has the write");
   await card.getByText("Not quite.", { exact: true }).waitFor();
-  await card.getByRole("button", { name: "Next" }).click();
-  await card.getByRole("button", { name: "Skip ahead" }).click();
+  await press("Next");
+  await press("Skip ahead");
   await heading("The promise holds");
+  await expect(card.getByRole("button", { name: "Replay" })).toBeVisible();
 
-  await card.getByRole("button", { name: "Break it" }).click();
+  await press("Break it");
   await heading("An invariant is violated.");
-  assert.match((await person.place()).link, /mutations=M08/);
+  await poll(shownLink).toMatch(/mutations=M08/);
   await person.page.getByText(/^Violated at /).waitFor();
-  await card.getByRole("button", { name: "Restore the rule" }).click();
+  await press("Restore the rule");
   await heading("The next primary knows least");
-  assert.doesNotMatch((await person.place()).link, /mutations/);
+  await poll(shownLink).not.toMatch(/mutations/);
   await person.close();
 });
 
-test("a real bug is narrated past its violation, card by card, and leads back to the correct run", async () => {
-  const person = await Person.hasty(site);
-  await person.open("v=1&story=rolling&mutations=M38");
-  const card = cardOf(person);
-  const heading = (name) => card.getByRole("heading", { name, exact: true }).waitFor();
-  await heading("With rule M38 disabled");
-  for (const title of [
-    "R0 returns 40 ops behind",
-    "R0 repeats the first chunk",
-    "The second restart",
-    "The third restart",
-    "R0 cannot take over",
-    "R1 takes over",
-    "How Iggy differed",
-  ]) {
-    await card.getByRole("button", { name: "Next", exact: true }).click();
-    if (title !== "How Iggy differed") await card.getByRole("button", { name: "Skip ahead" }).click();
-    await heading(title);
-    if (title === "R0 repeats the first chunk")
-      await person.page
-        .locator("vsr-logs .notes")
-        .getByText(/for ops 1–16 \(5 times/)
-        .waitFor();
-  }
-  await person.replica(2, "crashed").waitFor();
-  await card.getByRole("button", { name: "Restore the rule" }).click();
-  await heading("Rolling restart: each replica must catch up in time");
-  await person.close();
-});
-
-test("a card can show another group, and a story that a lesson replaces still leads on", async () => {
+test("a card can show a repair loop or another group, and a story that a lesson replaces still leads on", async () => {
   const person = await Person.shared(site);
+  await person.open("v=1&story=rolling&mutations=M38");
+  await cardOf(person).getByRole("heading", { name: "With rule M38 disabled" }).waitFor();
+  await person.steps.fill("2");
+  await expect(person.page.locator("vsr-logs .notes").getByText(/for ops 1–16 \(5 times/)).toBeVisible();
+  await person.steps.press("End");
+  await cardOf(person).getByRole("button", { name: "Restore the rule" }).waitFor();
   await person.open("v=1&story=a17&at=1271");
   await person.page.getByRole("tab", { name: /^metadata/, selected: true }).waitFor();
   await person.open("v=1&story=a25&at=1027");
@@ -197,35 +135,14 @@ test("a card can show another group, and a story that a lesson replaces still le
   await person.close();
 });
 
-test("an action in the middle of a story forks the run, and offers a way back to the card", async () => {
-  const person = await Person.hasty(site);
-  await person.open("v=1&load=0");
-  await drop(person, STORY);
-  const card = cardOf(person);
-  await card.getByRole("button", { name: "Next" }).click();
-  await card.getByRole("heading", { name: "Two of three hold the write" }).waitFor();
-  const { hash } = await person.place();
-  await person.replica(2).click();
-  await person.acts(person.button("Crash replica 2"));
-  await card.getByRole("heading", { name: "You left the story." }).waitFor();
-  await person.seconds(1);
-  await card.getByRole("button", { name: "Back to the story" }).click();
-  await card.getByRole("heading", { name: "Two of three hold the write" }).waitFor();
-  assert.equal((await person.place()).hash, hash);
-  await card.getByRole("button", { name: "Next" }).click();
-  await card.getByRole("heading", { name: "Replica 0 dies" }).waitFor();
-  await person.replica(2, "backup, view 0").waitFor();
-  await person.close();
-});
-
 test("a story with an invalid line names it, plays the rest, and executes none of its markup", async () => {
   const person = await Person.hasty(site);
   await person.open("v=1&load=0");
-  const text = STORY.replace("crash.0 filter", "crassh.0 crash.0 filter").replace("*safe*", "<img src=x onerror=alert(1)>");
+  const text = QUIZ_STORY.replace("crash.0 filter", "crassh.0 crash.0 filter").replace("*safe*", "<img src=x onerror=alert(1)>");
   await drop(person, text);
   const notice = person.page.getByRole("alert");
   await notice.getByText("Line 19").waitFor();
-  assert.match(await notice.innerText(), /crassh/);
+  await expect(notice).toContainText("crassh", { useInnerText: true });
   const card = cardOf(person);
   await card.getByRole("button", { name: "Next" }).click();
   await card.getByRole("paragraph").filter({ hasText: "<img src=x onerror=alert(1)>" }).waitFor();
@@ -244,24 +161,7 @@ test("a story with an invalid line names it, plays the rest, and executes none o
   await person.close();
 });
 
-test("a story is opened by pasting its text", async () => {
-  const person = await Person.shared(site);
-  await person.open("v=1&load=0");
-  const { link } = await person.place();
-  const paste = (/** @type {string} */ text) =>
-    person.page.evaluate((content) => {
-      const clipboardData = new DataTransfer();
-      clipboardData.setData("text/plain", content);
-      document.body.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, composed: true }));
-    }, text);
-  await paste("a shopping list");
-  assert.equal((await person.place()).link, link);
-  await paste(STORY);
-  await cardOf(person).getByRole("heading", { name: "The next primary knows least" }).waitFor();
-  await person.close();
-});
-
-test("Disks draws a header apart from its prepare, and keeps recovery's decision until the quiz is answered", async () => {
+test("neither Disks nor a card's own button gives a quiz's answer away", async () => {
   const person = await Person.shared(site);
   const { page } = person;
   await person.open("v=1&story=a26&at=119");
@@ -270,14 +170,29 @@ test("Disks draws a header apart from its prepare, and keeps recovery's decision
   await slot.waitFor();
   await person.logsDrawing.getByText("corrupt", { exact: true }).waitFor();
   const decision = page.locator("vsr-logs p", { hasText: "Recovery cannot truncate it" });
-  assert.equal(await decision.count(), 0);
+  await person.idle();
+  await expect(decision).toHaveCount(0);
   await cardOf(person).getByRole("button", { name: "No: R1 may have acked this one" }).click();
   await decision.waitFor();
+
+  const answers = page.getByRole("group", { name: "Answers" });
+  await person.open("v=1&story=rolling-bug");
+  for (const key of ["End", "ArrowLeft", "ArrowLeft"]) {
+    await person.steps.press(key);
+    await person.idle();
+  }
+  await answers.waitFor();
+  await person.button("Apply the fix").click({ force: true });
+  await person.idle();
+  await expect(answers.locator(".right")).toHaveCount(0);
+  await person.button("Repair from the first missing op").click();
+  await person.button("Apply the fix").click();
+  await page.getByRole("heading", { name: "R0 and R1 catch up" }).waitFor();
   await person.close();
 });
 
 test("an Arabic card that begins with R0 runs right to left, among English labels", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&at=1");
   const card = "## R0 تعطل فجأة\n\n    20.crash.0\n\nR1 و R2 ينتظران.\n\nMarks: R1, R2";
   await drop(person, `# قصة\n\nLanguage: ar\n\n${card}\n\n## النهاية\n\n    a5.restart.0\n\nMarks: none`);
@@ -289,7 +204,7 @@ test("an Arabic card that begins with R0 runs right to left, among English label
   const languageOf = (/** @type {Element} */ element) => {
     return [element.matches(":lang(ar)"), getComputedStyle(element).direction];
   };
-  assert.deepEqual(await heading.evaluate(languageOf), [true, "rtl"]);
-  assert.deepEqual(await next.evaluate(languageOf), [false, "ltr"]);
+  await poll(() => heading.evaluate(languageOf)).toEqual([true, "rtl"]);
+  await poll(() => next.evaluate(languageOf)).toEqual([false, "ltr"]);
   await person.close();
 });

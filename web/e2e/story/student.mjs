@@ -1,6 +1,7 @@
 /** Takes any lesson by touch or by keyboard alone. It knows the card's controls, but no lesson's text. */
 
 import assert from "node:assert/strict";
+import { expect } from "../expect.mjs";
 
 const EXIT = /^(Next lesson|Go to the finale|Back to the course)$/;
 const TABS_MAX = 80;
@@ -73,8 +74,8 @@ export class Student {
   /** @param {number} answer @param {(text: string) => boolean} isWanted */
   async #waitForStep(answer, isWanted) {
     const card = this.page.locator("vsr-card article");
-    const deadline = Date.now() + STEP_TIMEOUT_MS;
-    while (Date.now() < deadline) {
+    let step;
+    const findStep = async () => {
       const { text, label, canRetry } = await card.evaluate((article) => ({
         text: article.querySelector("[aria-busy=false] .words:has(h2)")?.textContent,
         label: article.querySelector(".row button:not([aria-disabled])")?.textContent,
@@ -83,10 +84,11 @@ export class Student {
       // An outcome that does not wait for the reader plays on, or turns out to be the last.
       const isPassing = canRetry && label === "Next";
       const control = text && !isPassing && isWanted(text) && (await this.#controlFor(label, answer));
-      if (control) return { text, control };
-      await this.page.waitForTimeout(POLL_MS);
-    }
-    assert.fail(`the lesson does not go on: ${this.page.url()}\n${await card.innerText()}`);
+      assert.ok(control, `the lesson does not go on: ${this.page.url()}\n${text}`);
+      step = { text, control };
+    };
+    await expect(findStep).toPass({ timeout: STEP_TIMEOUT_MS, intervals: [POLL_MS] });
+    return step;
   }
 
   /** @param {string | undefined} label of the card's first button @param {number} answer */

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { eventually } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -32,7 +33,8 @@ async function follow(person, use, steps) {
     for (const control of controls) await use(typeof control === "string" ? button(person, control) : control);
     await heading(person, title).waitFor();
     await person.button("Play").waitFor();
-    assert.equal(await person.steps.getAttribute("max"), length, `the slider keeps its length at: ${title}`);
+    const max = await person.steps.getAttribute("max");
+    assert.equal(max, length, `the slider keeps its length at: ${title}`);
   }
 }
 
@@ -40,9 +42,11 @@ test("by touch, Partition and Heal lead to the truncation, which waits to be rea
   const task = "Cut off R0 and C0";
   const person = await openTask("split-it", task, { viewport: { width: 390, height: 844 }, hasTouch: true });
   await tool(person, "Partition").tap();
-  const instruction = await cardOf(person).locator(".words").boundingBox();
-  const builder = await person.page.getByRole("group", { name: "Partition builder" }).boundingBox();
-  assert.ok(instruction.y + instruction.height <= builder.y, "the builder leaves the instruction in view");
+  await eventually(async () => {
+    const instruction = await cardOf(person).locator(".words").boundingBox();
+    const builder = await person.page.getByRole("group", { name: "Partition builder" }).boundingBox();
+    assert.ok(instruction.y + instruction.height <= builder.y, "the builder leaves the instruction in view");
+  });
   await follow(person, (control) => control.tap(), [
     ["R0 still acts as primary", person.replica(0), person.button(/^Client 0/), person.button("Apply partition")],
     ["R0 cannot commit “pear”", "Write “pear”"],
@@ -55,7 +59,7 @@ test("by touch, Partition and Heal lead to the truncation, which waits to be rea
     ["Both writes are committed", "Next"],
   ]);
   await button(person, /^Next lesson/).waitFor();
-  assert.deepEqual(person.complaints, []);
+  await person.close();
 });
 
 test("by keyboard, a wrong fault can be taken back, and clogs last until Heal, also across a reload", async () => {
@@ -80,5 +84,5 @@ test("by keyboard, a wrong fault can be taken back, and clogs last until Heal, a
     ["Late messages did no harm", "Next"],
   ]);
   await button(person, /^Next lesson/).waitFor();
-  assert.deepEqual(person.complaints, []);
+  await person.close();
 });
