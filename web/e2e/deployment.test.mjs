@@ -1,7 +1,7 @@
 /** Sets up regions and unsafe quorums in Settings, and fails and restores a region by touch. */
 
-import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { poll } from "./expect.mjs";
 import { openSite } from "./harness.mjs";
 import { Person } from "./person.mjs";
 
@@ -29,7 +29,9 @@ test("Settings starts a run with regions and unsafe quorums, and the stage marks
   await form.getByLabel("Region latency").fill("40 ms-70-0.1s");
   await person.button("Start").click();
   await person.replica(3, ".*region C").waitFor();
-  assert.match((await person.place()).link, /replication-quorum=2&view-change-quorum=2&regions=abac&client-regions=b&region-latency=4-7-10&retry-to=all/);
+  await poll(async () => (await person.place()).link).toMatch(
+    /replication-quorum=2&view-change-quorum=2&regions=abac&client-regions=b&region-latency=4-7-10&retry-to=all/,
+  );
   await person.button("Unsafe quorums").click();
   await person.page.locator("vsr-stage").getByRole("img", { name: "Replication quorum: R0, R1. View change quorum: R2, R3." }).waitFor();
   await person.close();
@@ -44,12 +46,12 @@ test("on a phone, a region fails from a replica's card and its chip restores it"
   await person.replica(0, "crashed").waitFor();
   await person.button("Restart: Region A down (R0, R3)").tap();
   await person.replica(0, "crashed").waitFor({ state: "detached" });
-  assert.match((await person.place()).link, /act=\d+\.fail-region\.a_\d+\.fail-region\.a\.off/);
+  await poll(async () => (await person.place()).link).toMatch(/act=\d+\.fail-region\.a_\d+\.fail-region\.a\.off/);
   await person.close();
 });
 
 test("quorums that are no majority are named, and Find bugs expects unsafe ones to fail", async () => {
-  const person = await Person.calm(site);
+  const person = await Person.shared(site);
   await person.open("v=1&seed=5&replicas=7&act=51.cut.056-1234&at=607");
   await person.button("Flexible quorums: 3 of 7 to commit, 5 to change view").click();
   await person.page.getByRole("link", { name: "Why a quorum need not be a majority" }).waitFor();

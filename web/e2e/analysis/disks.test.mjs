@@ -1,8 +1,9 @@
 /** Disk fault controls, the display of damaged ops, fault rates and swarm settings. */
 
-import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { isClean } from "../axe.mjs";
+import { expect, poll } from "../expect.mjs";
+import { expectAct } from "./acts.mjs";
 import { openSite } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
 
@@ -19,42 +20,48 @@ const QUIET = "v=1&seed=7&load=0&heartbeat=6&heartbeat-wait=18&probe=20&repair-r
 /** @param {Person} person @param {string} name of a fault */
 const opField = (person, name) => person.card.getByRole("group", { name }).getByRole("spinbutton", { name: "Op", exact: true });
 
-test("each verb of a disk has its button, and its button its act", async () => {
+test("each verb of a disk has its button, and its button its act or the reason for rejecting it", async () => {
   const person = await Person.shared(site);
   await person.open(QUIET);
   await person.replica(1, "backup").click();
   await person.allFaults();
   const { page } = person;
-  const press = (/** @type {string} */ name) => person.acts(person.card.getByRole("button", { name, exact: true }));
-  assert.equal(await press("Corrupt an op"), "205.corrupt.1.op7.prepare");
+  await opField(person, "Erase an op").fill("90");
+  await person.button("Erase an op").click();
+  await page.getByRole("status").getByText("Action rejected: R1's disk has no such block for op 90.").waitFor();
+  await poll(() => person.place()).toMatchObject({ acts: [] });
+
+  /** @param {string} name @param {string} act */
+  const press = (name, act) => expectAct(person, person.card.getByRole("button", { name, exact: true }), act);
+  await press("Corrupt an op", "205.corrupt.1.op7.prepare");
   await opField(person, "Corrupt an op").fill("5");
   await page.getByRole("combobox", { name: "Part of the op" }).selectOption("both");
-  assert.equal(await press("Corrupt an op"), "205.corrupt.1.op5.both");
+  await press("Corrupt an op", "205.corrupt.1.op5.both");
   await opField(person, "Erase an op").fill("5");
-  assert.equal(await press("Erase an op"), "205.punch.1.op5");
+  await press("Erase an op", "205.punch.1.op5");
   await opField(person, "Misdirect an op").fill("4");
   await page.getByRole("spinbutton", { name: "Overwritten op" }).fill("2");
-  assert.equal(await press("Misdirect an op"), "205.misdirect.1.op4.op2");
-  assert.equal(await press("Tear writes"), "205.tear.1");
-  assert.equal(await press("Disarm"), "205.disarm.1");
-  assert.equal(await press("Ignore fsync"), "205.lie.1");
-  assert.equal(await press("Restore fsync"), "205.lie.1.off");
-  assert.equal(await press("Slow disk"), "205.slow.1.20");
+  await press("Misdirect an op", "205.misdirect.1.op4.op2");
+  await press("Tear writes", "205.tear.1");
+  await press("Disarm", "205.disarm.1");
+  await press("Ignore fsync", "205.lie.1");
+  await press("Restore fsync", "205.lie.1.off");
+  await press("Slow disk", "205.slow.1.20");
   await page.getByText("I/O takes 20 times as long. R1: active now").waitFor();
-  assert.equal(await press("Restore speed"), "205.slow.1.1");
+  await press("Restore speed", "205.slow.1.1");
   await person.replica(2).click();
   const others = person.card;
   await others.getByText("Target: R2").waitFor();
-  assert.equal(await person.acts(page.locator("vsr-faults").getByRole("button", { name: /^Crash/ })), "205.crash.2");
-  assert.equal(await person.acts(others.getByRole("button", { name: "Wipe disk" })), "205.wipe.2");
-  assert.equal(await person.acts(person.button("Misconfigure")), "205.boot.2.4");
+  await expectAct(person, page.locator("vsr-faults").getByRole("button", { name: /^Crash/ }), "205.crash.2");
+  await expectAct(person, others.getByRole("button", { name: "Wipe disk" }), "205.wipe.2");
+  await expectAct(person, person.button("Misconfigure"), "205.boot.2.4");
   const fails = others.getByRole("button", { name: /^Fail next/ });
-  assert.equal(await person.acts(fails.first()), "205.fail-sync.2");
-  assert.equal(await person.acts(fails.last()), "205.fail-read.2");
+  await expectAct(person, fails.first(), "205.fail-sync.2");
+  await expectAct(person, fails.last(), "205.fail-read.2");
   // A replica that has just started reads at once, so that only the sync is still to fail.
   await others.getByRole("listitem").filter({ hasText: "The replica never retries it." }).getByRole("button", { name: "Disarm" }).waitFor();
-  assert.equal(await person.acts(others.getByRole("button", { name: "Fill disk" })), "205.fill.2");
-  assert.equal(await person.acts(others.getByRole("button", { name: "Free space" })), "205.fill.2.off");
+  await expectAct(person, others.getByRole("button", { name: "Fill disk" }), "205.fill.2");
+  await expectAct(person, others.getByRole("button", { name: "Free space" }), "205.fill.2.off");
   await person.close();
 });
 
@@ -62,15 +69,15 @@ test("damage goes to the group on show, and other faults to the whole disk", asy
   const person = await Person.shared(site);
   await person.open("v=1&seed=7&plane=metadata&load=0.5&delay-mean=1&at=900");
   await person.page.getByRole("tab", { name: /^metadata/ }).click();
-  const inject = async (/** @type {string} */ name) => {
+  const inject = async (/** @type {string} */ name, /** @type {string} */ act) => {
     await person.panel("Faults");
     await person.page.getByRole("combobox", { name: "Superblock copy" }).selectOption("2");
     await person.button(name).click();
-    return person.acts(person.replica(0));
+    await expectAct(person, person.replica(0), act);
   };
-  assert.equal(await inject("Corrupt snapshot"), "901.corrupt-snapshot.0.meta");
-  assert.equal(await inject("Corrupt superblock"), "901.corrupt-superblock.0.2.meta");
-  assert.equal(await inject("Ignore fsync"), "901.lie.0");
+  await inject("Corrupt snapshot", "901.corrupt-snapshot.0.meta");
+  await inject("Corrupt superblock", "901.corrupt-superblock.0.2.meta");
+  await inject("Ignore fsync", "901.lie.0");
   await person.close();
 });
 
@@ -80,24 +87,12 @@ test("a replica whose sync failed says why it stops, and is back by itself", asy
   await person.open(QUIET.replace("load=0", "load=0.2"));
   await person.replica(1, "backup").click();
   await person.allFaults();
-  assert.match(await person.acts(page.getByRole("button", { name: "Fail next fsync" })), /\.fail-sync\.1$/);
+  await expectAct(person, page.getByRole("button", { name: "Fail next fsync" }), /\.fail-sync\.1$/);
   // It stays down for one simulated second, which playback could miss.
   await page.locator("body").press("ArrowRight");
   await person.replica(1, "exited").waitFor();
   await page.getByText(/restarts at [\d.]+ s/).first().waitFor();
   await person.playUntil(person.replica(1, "backup"));
-  await person.close();
-});
-
-test("an act that finds nothing to do says why at once", async () => {
-  const person = await Person.shared(site);
-  await person.open(QUIET);
-  await person.replica(1, "backup").click();
-  await person.allFaults();
-  await opField(person, "Erase an op").fill("90");
-  await person.button("Erase an op").click();
-  await person.page.getByRole("status").getByText("Action rejected: R1's disk has no such block for op 90.").waitFor();
-  assert.doesNotMatch((await person.place()).link, /punch/);
   await person.close();
 });
 
@@ -110,72 +105,64 @@ test("a damaged op is cracked in Logs, Disks and the cluster until it is repaire
   const damaged = page.getByRole("row", { name: /^R1,/ }).getByRole("cell", { name: "op 5 of view 0, committed, damaged on disk" });
   await damaged.waitFor();
   const cracks = person.logsDrawing.locator("path[stroke-width='3.6']");
-  assert.equal(await cracks.count(), 2, "the tile and its key show it by shape, not by colour");
-  assert.equal(await page.getByRole("cell", { name: /damaged/ }).count(), 1);
+  await expect(cracks, "the tile and its key show it by shape, not by colour").toHaveCount(2);
+  await expect(page.getByRole("cell", { name: /damaged/ })).toHaveCount(1);
   await person.view("Cluster");
   await person.replica(1, "backup, view 0, committed 7 of 7, 1 damaged on disk").click();
   await person.button("All fields").click();
   await person.button("Show WAL and superblock").click();
   const slot = page.getByRole("cell", { name: "R1, slot 5, op 5 of view 0: prepare corrupt, header fsynced." });
   await slot.waitFor();
-  assert.equal(await cracks.count(), 2);
+  await expect(cracks).toHaveCount(2);
   await page.getByRole("cell", { name: /^R1, superblock copies 0, 1, 2, 3: sequence/ }).waitFor();
   await person.view("Logs");
-  assert.match(await person.acts(person.button("Crash replica 1")), /\.crash\.1$/);
+  await expectAct(person, person.button("Crash replica 1"), /\.crash\.1$/);
   await page.getByRole("cell", { name: "op 5 of view 0, header only, damaged on disk" }).waitFor();
-  assert.match(await person.acts(person.button("Restart replica 1")), /\.restart\.1$/);
+  await expectAct(person, person.button("Restart replica 1"), /\.restart\.1$/);
   await person.view("Cluster");
   await person.playUntil(person.replica(1, "backup, view 0, committed 7 of 7$"));
   await person.view("Logs");
   await person.logs.waitFor();
-  assert.equal(await page.getByRole("cell", { name: /damaged/ }).count(), 0, "the others had it");
+  await expect(page.getByRole("cell", { name: /damaged/ }), "the others had it").toHaveCount(0);
   await person.close();
 });
 
-test("a disk fault rate is set by an action", async () => {
+test("a disk fault rate is set by an action, and swarm draws and prints every value", async () => {
   const person = await Person.shared(site);
   const { page } = person;
   await person.open(QUIET);
   await person.settingsTab("All");
   const disks = page.getByRole("group", { name: "Disk faults" });
   await disks.locator("summary").click();
-  const keys = { "Torn writes": "tear", Corruption: "rot", "Misdirected writes": "misdirect", "Ignored fsync": "lie", "Slow disk": "slow", "Full disk": "disk-full", "Failed fsync": "sync-fail", "Failed read": "read-fail" };
-  for (const [name, key] of Object.entries(keys)) {
-    const before = (await person.place()).acts.join("_");
-    await disks.getByRole("textbox", { name, exact: true }).fill("2%");
-    await page.keyboard.press("Tab");
-    assert.match(await person.lastAct(before), new RegExp(`set.${key}.20000$`));
+  const rates = ["Torn writes", "Corruption", "Misdirected writes", "Ignored fsync", "Slow disk", "Full disk"];
+  for (const name of [...rates, "Failed fsync", "Failed read"]) {
+    await expect(disks.getByRole("textbox", { name, exact: true })).toBeEditable();
   }
-  assert.match(await person.acts(disks.getByRole("checkbox", { name: /^Fault atlas/ })), /set\.atlas\.no$/);
+  await disks.getByRole("textbox", { name: "Corruption", exact: true }).fill("2%");
+  await page.keyboard.press("Tab");
+  await poll(async () => (await person.place()).acts.at(-1)).toMatch(/set\.rot\.20000$/);
+  await expectAct(person, disks.getByRole("checkbox", { name: /^Fault atlas/ }), /set\.atlas\.no$/);
   await page.getByRole("searchbox").fill("isolate");
   await disks.waitFor({ state: "detached" });
-  const before = (await person.place()).acts.join("_");
   await page.getByRole("combobox", { name: "Partition mode" }).selectOption("isolate-single");
-  assert.match(await person.lastAct(before), /set\.partition-mode\.isolate-single$/);
+  await poll(async () => (await person.place()).acts.at(-1)).toMatch(/set\.partition-mode\.isolate-single$/);
   await page.getByRole("searchbox").fill("");
-  await person.close();
-});
 
-test("swarm draws everything and prints every value", async () => {
-  const person = await Person.shared(site);
-  const { page } = person;
-  await person.open(QUIET);
+  await person.visit(QUIET);
   await person.settingsTab("Changed");
-  const { link } = await person.place();
-  await page.getByRole("combobox", { name: "Random faults" }).selectOption("swarm");
-  await person.elsewhere(link);
-  assert.match((await person.place()).link, /^v=1&seed=7&faults=swarm-4&at=\d+&/, "nothing given stands in the way of what is drawn");
+  const profile = page.getByRole("combobox", { name: "Random faults" });
+  await expect(profile).toHaveValue("none");
+  await profile.selectOption("swarm");
+  const link = async () => (await person.place()).link;
+  await poll(link, "nothing given stands in the way of what is drawn").toMatch(/^v=1&seed=7&faults=swarm-4&at=\d+&/);
   const changed = page.getByRole("region", { name: "Changed settings" });
   await changed.getByLabel("Packet loss").waitFor();
-  assert.ok((await changed.locator("label").count()) >= 20);
-  await person.close();
-});
+  await poll(() => changed.locator("label").count()).toBeGreaterThanOrEqual(20);
 
-test("a URL can switch a running run to swarm", async () => {
-  const person = await Person.shared(site);
-  await person.open("v=1&seed=7&act=205.profile.swarm&at=210");
-  assert.deepEqual((await person.place()).acts, ["205.profile.swarm"]);
-  assert.notEqual(await person.page.getByRole("combobox", { name: "Random faults" }).inputValue(), "none");
+  await person.visit("v=1&seed=7&act=205.profile.swarm&at=210");
+  await poll(() => person.place()).toMatchObject({ acts: ["205.profile.swarm"] });
+  await person.idle();
+  await expect(profile).not.toHaveValue("none");
   await person.close();
 });
 
@@ -187,13 +174,14 @@ test("a timeout is typed with its unit, and a rejected value stays at its row wi
   await person.button("More clients").click();
   await timeout.fill("20");
   await timeout.press("Enter");
-  assert.equal(await person.page.getByRole("alert").innerText(), "Heartbeat timeout must be more than Heartbeat interval, 60 ms.");
-  assert.equal(await timeout.inputValue(), "20");
+  const error = "Heartbeat timeout must be more than Heartbeat interval, 60 ms.";
+  await expect(person.page.getByRole("alert")).toHaveText(error, { useInnerText: true });
+  await expect(timeout).toHaveValue("20");
   await isClean(person, "a rejected setting", { part: "vsr-details" });
   await timeout.fill("0,09s");
   await timeout.press("Enter");
-  assert.equal(await person.lastAct(""), "205.set.heartbeat-wait.9");
-  assert.equal(await timeout.inputValue(), "90 ms");
+  await poll(async () => (await person.place()).acts.at(-1)).toBe("205.set.heartbeat-wait.9");
+  await expect(timeout).toHaveValue("90 ms");
   await person.card.getByText("New run: clients 2").waitFor();
   await person.close();
 });

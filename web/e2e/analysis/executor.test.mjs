@@ -7,6 +7,7 @@ import { after } from "node:test";
 import { fileURLToPath } from "node:url";
 import { isSoak, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
+import { expect, poll } from "../expect.mjs";
 import { pictures, takesScreenshots } from "../harness.mjs";
 import { openHost } from "../host-page.mjs";
 import { Person } from "../person.mjs";
@@ -61,26 +62,27 @@ test("stepping by polls changes no hash, and the view shows the CLI's schedule h
   await person.button("Go here").click();
   await person.elsewhere(before.link);
   const { report } = replayNatively(link);
-  assert.equal((await person.place()).hash, report.hash);
-  assert.equal(await person.page.getByTestId("schedule-hash").innerText(), report.schedule_hash);
+  await poll(() => person.place()).toMatchObject({ hash: report.hash });
+  await expect(person.page.getByTestId("schedule-hash")).toHaveText(report.schedule_hash, { useInnerText: true });
   await person.close();
 });
 
-test("Tasks opens on the poll behind a decision or a message, and otherwise on the nearest poll", async () => {
-  const run = "v=1&seed=4&act=200.crash.0_900.restart.0";
+test("Tasks opens on the poll behind a decision, and reports a spinning task while the run goes on", async () => {
   const person = await Person.calm(host.site);
-  for (const [select, replica, title] of [
-    ["1.e290", 1, "Tick 710, poll 2 of 3"],
-    ["1to2.6", 2, "Tick 710, poll 1 of 3"],
-  ]) {
-    await person.open(`${run}&at=730`, `?select=${select}`);
-    await person.view("Tasks");
-    await person.page.locator("vsr-poll-card").getByText(title).waitFor();
-    await person.replica(replica).and(person.page.locator('[aria-pressed="true"]')).waitFor();
-  }
-  await person.open("v=1&load=0&at=140");
+  await person.open("v=1&seed=4&act=200.crash.0_900.restart.0&at=730", "?select=1.e290");
   await person.view("Tasks");
-  await see(person, /Tick 1[01]\d, poll 1 of/);
+  await person.page.locator("vsr-poll-card").getByText("Tick 710, poll 2 of 3").waitFor();
+  await expect(person.replica(1)).toHaveAttribute("aria-pressed", "true");
+
+  await person.visit("v=1&load=0&delay-mean=1&at=1");
+  await person.view("Tasks");
+  await person.button("Explain poll").click();
+  await person.button("Executor bugs").click();
+  await person.page.getByRole("checkbox", { name: "Task that spins" }).click();
+  await see(person, "tasks must go idle within the poll budget");
+  await see(person, "100,000 of 100,000 used");
+  await person.button("Next poll").click();
+  await see(person, "poll 1 of");
   await person.close();
 });
 
@@ -95,8 +97,9 @@ test("picking another task fires the borrow check, and the shared URL fails the 
   await person.picture("executor-borrow");
   const { hash } = await person.place();
   await person.button("Share").click();
-  const url = await person.page.getByRole("dialog").getByRole("textbox").first().inputValue();
-  assert.match(url, /poll=65\.2.*act=65\.pick\.2\.2/);
+  const urlField = person.page.getByRole("dialog").getByRole("textbox").first();
+  await expect(urlField).toHaveValue(/poll=65\.2.*act=65\.pick\.2\.2/);
+  const url = await urlField.inputValue();
   const { status, stdout, report } = replayNatively(url);
   assert.notEqual(status, 0);
   assert.ok(stdout.includes(failure), stdout);
@@ -108,7 +111,7 @@ test("picking another task fires the borrow check, and the shared URL fails the 
   await see(person, failure);
   await person.button("Run instead: R0 append g2 op 3, the seed’s pick").click();
   await see(person, "the seed picked R0 append");
-  assert.equal(await person.page.locator(TASKS).getByText(failure).count(), 0);
+  await expect(person.page.locator(TASKS).getByText(failure)).toHaveCount(0);
   await person.close();
 });
 
@@ -121,29 +124,18 @@ test("a crash lists what it dropped, and one stream is reseeded beside the origi
     .locator("vsr-poll-card")
     .getByText(/^Tick 6\d, poll \d of/)
     .waitFor();
-  await person.open("v=1&story=await&at=64", "?view=executor");
+  await person.visit("v=1&story=await&at=64");
+  await person.page.getByRole("tab", { name: "Tasks" }).click();
   await person.button("Explain poll").click();
   await person.button("Seed streams").click();
   await person.picture("executor-crash");
   await person.button("Reseed side by side: network").click();
   await person.page.locator("vsr-pair").waitFor();
-  assert.match((await person.place()).link, /act=64\.luck\.1\.network/);
+  await poll(async () => (await person.place()).link).toMatch(/act=64\.luck\.1\.network/);
   await person.close();
 });
 
-test("a spinning task is reported as a failure, and the run goes on", async () => {
-  const person = await open("v=1&load=0&delay-mean=1&at=1");
-  await person.button("Explain poll").click();
-  await person.button("Executor bugs").click();
-  await person.page.getByRole("checkbox", { name: "Task that spins" }).click();
-  await see(person, "tasks must go idle within the poll budget");
-  await see(person, "100,000 of 100,000 used");
-  await person.button("Next poll").click();
-  await see(person, "poll 1 of");
-  await person.close();
-});
-
-test("the Tasks level follows a story's cards, and selects their polls", async () => {
+test("Tasks follows a story's cards, whose polls show after a reload, a fault tool, and in embeds", async () => {
   const person = await Person.calm(host.site);
   await person.open("v=1&at=1");
   await person.library();
@@ -158,17 +150,13 @@ test("the Tasks level follows a story's cards, and selects their polls", async (
   await person.button("Next poll").click();
   await see(person, "Tick 61, poll 2 of 2");
   await person.picture("executor-story");
-  assert.ok(await person.page.locator("vsr-card").getByText("A packet wakes a pump").isVisible());
+  await expect(person.page.locator("vsr-card").getByText("A packet wakes a pump")).toBeVisible();
   await person.page.locator("vsr-card button.main").click();
   await person.page.locator("vsr-card").getByText("Two tasks are ready at once").waitFor();
   await see(person, "Tick 62, 5 polls");
-  await person.close();
-});
 
-test("a card's poll is shown after a reload, in an embed and in a figure, and gives way to a fault tool", async () => {
   const picture = (root) => root.locator("vsr-card-picture .task.running").getByText("forwards it to pump 2");
-  const person = await Person.calm(host.site);
-  await person.open("v=1&story=hop&at=61");
+  await person.visit("v=1&story=hop&at=61");
   await person.page.reload();
   await picture(person.page).waitFor();
   await isClean(person, "a card's tasks");

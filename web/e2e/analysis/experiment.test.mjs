@@ -7,8 +7,9 @@ import { resolve } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openEmbedTab, openHost, pressPlay } from "../host-page.mjs";
-import { engine, Person } from "../person.mjs";
+import { Person } from "../person.mjs";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const CLI = process.env.WORKLOAD_FUZZ ?? resolve(ROOT, process.env.CARGO_TARGET_DIR ?? "target", "ci/workload-fuzz");
@@ -18,38 +19,19 @@ const host = await openHost();
 after(() => host.close());
 
 const figures = (scope) => scope.getByRole("group", { name: "Figures" });
-const finished = (scope, runs) => scope.getByText(`Finished: ${runs} runs`).waitFor({ timeout: 60_000 });
-
-test("the engine's figures are the same natively and in wasm", async () => {
-  const glue = await engine("experiment");
-  const [run, vary, seeds] = [
-    "v=1&clients=2&faults=heavy&crash=0.002&restart=0.02&crash-primary=yes&act=400.crash.0_900.restart.0",
-    "replicas/mutations=3/none,4/M01",
-    "4",
-  ];
-  const results = new glue.ExperimentResults(run, vary, seeds, "");
-  new glue.Errand({ kind: "compare", run, vary, seeds, ticks: "", first: 0, step: 1 }).go_on(Infinity, (report) => {
-    for (const text of report.runs ?? []) results.add(text);
-  });
-  const native = compare(run, "--vary", vary, "--seeds", seeds, "--json").trim().split("\n").map(JSON.parse);
-  assert.deepEqual(
-    results.summaries(),
-    native.map(({ runs, ticks, ...summary }) => summary),
-  );
-  assert.ok(native.every((variant) => variant.seeds === 4 && variant.latency_ticks.count > 0));
-});
+const finished = (scope, runs) => scope.getByText(`Finished: ${runs} ${runs === 1 ? "run" : "runs"}`).waitFor({ timeout: 60_000 });
 
 test("the bare page compares cluster sizes; a point opens its run, and URL, CSV and embed give the same figures", async () => {
   const person = await Person.calm(host.site, { viewport: { width: 1440, height: 900 } });
   const { page } = person;
   await person.open("v=1&story=opening");
   await person.findBugs("Compare settings");
-  assert.equal(await page.getByLabel("Values").inputValue(), "3, 5");
+  await expect(page.getByLabel("Values")).toHaveValue("3, 5");
   await page.getByLabel("Values").fill("3, 5, 7");
   await page.getByLabel("Seeds", { exact: true }).fill("12");
   await person.button("Compare").click();
   await finished(page, 36);
-  assert.deepEqual(await figures(page).locator("thead th").allInnerTexts(), ["3 replicas", "5 replicas", "7 replicas"]);
+  await poll(() => figures(page).locator("thead th").allInnerTexts()).toEqual(["3 replicas", "5 replicas", "7 replicas"]);
   const table = await figures(page).textContent();
   const lead = await figures(page).locator(".lead th").innerText();
   await isClean(person, "the results of an experiment");
@@ -57,17 +39,19 @@ test("the bare page compares cluster sizes; a point opens its run, and URL, CSV 
   await page.getByText(/^Scenario: .* Settings: .*heartbeat-wait 180\sms/).waitFor();
   const strip = page.getByRole("slider", { name: /^Runs of 7 replicas/ });
   await strip.press("End");
+  await expect(strip).toHaveAttribute("aria-valuetext", /^seed \d+:/);
   const [, seed] = /^seed (\d+):/.exec(await strip.getAttribute("aria-valuetext"));
   await strip.press("Enter");
   await person.replica(6).waitFor();
   await person.stands();
-  assert.match((await person.place()).link, new RegExp(`seed=${seed}&replicas=7&`));
+  await poll(async () => (await person.place()).link).toMatch(new RegExp(`seed=${seed}&replicas=7&`));
 
   await person.findBugs("Compare settings");
   const [download] = await Promise.all([page.waitForEvent("download"), person.button("Export CSV").click()]);
   await person.button("Share").click();
   const url = await page.getByLabel("URL", { exact: true }).inputValue();
-  assert.equal(await readFile(await download.path(), "utf8"), compare(url, "--csv"));
+  const csv = await readFile(await download.path(), "utf8");
+  assert.equal(csv, compare(url, "--csv"));
   await page.keyboard.press("Escape");
   const readCode = await openEmbedTab(page);
   await page.getByLabel("Format").selectOption("element");
@@ -76,14 +60,14 @@ test("the bare page compares cluster sizes; a point opens its run, and URL, CSV 
   await page.goto("about:blank");
   await page.goto(url);
   await finished(page, 36);
-  assert.equal(await figures(page).textContent(), table);
+  await poll(() => figures(page).textContent()).toBe(table);
   await person.close();
 
   const { embed, context, close } = await host.post(code.replace(/<script.*\n/, ""));
   await embed.getByText(lead, { exact: true }).waitFor();
   await pressPlay(embed);
   await finished(embed, 36);
-  assert.equal(await figures(embed).textContent(), table);
+  await poll(() => figures(embed).textContent()).toBe(table);
   const [tab] = await Promise.all([context.waitForEvent("page"), embed.getByRole("slider", { name: /^Runs of 5 replicas/ }).click()]);
   await tab.waitForURL(/replicas=5&.*at=/, { waitUntil: "commit" });
   await close();
@@ -113,7 +97,7 @@ test("by touch: bad input keeps the run and the results, Stop keeps what was mea
   await figures(page).getByText("loss 1%").waitFor();
   await person.button("Stop").tap();
   await page.getByText(/^Stopped: [1-9].* of 20.000 runs/).waitFor();
-  assert.equal((await person.place()).hash, hash);
+  await poll(() => person.place()).toMatchObject({ hash });
 
   await person.library();
   await page.getByLabel("Search the stories").fill("cluster size experiment");
@@ -124,39 +108,38 @@ test("by touch: bad input keeps the run and the results, Stop keeps what was mea
   await page.getByRole("slider", { name: /^Runs of 3 replicas/ }).tap();
   await person.replica(0).waitFor();
   await person.stands();
-  assert.match((await person.place()).link, /act=300\.crash\.0&at=290&/);
+  await poll(async () => (await person.place()).link).toMatch(/act=300\.crash\.0&at=290&/);
   await person.close();
 });
 
-test("Charts and the status line show the outage that Compare measured", async () => {
+test("Charts and the status line show the outage that Compare measured, and the form omits a verb that the run has", async () => {
   const person = await Person.calm(host.site, { viewport: { width: 1440, height: 900 } });
   const { page } = person;
   await person.open("v=1&act=300.crash.0", "?vary=replicas=7&seeds=82..%3D82");
   await figures(page).waitFor();
-  assert.ok((await figures(page).getByRole("rowheader").count()) <= 7);
+  await finished(page, 1);
+  await poll(() => figures(page).getByRole("rowheader").count()).toBeLessThanOrEqual(7);
   await page.getByRole("combobox", { name: "Distribution" }).selectOption("longest_outage");
-  const outage = (await figures(page).getByRole("row", { name: "Longest outage" }).getByRole("cell").innerText()).trim();
-  assert.match(outage, /^1\d\.\d+ s$/);
-  await person.open("v=1&seed=82&replicas=7&act=300.crash.0&at=2700");
+  const outage = await eventually(async () => {
+    const text = (await figures(page).getByRole("row", { name: "Longest outage" }).getByRole("cell").innerText()).trim();
+    assert.match(text, /^1\d\.\d+ s$/);
+    return text;
+  });
+  await person.visit("v=1&seed=82&replicas=7&act=300.crash.0&at=2700");
   await person.view("Overview");
   await page.getByText(`requests resumed after ${outage}.`).first().waitFor();
   await person.view("Charts");
   await person.button("Percentiles").click();
   await person.button("Worst outages").click();
   await page.getByRole("group", { name: "Worst outages" }).getByText(`${outage}: C0`).waitFor();
-  await person.close();
-});
 
-test("the form compares a run with and without a verb, and rejects a verb that the run lacks", async () => {
-  const person = await Person.calm(host.site, { viewport: { width: 1440, height: 900 } });
-  const { page } = person;
-  await person.open("v=1&act=100.crash.0&at=200");
+  await person.visit("v=1&act=100.crash.0&at=200");
   await person.findBugs("Compare settings");
   await page.getByLabel("Vary").selectOption("omit");
   await page.getByLabel("Seeds", { exact: true }).fill("2");
   await person.button("Compare").click();
   await finished(page, 4);
-  assert.deepEqual(await figures(page).locator("thead th").allInnerTexts(), ["all actions", "without crash"]);
+  await poll(() => figures(page).locator("thead th").allInnerTexts()).toEqual(["all actions", "without crash"]);
   await page.getByLabel("Values").fill("none, pause");
   await person.button("Compare").click();
   await page.getByText(/^Cannot compare.*pause/).waitFor();

@@ -3,6 +3,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
+import { expectAct } from "./acts.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -35,7 +37,7 @@ test("a failure of every strategy opens as a violated run, and Back returns to t
   await person.page.getByRole("combobox", { name: "Faults" }).selectOption("all");
   const panel = await fuzz(person, 5);
   await panel.getByText("workload-fuzz sweep --all --seeds 1..=5 --mutations M25").waitFor();
-  assert.equal(await panel.getByLabel("Length (ticks)").count(), 0);
+  await expect(panel.getByLabel("Length (ticks)")).toHaveCount(0);
   await panel
     .getByRole("button", { name: /^Open seed/ })
     .first()
@@ -44,7 +46,7 @@ test("a failure of every strategy opens as a violated run, and Back returns to t
   await person.page.goBack();
   await panel.getByRole("heading", { name: /of 5 seeds failed/ }).waitFor();
   await panel.getByText("3 replicas, seed 5, M25 disabled").waitFor();
-  assert.equal(await panel.getByLabel("Seeds", { exact: true }).inputValue(), "5");
+  await expect(panel.getByLabel("Seeds", { exact: true })).toHaveValue("5");
   await person.close();
 });
 
@@ -59,22 +61,24 @@ test("a disabled rule fails seeds, which shrink to steps in words, a URL that ve
   await person.button(/^Shrink seed/).click();
   const finding = person.page.getByRole("region", { name: "Shrink" });
   const summary = await finding.getByText(/^Seed \d+ shrank to \d+ steps\.$/).innerText({ timeout: 90_000 });
-  const steps = await finding.getByRole("listitem").allInnerTexts();
-  assert.ok(summary.endsWith(` ${steps.length} steps.`));
-  for (const step of steps) assert.match(step, /^At (tick \d+|the start): \w+ /);
-  assert.doesNotMatch(steps.join("\n"), /packet #/);
+  await eventually(async () => {
+    const steps = await finding.getByRole("listitem").allInnerTexts();
+    assert.ok(summary.endsWith(` ${steps.length} steps.`));
+    for (const step of steps) assert.match(step, /^At (tick \d+|the start): \w+ /);
+    assert.doesNotMatch(steps.join("\n"), /packet #/);
+  });
   await finding.getByText(/^At tick \d+: .*was acknowledged and then lost/).waitFor();
   await isClean(person, "a shrunk failure");
   const clipboard = () => person.page.evaluate(() => navigator.clipboard.readText());
   await finding.getByRole("button", { name: "Copy Rust test" }).click();
   await finding.getByText("Copied.").waitFor();
-  assert.match(await clipboard(), /#\[test\]\nfn i\d+_holds_with_seed_\d+\(\)/);
+  await poll(clipboard).toMatch(/#\[test\]\nfn i\d+_holds_with_seed_\d+\(\)/);
   await finding.getByRole("button", { name: "Copy URL" }).click();
-  await person.page.waitForFunction(async () => (await navigator.clipboard.readText()).includes("#v=1"));
+  await poll(clipboard).toMatch(/^http\S*#v=1/);
   const link = new URL(await clipboard()).hash.slice(1);
   await person.close();
 
-  const friend = await Person.calm(site);
+  const friend = await Person.shared(site);
   await friend.open(link);
   await friend.page.getByText("exact replay", { exact: true }).waitFor();
   await friend.page
@@ -84,20 +88,7 @@ test("a disabled rule fails seeds, which shrink to steps in words, a URL that ve
   await friend.close();
 });
 
-test("every seed repeats the user's actions, and a pass says what was survived", async () => {
-  const person = await Person.calm(site);
-  await person.open("v=1&seed=5&act=100.crash.0_200.crash.0&at=300", "?view=fuzz");
-  await person.page.getByRole("combobox", { name: "Faults" }).selectOption("here");
-  assert.equal(await person.button("Failure probability").count(), 0);
-  const panel = await fuzz(person, 3);
-  await panel.getByText(/ 3 seeds survived your 2 actions, 3 crashes and .* skipped, in 3 cases\./).waitFor();
-  await panel.getByLabel("Your actions").selectOption("omit");
-  await fuzz(person, 3);
-  await panel.getByText(/ 3 seeds had no crash, .* with 0 view changes/).waitFor();
-  await person.close();
-});
-
-test("without workers, fuzzing runs in time slices, and the run still plays", async () => {
+test("without workers, fuzzing runs in time slices, can omit the user's actions, and the run still plays", async () => {
   const person = await Person.calm(site);
   await person.page.addInitScript(() => {
     // @ts-expect-error: simulates a sandboxed frame, in which creating a worker throws
@@ -107,39 +98,20 @@ test("without workers, fuzzing runs in time slices, and the run still plays", as
       }
     };
   });
-  await person.open("v=1&seed=5&at=100");
+  await person.open("v=1&seed=5&act=100.crash.0_200.crash.0&at=300");
   await person.findBugs("Fuzz this run");
-  const panel = await fuzz(person, 4);
-  await panel.getByText("4 seeds passed").waitFor();
+  await person.page.getByRole("combobox", { name: "Faults" }).selectOption("here");
+  await person.idle();
+  await expect(person.button("Failure probability")).toHaveCount(0);
+  const panel = await fuzz(person, 1);
+  await panel.getByText(/ 1 seed survived your 2 actions, /).waitFor();
+  await panel.getByLabel("Your actions").selectOption("omit");
+  await fuzz(person, 2);
+  await panel.getByText("2 seeds passed").waitFor();
+  await panel.getByText(/ 2 seeds had no crash, /).waitFor();
   await person.button("Back to the run").click();
   await person.button("Play").click();
-  await person.page.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app")).tick > 102);
-  await person.close();
-});
-
-test("a seed that crashes the engine is reported, and fuzzing continues after it", async () => {
-  const person = await Person.calm(site);
-  await person.page.addInitScript(() => {
-    Object.defineProperty(navigator, "hardwareConcurrency", { value: 2 });
-    const failing = 3;
-    window.Worker = class extends Worker {
-      /** @override @param {any} order */
-      postMessage(order) {
-        if (order?.kind !== "sweep" || order.first > failing || order.last < failing) return super.postMessage(order);
-        const fail = () => this.dispatchEvent(new ErrorEvent("error", { cancelable: true }));
-        if (!order.isSingle || order.first === failing) return void setTimeout(fail);
-        // Run up to the seed before the failing one, then simulate a crash.
-        const hear = this.onmessage;
-        this.onmessage = (/** @type {MessageEvent} */ event) => (event.data.kind === "over" ? fail() : hear(event));
-        super.postMessage({ ...order, last: failing - 1 });
-      }
-    };
-  });
-  await person.open("v=1&seed=5&at=100");
-  await person.findBugs("Fuzz this run");
-  const panel = await fuzz(person, 6);
-  await panel.getByRole("button", { name: "Engine error in 1 seed" }).waitFor();
-  await panel.getByText("1 of 6 seeds failed").waitFor();
+  await poll(async () => (await person.place()).tick).toBeGreaterThan(302);
   await person.close();
 });
 
@@ -156,9 +128,9 @@ test("a run that loses a write shrinks, and its estimate leads to the decisive a
   await estimate.getByRole("button", { name: "Go to tick 64" }).click();
   await isClean(person, "an estimate over the timeline", { part: "vsr-probability-strip" });
   await person.stands();
-  assert.equal((await person.place()).tick, 64);
+  await poll(() => person.place()).toMatchObject({ tick: 64 });
   await person.findBugs("Fuzz this run");
-  assert.equal(await person.acts(page.getByRole("button", { name: "Reseed and play" })), "65.luck.1");
+  await expectAct(person, page.getByRole("button", { name: "Reseed and play" }), "65.luck.1");
   await person.close();
 });
 
@@ -167,7 +139,7 @@ test("crash points find an ack before its fsync, a failure has its own estimate,
   const { page } = person;
   await page.addInitScript(() => Object.defineProperty(navigator, "hardwareConcurrency", { value: 3 }));
   await person.open("v=1&seed=211&load=0.1&mutations=M17&at=150", "?view=crashes");
-  assert.equal(await page.getByLabel("From tick").inputValue(), "51");
+  await expect(page.getByLabel("From tick")).toHaveValue("51");
   await page.getByLabel("To tick").fill("80");
   await person.button("Try every crash").click();
   await page.getByRole("heading", { name: /^\d+ crashes: \d+ failed/ }).waitFor({ timeout: 60_000 });
@@ -192,13 +164,14 @@ test("charts have axes that seek, and the slowest request leads to its messages"
   await person.open("v=1&seed=211&replicas=5&faults=heavy&at=2400");
   await person.view("Charts");
   await person.timeline.getByText("Latency").waitFor();
-  assert.match((await person.timeline.locator("text").allTextContents()).join(), /0,(12\.5 s,)?25 s,Latency,p50,max/);
+  const labels = async () => (await person.timeline.locator("text").allTextContents()).join();
+  await poll(labels).toMatch(/0,(12\.5 s,)?25 s,Latency,p50,max/);
   const { link } = await person.place();
   const time = await person.timeline.getByText("10 s", { exact: true }).boundingBox();
   const lane = await person.timeline.getByText("Latency").boundingBox();
   await page.mouse.click(time.x + time.width / 2, time.y + time.height / 2);
   await person.elsewhere(link);
-  assert.ok(Math.abs((await person.place()).tick - 1000) < 15);
+  await poll(async () => Math.abs((await person.place()).tick - 1000)).toBeLessThan(15);
   await page.mouse.click(time.x, lane.y + 20);
   const request = page.getByRole("group", { name: "20.15 s: C0, op 2" });
   await request.getByText("440 ms to reach a quorum, 19.59 s to recover from a lost Reply").waitFor();

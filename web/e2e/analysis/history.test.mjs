@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { frameOf, openHost, pressPlay } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 
@@ -35,16 +36,19 @@ test("an event expands in place and opens its op's history, which Messages highl
   await detail.getByText(/^engine\/src\/vsr\/view_change\/[a-z_]+\.rs:[1-9]\d*$/).waitFor();
   await detail.locator("code[aria-current]", { hasText: "ViewStarted" }).waitFor();
   const manual = new URL(await detail.getByRole("link", { name: "5. Choosing the new view's log" }).getAttribute("href"), site.url);
-  assert.ok((await (await page.request.get(manual.href)).text()).includes(`id="${manual.hash.slice(1)}"`));
-  assert.equal(await person.log.getByText(/its own ack|not waiting for that ack/).count(), 0);
+  const chapter = await (await page.request.get(manual.href)).text();
+  assert.ok(chapter.includes(`id="${manual.hash.slice(1)}"`));
+  await expect(person.log.getByText(/its own ack|not waiting for that ack/)).toHaveCount(0);
   await isClean(person, "an expanded event", { part: "vsr-details" });
 
   await detail.getByRole("button", { name: "Follow op 3" }).click();
   const history = page.getByRole("region", { name: "History of op 3" });
   await history.getByRole("button", { name: /R1 started view 1 from the logs of R1 and R2 .* which kept op 3: 2 copies/ }).waitFor();
-  assert.equal((await person.place()).hash, hash);
+  await poll(() => person.place()).toMatchObject({ hash });
   await page.locator("vsr-timeline .followed").first().waitFor();
-  assert.equal(await page.locator("vsr-timeline .followed").count(), await history.getByRole("listitem").count());
+  await eventually(async () => {
+    assert.equal(await page.locator("vsr-timeline .followed").count(), await history.getByRole("listitem").count());
+  });
   await page.waitForURL(/\?follow=3#/);
 
   // Each picture opens an op's history, by mouse and by keyboard.
@@ -70,17 +74,18 @@ test("an event expands in place and opens its op's history, which Messages highl
   const sentence = page.locator("vsr-timeline .sentence");
   await sentence.filter({ hasText: /for op 3\b/ }).waitFor();
   await person.picture("history-messages");
-  assert.deepEqual(await collisions(person), []);
+  await person.idle();
+  await poll(() => collisions(person)).toEqual([]);
   const { link: atViewStart } = await person.place();
   // The drawing itself takes no pointer events.
   await page.locator("vsr-timeline .drawing").getByText("DoViewChange", { exact: true }).first().click({ force: true });
   await person.card.getByRole("heading", { name: /DoViewChange/ }).waitFor();
-  assert.equal((await person.place()).link, atViewStart);
+  await poll(() => person.place()).toMatchObject({ link: atViewStart });
   await sentence.filter({ hasText: /for op 3\b/ }).waitFor({ state: "detached" });
   await person.close();
 });
 
-test("on a phone, a failure that was fuzzed and shrunk is one press from the skipped rule", async () => {
+test("on a phone, a shrunk failure is one press from the skipped rule, and a write, a cell or a packet from its history", async () => {
   const person = await Person.calm(site, phone);
   const { page } = person;
   await person.open("v=1&seed=5&mutations=M25&at=10", "?view=fuzz");
@@ -93,8 +98,10 @@ test("on a phone, a failure that was fuzzed and shrunk is one press from the ski
   await page.getByRole("button", { name: /^Violated at / }).tap();
   const step = page.getByRole("region", { name: /^History of op \d+/ }).getByRole("button", { name: /R\d skipped rule M25/ });
   await step.waitFor();
-  const [marked, panel] = [await step.boundingBox(), await person.card.boundingBox()];
-  assert.ok(marked.y + marked.height <= panel.y + panel.height + 1, "the marked step is in view");
+  await eventually(async () => {
+    const [marked, panel] = [await step.boundingBox(), await person.card.boundingBox()];
+    assert.ok(marked.y + marked.height <= panel.y + panel.height + 1, "the marked step is in view");
+  });
   await isClean(person, "the history of a violation", { part: "vsr-details" });
   const { link } = await person.place();
   await step.tap();
@@ -105,13 +112,8 @@ test("on a phone, a failure that was fuzzed and shrunk is one press from the ski
   await page.waitForURL((url) => /^\?follow=I\d+$/.test(url.search) && url.hash === `#${shared}`);
   await person.open(shared, new URL(page.url()).search);
   await step.waitFor();
-  await person.close();
-});
 
-test("on a phone, a write, a cell and a packet open a history, which leaves the cluster in view", async () => {
-  const person = await Person.calm(site, phone);
-  const { page } = person;
-  await person.open("v=1&seed=7&load=0&delay-min=9&delay-mean=9&act=1.send.c0.hello&at=200");
+  await person.visit("v=1&seed=7&load=0&delay-min=9&delay-mean=9&act=1.send.c0.hello&at=200");
   const history = (op) => page.getByRole("region", { name: `History of op ${op}` }).getByText(/^R0 prepared/);
   await person.logOf(0).tap({ position: { x: 15, y: 15 } });
   await history(1).waitFor();
@@ -123,7 +125,7 @@ test("on a phone, a write, a cell and a packet open a history, which leaves the 
   await person.replica(0).tap();
   await history(2).waitFor({ state: "detached" });
 
-  await person.open("v=1&seed=7&load=0&delay-min=9&delay-mean=9&act=1.send.c0.hello&at=15");
+  await person.visit("v=1&seed=7&load=0&delay-min=9&delay-mean=9&act=1.send.c0.hello&at=15");
   await person.menu("Cluster as a list");
   await page
     .getByRole("button", { name: /^Select packet/ })
@@ -158,7 +160,7 @@ test("the code of a step loads on demand, also after a failed download and for a
   await page.unroute("**/app-code-*.js*");
   await step.getByRole("button", { name: "Retry" }).click();
   await step.locator("code[aria-current]", { hasText: "Mutation::" }).waitFor();
-  assert.equal((await person.place()).hash, hash);
+  await poll(() => person.place()).toMatchObject({ hash });
   await isClean(person, "the code of a step", { part: "vsr-details" });
   await page.close();
 });
@@ -166,7 +168,9 @@ test("the code of a step loads on demand, also after a failed download and for a
 test("an op that is older than the retained events still has its history and its code", async () => {
   const person = await Person.calm(site, desktop);
   await person.open("v=1&seed=1&replicas=5&clients=4&load=1&at=4000", "?follow=9");
-  assert.equal(await person.card.evaluate(({ app }) => app.now.opHistory(9)), null);
+  await person.idle();
+  const retained = await person.card.evaluate(({ app }) => app.now.opHistory(9));
+  assert.equal(retained, null);
   const step = person.card.getByRole("listitem").filter({ hasText: "R0 committed op" });
   await step.getByRole("button", { name: "The rule and its code" }).click();
   await step.getByText("fn has_commit_quorum").waitFor();

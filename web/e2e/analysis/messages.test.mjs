@@ -1,9 +1,9 @@
 /** The Messages level, by mouse and touch. */
 
-import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -27,7 +27,7 @@ for (const [where, options] of Object.entries({ "on a phone": phone, ...sized({}
     await label(person, "Reply 9").click({ force: true });
     await person.card.getByRole("heading", { name: /Reply/ }).waitFor();
     await person.stands();
-    assert.equal((await person.place()).tick, 640);
+    await poll(() => person.place()).toMatchObject({ tick: 640 });
     await person.button("Go to 6.22 s").click();
     await person.at(622);
     await person.page.getByText("C3 waited 100 ms for op 9: 10 ms until a primary prepared it, 80 ms to reach a quorum, 10 ms to deliver the Reply.").waitFor();
@@ -38,26 +38,23 @@ for (const [where, options] of Object.entries({ "on a phone": phone, ...sized({}
   });
 }
 
-test("only the faults that last into the range are labelled, and heartbeats can be shown", async () => {
+test("only lasting faults are labelled, heartbeats can be shown, and Messages opens on activity, however old", async () => {
   const person = await Person.calm(site, { viewport: { width: 1440, height: 900 } });
   await person.open("v=1&load=0&act=150.cut.2-0_180.fill.0_300.join.2-0_320.crash.1&at=520", "?view=messages&range=330-520");
   await label(person, /disk full/).waitFor();
-  assert.equal(await label(person, /cut|Commit/).count(), 0);
+  await expect(label(person, /cut|Commit/)).toHaveCount(0);
   await person.button("Heartbeats").click();
   await label(person, "Commit").waitFor();
   await label(person, /receiver down/).waitFor();
-  await person.close();
-});
+  await person.button("Heartbeats").click();
 
-test("Messages opens on activity at the start of a run, and long after its last write", async () => {
-  const person = await Person.calm(site);
   for (const link of ["v=1&seed=7&at=30", "v=1&load=0&act=50.send.c0.hi&at=9000"]) {
-    await person.open(link);
+    await person.visit(link);
     await person.view("Overview");
     await person.view("Messages");
     await label(person, /^PrepareOk/).waitFor();
   }
-  assert.equal((await person.place()).tick, 9000);
+  await poll(() => person.place()).toMatchObject({ tick: 9000 });
   await person.close();
 });
 

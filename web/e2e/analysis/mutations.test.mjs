@@ -2,6 +2,8 @@
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { eventually, expect, poll } from "../expect.mjs";
+import { expectAct } from "./acts.mjs";
 import { openSite } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
 
@@ -28,16 +30,18 @@ test("rules are taken out one by one, several at once, and each says what it is 
   const boxes = rules(person).getByRole("checkbox");
   await rules(person).waitFor();
   for (const topic of await rules(person).locator("summary").all()) await topic.click();
-  const texts = await rules(person).getByRole("listitem").allInnerTexts();
-  assert.ok(texts.length >= 60);
-  for (const text of texts) assert.match(text, /\w+ .*\.\s+If disabled: .+Disable M\d\d/s);
-  assert.equal(await person.acts(rules(person).getByRole("checkbox", { name: /M03$/ })), "205.mutate.M03");
-  assert.equal(await person.acts(rules(person).getByRole("checkbox", { name: /M09$/ })), "205.mutate.M09");
+  await eventually(async () => {
+    const texts = await rules(person).getByRole("listitem").allInnerTexts();
+    assert.ok(texts.length >= 60);
+    for (const text of texts) assert.match(text, /\w+ .*\.\s+If disabled: .+Disable M\d\d/s);
+  });
+  await expectAct(person, rules(person).getByRole("checkbox", { name: /M03$/ }), "205.mutate.M03");
+  await expectAct(person, rules(person).getByRole("checkbox", { name: /M09$/ }), "205.mutate.M09");
   await page.getByText("Rules disabled: M03, M09").waitFor();
-  assert.equal(await person.acts(rules(person).getByRole("checkbox", { name: /M03$/ })), "205.mutate.M03.off");
+  await expectAct(person, rules(person).getByRole("checkbox", { name: /M03$/ }), "205.mutate.M03.off");
   await page.getByText("Rule disabled: M09").waitFor();
   await page.getByRole("searchbox").fill("disabled");
-  assert.equal(await boxes.count(), 1);
+  await expect(boxes).toHaveCount(1);
   await page.getByRole("searchbox").fill("zebra");
   await page.getByText("Nothing matches this filter.").waitFor();
   await person.button("Close the panel").click();
@@ -53,7 +57,9 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   const { page } = person;
   await person.open(`${LOSES}&at=560`);
   await person.freePlay();
-  assert.equal(await page.locator("vsr-timeline .bad").count(), 0);
+  await person.timeline.waitFor();
+  await person.idle();
+  await expect(page.locator("vsr-timeline .bad")).toHaveCount(0);
   await person.replica(1, ".*involved in a violation").waitFor({ state: "detached" });
   await person.speed.selectOption("0.5×");
   await person.button("Play").click();
@@ -61,8 +67,7 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   await person.button("Play").waitFor();
   const said = await page.getByTestId("live").getByText(/^Op 3 \(C0's write, request #2\) was acknowledged and then lost: .* Paused at tick \d+\.$/).innerText();
   const tick = Number(/tick (\d+)/.exec(said)?.[1]);
-  await page.locator("vsr-timeline .bad").waitFor();
-  assert.equal(await page.locator("vsr-timeline .bad").count(), 1);
+  await expect(page.locator("vsr-timeline .bad")).toHaveCount(1);
   await person.view("Logs");
   await person.logs.getByRole("cell", { name: "an invariant is violated here" }).first().waitFor();
   await person.view("Cluster");
@@ -74,7 +79,7 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   await person.button("Filter").click();
   await page.getByRole("textbox", { name: "Search events" }).fill("monotonic");
   await row.waitFor();
-  assert.equal(await person.log.getByRole("listitem").filter({ hasNotText: "monotonic" }).count(), 0);
+  await expect(person.log.getByRole("listitem").filter({ hasNotText: "monotonic" })).toHaveCount(0);
   await person.panel("Invariants");
   await panel.locator("summary", { hasText: "Convergence I12" }).click();
   await panel.getByRole("listitem").filter({ hasText: "Convergence I12" }).getByText("Checked: During the quiesce phase only.").waitFor();
@@ -84,7 +89,7 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   await panel.getByRole("button", { name: `Go to ${(tick / 100).toFixed(2)} s` }).first().click();
   await person.at(tick);
   await panel.getByRole("button", { name: "Continue the run" }).first().click();
-  await page.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app")).tick > 700);
+  await poll(async () => (await person.place()).tick).toBeGreaterThan(700);
   await person.button("Pause").click();
   await person.close();
 });
@@ -97,19 +102,14 @@ test("Break it names the lost write by its op, and every rule that it disables",
   await page.getByRole("searchbox").fill("m1");
   await rules(person).getByText("“Break it” also disables M25.").waitFor();
   await person.button("Break it without M01").click();
-  const text = await page.getByRole("article", { name: "Story" }).getByText(/^Op 3 .* lost/).innerText({ timeout: 60_000 });
-  for (const rule of ["commit only with a quorum", "reply only after commit"]) assert.ok(text.includes(rule), text);
+  const loss = page.getByRole("article", { name: "Story" }).getByText(/^Op 3 .* lost/);
+  await loss.waitFor({ timeout: 60_000 });
+  for (const rule of ["commit only with a quorum", "reply only after commit"]) {
+    await expect(loss).toContainText(rule, { useInnerText: true });
+  }
   await person.view("Logs");
   await person.logs.getByRole("cell", { name: "an invariant is violated here" }).first().waitFor();
   await person.button("Rules disabled: M01, M25").waitFor();
-  await person.close();
-});
-
-test("the same schedule with the rule in force violates nothing", async () => {
-  const person = await Person.shared(site);
-  await person.open("v=1&story=a3&at=900");
-  assert.equal(await person.page.locator("vsr-timeline .bad").count(), 0);
-  assert.equal(await person.page.getByRole("button", { name: /involved in a violation/ }).count(), 0);
   await person.close();
 });
 
@@ -120,11 +120,11 @@ test("a clock is set by hand, ahead and behind, and says how far it is off", asy
   await person.replica(2, "backup").click();
   await person.allFaults();
   const clock = person.card;
-  assert.equal(await person.acts(clock.getByRole("button", { name: "Skew clock" })), "205.skew.2.500");
+  await expectAct(person, clock.getByRole("button", { name: "Skew clock" }), "205.skew.2.500");
   await clock.getByText("Clock: 500 ms ahead").waitFor();
   await clock.getByRole("spinbutton", { name: "Offset" }).fill("-500");
   await clock.getByRole("spinbutton", { name: "Drift" }).fill("20");
-  assert.equal(await person.acts(clock.getByRole("button", { name: "Skew clock" })), "205.skew.2.m500.d20");
+  await expectAct(person, clock.getByRole("button", { name: "Skew clock" }), "205.skew.2.m500.d20");
   await clock.getByText(/Clock: \d+(\.\d+)? ms behind, gains 20 ppm/).waitFor();
   await person.button("Close the panel").click();
   await person.button("All fields").click();

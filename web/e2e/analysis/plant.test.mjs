@@ -1,8 +1,8 @@
 /** “Plant a bug”, and the path through it: a bug, its seeds, a replay, and the fix. `test/bugs/` checks what the replays say. */
 
-import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { isClean } from "../axe.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -51,20 +51,14 @@ test("by touch, a failure is watched while the search goes on, and its seeds pas
   const seeds = await field(person).getAttribute("aria-label");
   await watch(person).tap();
   await title(person, /^A write becomes op \d+$/);
-  assert.equal(await page.getByText("M25").count(), 0);
+  await expect(page.getByText("M25")).toHaveCount(0);
   await readTo(person, "Play it with the fix", "tap");
   await title(person, /^The same faults with the fix/);
   await readTo(person, "Run all seeds with the fix", "tap");
   await title(person, "With the fix, 40 clusters passed.");
   await page.getByText(/passed, with \d+ faults? and the bug fixed/).waitFor();
-  assert.equal(await field(person).getAttribute("aria-label"), seeds);
-  assert.equal(
-    await page
-      .getByText(/violated|Data lost/i)
-      .filter({ visible: true })
-      .count(),
-    0,
-  );
+  await expect(field(person)).toHaveAttribute("aria-label", seeds);
+  await expect(page.getByText(/violated|Data lost/i).filter({ visible: true })).toHaveCount(0);
   await person.close();
 });
 
@@ -111,7 +105,7 @@ test("a URL names the bug and its seeds, the search stops, and any seed opens", 
   await person.page.getByText("The search has not reached it.").waitFor();
   await person.button("Open seed 1499").click();
   await person.elsewhere(link);
-  assert.match((await person.place()).link, /seed=1499&.*mutations=M08/);
+  await poll(async () => (await person.place()).link).toMatch(/seed=1499&.*mutations=M08/);
   await person.close();
 });
 

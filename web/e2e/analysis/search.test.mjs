@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { isClean } from "../axe.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -35,7 +36,7 @@ test("a lost write is found from the shown tick, and opens as a branch with the 
     .getByRole("listitem")
     .filter({ hasText: /^At tick \d+: C0 (sends|writes)/ })
     .waitFor();
-  assert.deepEqual(await person.place(), start);
+  await poll(() => person.place()).toEqual(start);
   await isClean(person, "a search result");
   await person.button("Copy URL").click();
   await panel.getByText("Copied.").waitFor();
@@ -53,11 +54,11 @@ test("a lost write is found from the shown tick, and opens as a branch with the 
 
   await person.button(/^Undo/).click();
   await person.at(100);
-  assert.deepEqual(await person.place(), start);
+  await poll(() => person.place()).toEqual(start);
   await person.findBugs("Search from here");
   await person.button("Play from tick 100").click();
-  await page.waitForFunction(() => /** @type {any} */ (document.querySelector("vsr-app")).tick > 100);
-  assert.deepEqual((await person.place()).acts, goal.acts);
+  await poll(async () => (await person.place()).tick).toBeGreaterThan(100);
+  await poll(() => person.place()).toMatchObject({ acts: goal.acts });
   await person.close();
 });
 
@@ -70,6 +71,8 @@ test("by touch: the run pauses, bad input changes nothing, and stopping says how
   // Only Stop may end this search, so its goal is out of reach and its limit far away.
   await panel.getByLabel("Goal").selectOption("A violation");
   await panel.getByLabel("Time limit").selectOption("5 min");
+  await panel.getByText("Tools:").tap();
+  await panel.getByLabel("Change members").check();
   await person.button("Search").tap();
   await panel.getByText(/^[1-9]\d* attempts/).waitFor({ timeout: 30_000 });
   await person.button("Stop").tap();
@@ -85,7 +88,7 @@ test("by touch: the run pauses, bad input changes nothing, and stopping says how
   await condition.fill("R0 primary");
   await person.button("Search").tap();
   await panel.getByText(/^Already true at tick/).waitFor({ timeout: 30_000 });
-  assert.equal(await person.button("Open as branch").count(), 0);
-  assert.deepEqual(await person.place(), start);
+  await expect(person.button("Open as branch")).toHaveCount(0);
+  await poll(() => person.place()).toEqual(start);
   await person.close();
 });

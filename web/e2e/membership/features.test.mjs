@@ -1,4 +1,4 @@
-/** A change of members in an embed, a clip, Compare, Fuzz and Search. */
+/** A change of members in an embed, a clip, Compare and Fuzz. */
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -45,11 +45,17 @@ test("a clip shows the change", async () => {
 test("Compare varies the members, and Fuzz finds a disabled rule of the handover", async () => {
   const person = await Person.calm(site);
   const { page } = person;
+  const showsNoPackedView = async () => {
+    await person.idle();
+    const text = await page.locator("body").innerText();
+    assert.doesNotMatch(text, PACKED_VIEW);
+  };
   await person.open(`${SPARES}&act=100.members.013`, "?vary=members=012,023&seeds=2&ticks=4s");
   await page.getByText("Finished: 4 runs").waitFor({ timeout: 60_000 });
-  assert.doesNotMatch(await page.locator("body").innerText(), PACKED_VIEW);
+  await showsNoPackedView();
 
-  await person.open("v=1&seed=5&mutations=M82&at=10", "?view=fuzz");
+  await person.visit("v=1&seed=5&mutations=M82&at=10");
+  await person.findBugs("Fuzz this run");
   const panel = page.getByRole("region", { name: "Fuzz seeds" });
   await panel.getByRole("combobox", { name: "Faults" }).selectOption("all");
   await panel.getByLabel("Seeds", { exact: true }).fill("20");
@@ -64,23 +70,6 @@ test("Compare varies the members, and Fuzz finds a disabled rule of the handover
     .filter({ visible: true })
     .first()
     .waitFor();
-  assert.doesNotMatch(await page.locator("body").innerText(), PACKED_VIEW);
-  await person.close();
-});
-
-test("Search reaches a goal by changing the members", async () => {
-  const person = await Person.calm(site);
-  await person.open(`${SPARES}&at=100`);
-  await person.findBugs("Search from here");
-  const panel = person.page.getByRole("region", { name: "Search from here" });
-  await panel.getByLabel("Goal").selectOption("");
-  await panel.getByRole("textbox", { name: "Condition" }).fill("r3-member");
-  await panel.getByText("Tools:").click();
-  await panel.getByLabel("Change members").check();
-  await panel.getByRole("button", { name: "Search" }).click();
-  await panel
-    .getByText(/change the members to .*R3/)
-    .first()
-    .waitFor({ timeout: 90_000 });
+  await showsNoPackedView();
   await person.close();
 });

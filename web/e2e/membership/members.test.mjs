@@ -2,6 +2,8 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { poll } from "../expect.mjs";
+import { expectAct } from "../analysis/acts.mjs";
 import { openSite } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
 
@@ -26,12 +28,11 @@ test("the keyboard makes the primary step down, and adds a spare", async () => {
   await person.replica(0, "primary").press("Enter");
   await person.button("More…").press("Enter");
   await person.button("Step down R0").press("Enter");
-  assert.match(await person.lastAct(""), /step-down\.0$/);
-  const { acts } = await person.place();
+  await poll(async () => (await person.place()).acts.at(-1)).toMatch(/step-down\.0$/);
   await person.replica(4, "spare").press("Enter");
   await person.button("More…").press("Enter");
   await person.button("Add R4 as a member").press("Enter");
-  assert.match(await person.lastAct(acts.join("_")), /members\.0124$/);
+  await poll(async () => (await person.place()).acts.at(-1)).toMatch(/members\.0124$/);
   await person.seconds(1);
   await person.replica(4, "backup").waitFor();
   await person.close();
@@ -55,7 +56,7 @@ test("the dialog restarts with spares, compares the quorums, and shows the engin
   await dialog.getByRole("checkbox", { name: /^R3/ }).check();
   await dialog.getByRole("checkbox", { name: /^R2/ }).uncheck();
   await dialog.getByText("Adds R3. Removes R2.").waitFor();
-  assert.match(await person.acts(person.button("Change members")), /members\.013$/);
+  await expectAct(person, person.button("Change members"), /members\.013$/);
   await person.close();
 });
 
@@ -75,7 +76,9 @@ test("no view, table or panel shows a packed view, and Settings starts a run wit
   const { page } = person;
   const check = async (/** @type {import("playwright-core").Locator} */ shown) => {
     await shown.first().waitFor();
-    assert.doesNotMatch(await page.evaluate(allText), /.{0,60}\b(\d{8,10}|Cnull|undefined|NaN)\b.{0,20}/);
+    await person.idle();
+    const text = await page.evaluate(allText);
+    assert.doesNotMatch(text, /.{0,60}\b(\d{8,10}|Cnull|undefined|NaN)\b.{0,20}/);
   };
   await person.open(`${SPARES}&act=40.step-down.0_100.members.134_170.crash.1&at=260`);
   await person.view("Logs");

@@ -3,9 +3,10 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { isClean } from "../axe.mjs";
+import { eventually, expect, poll } from "../expect.mjs";
 import { openHost, pressPlay } from "../host-page.mjs";
 import { Person } from "../person.mjs";
-import { editorIn } from "./editor.mjs";
+import { editorIn, ruleTable, TABS } from "./editor.mjs";
 
 const host = await openHost({ site: { "Access-Control-Allow-Origin": "*" } });
 after(() => host.close());
@@ -28,34 +29,35 @@ Pause: no
 
 Wait: 20 ticks`;
 
-test("a rule is typed, corrected, checked, watched, shared and removed", async () => {
-  const person = await Person.calm(host.site);
+test("a rule is typed, corrected, checked, watched, shared and removed, and each tab gives its verdict", async () => {
+  const person = await Person.shared(host.site);
   const { page } = person;
   const { root, field, button, result, check, states } = editorIn(page);
   await person.open("", "?view=bug");
-  assert.equal(await page.evaluate(() => Boolean(customElements.get("vsr-write-rule"))), false, "it loads on demand");
+  const isLoaded = await page.evaluate(() => Boolean(customElements.get("vsr-write-rule")));
+  assert.equal(isLoaded, false, "it loads on demand");
   await person.findBugs("Write a rule");
   await root.getByRole("tab", { name: "Log" }).click();
   await field.fill("(log.view, ");
   await page.waitForURL(/rule=log/);
   await page.reload();
-  assert.equal(await field.inputValue(), "(log.view, ");
+  await expect(field).toHaveValue("(log.view, ");
 
   await field.fill("1 + log.veiw");
   await field.press("Enter");
-  assert.deepEqual(await field.evaluate((input) => [input.selectionStart, input.ariaInvalid]), [4, "true"]);
+  await poll(() => field.evaluate((input) => [input.selectionStart, input.ariaInvalid])).toEqual([4, "true"]);
   await button("Use log.view").click();
-  assert.equal(await field.inputValue(), "1 + log.view");
+  await expect(field).toHaveValue("1 + log.view");
 
   await field.fill("view, len");
   await field.press("Enter");
   await button("Stop").click();
   await root.getByText("You stopped the check").waitFor();
-  assert.equal((await states()).at(-1), "waiting");
+  await poll(async () => (await states()).at(-1)).toBe("waiting");
 
-  assert.match(await check("len"), /loses/);
-  const chosen = await result.getByRole("listitem").filter({ hasText: "chosen" }).textContent();
-  assert.match(chosen, /log\.length = (\d+)\b.*gives \1\b/s);
+  const headline = await check("len");
+  assert.match(headline, /loses/);
+  await expect(result.getByRole("listitem").filter({ hasText: "chosen" })).toHaveText(/log\.length = (\d+)\b.*gives \1\b/s);
   await isClean(person, "a failed rule");
 
   const harm = await result.locator(".harm").innerText();
@@ -72,10 +74,12 @@ test("a rule is typed, corrected, checked, watched, shared and removed", async (
   await result.getByText(harm).waitFor();
 
   const dialog = await person.share();
-  const url = new URL(await dialog.getByRole("textbox").first().inputValue());
-  assert.deepEqual([url.searchParams.get("rule"), url.searchParams.get("expr")], ["log", "len"]);
+  await eventually(async () => {
+    const url = new URL(await dialog.getByRole("textbox").first().inputValue());
+    assert.deepEqual([url.searchParams.get("rule"), url.searchParams.get("expr")], ["log", "len"]);
+  });
   await person.share("Playground");
-  assert.match(await dialog.getByLabel("Code", { exact: true }).inputValue(), /rule=log&amp;expr=len&.*show=rule/);
+  await expect(dialog.getByLabel("Code", { exact: true })).toHaveValue(/rule=log&amp;expr=len&.*show=rule/);
   await dialog
     .locator("iframe")
     .contentFrame()
@@ -95,19 +99,32 @@ test("a rule is typed, corrected, checked, watched, shared and removed", async (
   await person.button("Written log rule: log.length").click();
   await person.button("Remove the log rule").click();
   await person.button("Written log rule: log.length").waitFor({ state: "hidden" });
-  assert.doesNotMatch((await person.place()).link, /rule-log/);
+  await poll(async () => (await person.place()).link).not.toMatch(/rule-log/);
+
+  await person.findBugs("Write a rule");
+  const ruleOf = (name, verdict) => ruleTable().find((row) => row.name === name && row.verdict === verdict).text;
+  for (const [name, tab] of Object.entries(TABS)) {
+    await root.getByRole("tab", { name: tab }).click();
+    await check(ruleOf(name, "case"));
+    await expect(result.getByRole("list", { name: "What your rule read and gave" })).toBeVisible();
+    await poll(states).toContain("failed");
+  }
+  await root.getByRole("tab", { name: TABS["new-request"] }).click();
+  await check(ruleOf("new-request", "pass"));
+  await expect(result).toHaveText(/seeds.*proof/s, { useInnerText: true });
+  await poll(async () => [...new Set(await states())]).toEqual(["passed"]);
   await person.close();
 });
 
 test("in a lesson, keys leave the hidden run alone, and the field undoes its buttons", async () => {
-  const person = await Person.calm(host.site);
+  const person = await Person.shared(host.site);
   const { page } = person;
   const { root, field, button, check } = editorIn(page);
   await person.open("challenge=fix-retry");
   await person.button("Show me").click();
   await person.button("Now fix it").click({ timeout: 60_000 });
-  const input = await field.elementHandle();
-  const holds = (text) => page.waitForFunction(([{ value }, wanted]) => value === wanted, [input, text]);
+  const holds = (text) => expect(field).toHaveValue(text);
+  await field.waitFor();
   await person.stands();
   const before = await person.place();
 
@@ -128,29 +145,34 @@ test("in a lesson, keys leave the hidden run alone, and the field undoes its but
   for (const key of ["h", "w", "c", "1", "Home", "Shift+ArrowRight", "Control+z"]) await page.keyboard.press(key);
   await check("request > last + 1");
   await root.getByText("C0’s request #1 was never executed").waitFor();
-  assert.deepEqual(await person.place(), before);
+  await poll(() => person.place()).toEqual(before);
   await person.close();
 });
 
-test("an embed reads a typed rule whole, and reports a mistyped one", async () => {
+test("an embed reads a typed rule whole, says that its run has one, and reports a mistyped or unknown one", async () => {
   const rule = "acks > 1 && acks > replicas%16 / 2";
   const element = `<vsr-playground id="v" link="v=1" rule-commit="${rule}"></vsr-playground>`;
   const { page, embed, close } = await host.post(element);
+  await embed.locator("#picture[data-written]").waitFor();
   await pressPlay(embed);
   await embed.getByText("Written commit rule: acks > 1 && acks > replicas % 16 / 2").waitFor();
   await page.evaluate('v.setAttribute("rule-commit", "acks > 1 && replicsa > 2")');
   await embed.getByText(/unknown name “replicsa” at character 13/).waitFor();
+  await page.evaluate('v.removeAttribute("rule-commit"); v.setAttribute("rule-log", "view")');
+  await embed.getByText("Written log rule: log.view").waitFor();
+  await page.evaluate('v.rule = "vote"');
+  await embed.getByText("There is no rule named “vote”").waitFor();
   await close();
 });
 
 test("a decision quotes the written rule in place of the built-in code", async () => {
-  const person = await Person.calm(host.site);
+  const person = await Person.shared(host.site);
   await person.open("v=1&load=0&rule-commit=acks.gt.2&do=0.warm.1_a0.crash.2_a0.send.c0.hi&at=150");
   const decision = person.page.getByRole("button", { name: /^R0: 2 of 3 acks/ });
-  assert.equal(await decision.textContent(), "Written rule: acks > 2");
+  await expect(decision).toHaveText("Written rule: acks > 2");
   await decision.click();
   await person.page.locator("vsr-rule").getByText("acks > 2").waitFor();
-  assert.equal(await person.page.locator("vsr-code").count(), 0);
+  await expect(person.page.locator("vsr-code")).toHaveCount(0);
   await person.close();
 });
 
@@ -161,20 +183,23 @@ test("a planted bug leads to its rule, which a phone writes without a keyboard",
   await person.open("", "?bug=early-reply&first=1");
   await person.button("Watch it happen").tap({ trial: true });
   await person.button("Write the fix").tap();
-  assert.match(await stages.first().innerText(), /The run that exposed the bug/);
+  await expect(stages.first()).toHaveText(/The run that exposed the bug/, { useInnerText: true });
   await check();
-  assert.equal((await states())[0], "failed", "the bug's own run breaks the first draft");
+  await poll(async () => (await states())[0], "the bug's own run breaks the first draft").toBe("failed");
   await button("Edit the rule").tap();
 
   const place = await button("Clear").boundingBox();
   for (const name of ["Clear", /^acks/, ">", "Delete", "==", /^replicas/]) {
     await button(name).tap();
-    assert.deepEqual(await button("Clear").boundingBox(), place, "no button moves");
+    await person.idle();
+    const placeAfter = await button("Clear").boundingBox();
+    assert.deepEqual(placeAfter, place, "no button moves");
   }
-  assert.deepEqual(await field.evaluate((input) => [input.value, input.inputMode]), ["acks == replicas", "none"]);
-  assert.match(await check(), /stops/);
+  await poll(() => field.evaluate((input) => [input.value, input.inputMode])).toEqual(["acks == replicas", "none"]);
+  const headline = await check();
+  assert.match(headline, /stops/);
   await page.reload();
-  assert.match(await stages.first().innerText(), /The run that exposed the bug/);
+  await expect(stages.first()).toHaveText(/The run that exposed the bug/, { useInnerText: true });
   await person.close();
 });
 
@@ -186,10 +211,11 @@ test("a story waits at a card that asks for a rule", async () => {
   await page.evaluate("v.step(1)");
   await embed.getByRole("heading", { name: "R0 is cut off" }).waitFor();
   await page.evaluate("v.play()");
-  assert.equal(await field.inputValue(), "acks > 0");
-  assert.equal(await next.locator("i").count(), 0, "no countdown");
+  await expect(field).toHaveValue("acks > 0");
+  const countdowns = await next.locator("i").count();
+  assert.equal(countdowns, 0, "no countdown");
   await check();
-  assert.equal((await states())[0], "failed", "the story's run breaks it");
+  await poll(async () => (await states())[0], "the story's run breaks it").toBe("failed");
   await next.click();
   await root.waitFor({ state: "hidden" });
   await close();
@@ -201,15 +227,5 @@ test("a figure checks a rule in a sandbox, without workers or storage", async ()
   const { field, result } = editorIn(embed);
   await field.press("Enter");
   await result.getByText(/^last = \d/).waitFor();
-  await close();
-});
-
-test("an embed says that its run has a written rule, and reports an unknown one", async () => {
-  const { page, embed, close } = await host.post('<vsr-playground id="v" rule-log="view"></vsr-playground>');
-  await embed.locator("#picture[data-written]").waitFor();
-  await pressPlay(embed);
-  await embed.getByText("Written log rule: log.view").waitFor();
-  await page.evaluate('v.rule = "vote"');
-  await embed.getByText("There is no rule named “vote”").waitFor();
   await close();
 });
