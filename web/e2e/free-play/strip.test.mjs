@@ -190,10 +190,10 @@ test("the second of two runs is drawn while they play, and keeps up with each st
   await person.page.waitForFunction(hasGrown, await person.timeline.elementHandle());
   await person.button("Pause").click();
   await person.seconds(1);
-  const endTogether = (timeline) => {
-    const bars = [...timeline.querySelectorAll('rect[fill="var(--v0)"]')].map((bar) => bar.getAttribute("width"));
-    return bars.length === 2 && bars[0] === bars[1];
-  };
-  await person.page.waitForFunction(endTogether, await person.timeline.elementHandle());
+  const bars = person.timeline.locator('rect[fill="var(--v0)"]');
+  await eventually(async () => {
+    const widths = await bars.evaluateAll((all) => all.map((bar) => bar.getAttribute("width")));
+    assert.deepEqual(widths, [widths[0], widths[0]]);
+  });
   await person.close();
 });
