@@ -30,8 +30,6 @@ export class Level {
   #drawing = null;
   /** @type {unknown[]} */
   #inputs = [];
-  /** Stops waiting for the second run. @type {(() => void) | null} */
-  #unsubscribe = null;
 
   /** @param {App} app @param {() => void} onChange */
   constructor(app, onChange) {
@@ -50,7 +48,8 @@ export class Level {
     const range = form.range ?? this.#window(width);
     const columns = Math.ceil(width / 2);
     const runs = this.#runs((source) => windowStrip(source, range.from, range.to, columns));
-    if (beside?.app.now.isBusy) this.#redrawOnArrival(beside.app);
+    // The second run seeks whenever the first one moves.
+    if (beside?.app.commands.isRunning) void beside.app.commands.idle().then(this.#onChange);
     if (!runs) return this.#drawing;
     if (form.range) runs[0].strip = this.#closeUp.strip(range, columns) ?? runs[0].strip;
     const live = liveOf(state).tick;
@@ -87,8 +86,6 @@ export class Level {
   }
 
   dispose() {
-    this.#unsubscribe?.();
-    this.#unsubscribe = null;
     this.#closeUp.cancel();
   }
 
@@ -115,15 +112,5 @@ export class Level {
       return { strip, whole, series, rows: outageRows(whole), name: run.beside?.names[index] };
     });
     return runs.length === sources.length ? runs : null;
-  }
-
-  /** The second run seeks whenever the first one moves, and cannot be read until it arrives. @param {Source} source */
-  #redrawOnArrival({ store, now }) {
-    this.#unsubscribe?.();
-    this.#unsubscribe = store.subscribe(() => {
-      if (now.isBusy) return;
-      this.#unsubscribe?.();
-      this.#onChange();
-    });
   }
 }

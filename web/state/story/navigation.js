@@ -43,7 +43,6 @@ export class StoryNavigation {
   /** Applies a `Group:` line once per card, so that the reader can still look at another group. @param {import("../now.js").Now} now */
   #showCardGroup(now) {
     const { caption } = this.#store.state.story;
-    const { frame } = this.#store.state.run;
     if (caption === this.#caption) return;
     const isSameCard = caption?.told.number === this.#caption?.told.number && caption?.told.story === this.#caption?.told.story;
     this.#caption = caption;
@@ -51,7 +50,9 @@ export class StoryNavigation {
     if (isSameCard || !telling || !caption || !["card", "way", "end"].includes(caption.step)) return;
     const group = playbackSetting(telling, "group", caption.told.number);
     // Defer this, because the caption changes while a frame is being read from the engine.
-    if (group !== null && group !== frame?.group) queueMicrotask(() => now.showGroup(group));
+    queueMicrotask(() => {
+      if (group !== null && group !== this.#store.state.run.frame?.group) now.showGroup(group);
+    });
   }
 
   /** The Next button. It is an edit, because it may press a card's button. */

@@ -7,7 +7,7 @@ import { progressAt } from "../../pure/story/challenge.js";
 import { cardInMotion } from "../../pure/story/playback.js";
 import { Engine } from "../../sim/engine.js";
 import { sized, sweep, test } from "../soak.mjs";
-import { named } from "../state/node-page.mjs";
+import { named, openPage } from "../state/node-page.mjs";
 import { each, randomOf } from "../story/random-reader.mjs";
 import { QUIZ_STORY, WAITING_STORY } from "./sample-stories.mjs";
 import { Visitor } from "./visitor.mjs";
@@ -319,4 +319,13 @@ test("a challenge plays through a violation on the way to its goal, and pauses a
   const verdict = verdictOf(visitor);
   assert.deepEqual([verdict?.outcome, verdict?.tick], ["solved", visitor.tick]);
   assert.ok(visitor.state.run.frame.violations[0].tick < visitor.tick - 100);
+});
+
+test("a URL opens at its card's group, also if the lookahead finds several cards in one time slice", async () => {
+  const { store, commands } = await openPage("v=1&seed=1&at=1");
+  // The clock stops at the first card, so that the second and third are found in the same slice.
+  let time = 0;
+  performance.now = () => (time += store.state.run.frame.group === "meta" ? 0 : 1);
+  await commands.open("v=1&story=a17&at=1271", { isCalm: true }).finally(() => delete performance.now);
+  assert.deepEqual([store.state.story.caption.told.number, store.state.run.frame.group], [3, "meta"]);
 });

@@ -54,6 +54,7 @@ function stateOf({ store: { state }, now, commands, warnings }) {
   return {
     link: now.link(),
     shown: `${state.run.shown.tick}.${state.run.shown.step} ${state.run.frame.hash}`,
+    group: state.run.frame.group,
     acts: branchOf(state).acts,
     branches: state.run.branches.map(({ name, acts }) => `${name} [${acts}]`),
     undo: [commands.undoable?.words, commands.redoable?.words],
