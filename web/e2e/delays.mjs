@@ -18,17 +18,18 @@ function delaysFrom(state) {
 function delayPage(draw, max) {
   const later = setTimeout.bind(globalThis);
   const { instantiate } = WebAssembly;
-  WebAssembly.instantiate = async (...input) => {
+  WebAssembly.instantiate = async (/** @type {any[]} */ ...input) => {
     const ms = draw(max.engineStart);
     if (ms > 0) await new Promise((resolve) => later(resolve, ms));
-    return instantiate(...input);
+    return Reflect.apply(instantiate, WebAssembly, input);
   };
   const { postMessage } = MessagePort.prototype;
-  MessagePort.prototype.postMessage = function (...message) {
+  MessagePort.prototype.postMessage = function (/** @type {any[]} */ ...message) {
     // Only `nextSlice` posts null.
     const ms = message[0] === null ? draw(max.slice) : 0;
-    if (ms > 0) later(() => postMessage.apply(this, message), ms);
-    else postMessage.apply(this, message);
+    const post = () => Reflect.apply(postMessage, this, message);
+    if (ms > 0) later(post, ms);
+    else post();
   };
 }
 

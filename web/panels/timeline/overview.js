@@ -15,7 +15,6 @@ import { violationTicks } from "./slider.js";
 
 /** @import { Run } from "../../pure/strip/draw.js" */
 /** @import { Drawing, Form, Range } from "../../pure/timeline/types.js" */
-/** @import { Source } from "../../state/strip.js" */
 /** @import { App } from "../panel.js" */
 
 /** The wanted height of a lane, and the share of the window's height that all lanes aim for. */

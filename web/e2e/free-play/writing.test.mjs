@@ -4,9 +4,9 @@
  */
 
 import { after, before, test } from "node:test";
-import { expect, poll } from "./expect.mjs";
-import { openSite } from "./harness.mjs";
-import { Person, QUICK } from "./person.mjs";
+import { expect, poll } from "../expect.mjs";
+import { openSite } from "../harness.mjs";
+import { Person, QUICK } from "../person.mjs";
 
 /** @type {import("./harness.mjs").Site} */
 let site;
