@@ -196,6 +196,18 @@ export class Address {
     history.go(isBack ? -1 : 1);
   }
 
+  /**
+   * What cancelled the download of a URL may itself open nothing. The address must then return to the shown run.
+   * @param {ReturnType<typeof newVisit>} position
+   * @param {string} link
+   */
+  async #leaveIfCancelled(position, link) {
+    const { store, commands } = this.#app;
+    await commands.idle();
+    // A rejected URL stays, so that it can be corrected.
+    if (this.#position === position && store.state.notices.broken?.link !== link) store.run.setActed(true);
+  }
+
   /** Shows the current history entry. @param {boolean} isSameRun whether its run is already loaded @returns whether it was shown */
   async #restore(isSameRun) {
     const { store, commands } = this.#app;
@@ -227,7 +239,10 @@ export class Address {
     };
     try {
       const how = { isCalm: store.state.preferences.isCalm, reusesBranch: true, words: entry?.words ?? null, onShown };
-      if (!(await (isSameRun ? commands.send("edit", showEntry) : commands.open(link, how, showEntry)))) return false;
+      if (!(await (isSameRun ? commands.send("edit", showEntry) : commands.open(link, how, showEntry)))) {
+        void this.#leaveIfCancelled(position, link);
+        return false;
+      }
       await showExtras(this.#app, query);
       // A history in the URL has taken the place of the panel that was open over it.
       if (panel && query.has("follow")) store.route.showPanel(panel);

@@ -118,7 +118,7 @@ function membershipActions({ app, offered }, frame, { id, up }) {
     label: `Replace with R${added}`,
     isReplacement: true,
     hint: "Replays the run with one more machine, and changes the members",
-    run: () => app.commands.send("edit", async (controls) => (await addSpares(controls, 1)) && actOrAdvance(controls, [act])),
+    run: () => app.commands.send("rerun", async (controls) => (await addSpares(controls, 1)) && actOrAdvance(controls, [act])),
   };
   return [replace, ...changes];
 }

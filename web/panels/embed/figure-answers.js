@@ -76,7 +76,7 @@ export class FigureAnswers extends Panel {
       app.store.run.setActed(false);
       if ((await decide(controls, card, answer)) && this.state.preferences.isCalm) await goToCard(controls, card + 1);
     };
-    app.commands.send("edit", play).catch((error) => app.store.notices.notify(messageOf(error), "warn"));
+    app.commands.send("rerun", play).catch((error) => app.store.notices.notify(messageOf(error), "warn"));
   }
 }
 

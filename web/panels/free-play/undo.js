@@ -71,7 +71,7 @@ export class Undo extends Panel {
     // The loss of actions is then announced even if they came from a URL.
     this.app.store.run.setActed(true);
     const isPaused = !this.state.playback.isPlaying;
-    void this.app.commands.send("switch", ({ runs }) => runs.start({}, { isPaused }));
+    void this.app.commands.send("rerun", ({ runs }) => runs.start({}, { isPaused }));
   }
 
   async #redo() {

@@ -200,7 +200,7 @@ export class RunControls extends Panel {
 
   /** A rejected value is reported, and reverts to the run's. @param {(controls: import("../../state/run/commands.js").Controls) => unknown} change */
   async #change(change) {
-    await this.app.commands.send("edit", change);
+    await this.app.commands.send("rerun", change);
     this.app.store.notices.notifyRunError();
     this.#forgetSeed();
     this.requestUpdate();

@@ -136,7 +136,7 @@ export class MembersDialog extends Dialog {
     if (spares === 0 || challengeOf(this.state)) return nothing;
     const add = async () => {
       this.#chosen = null;
-      if (!(await this.app.commands.send("edit", (controls) => addSpares(controls, spares)))) this.close();
+      if (!(await this.app.commands.send("rerun", (controls) => addSpares(controls, spares)))) this.close();
       await this.updateComplete;
       this.renderRoot.querySelector("input")?.focus();
     };

@@ -100,10 +100,11 @@ export class Lesson {
   }
 
   skip() {
-    return this.#send(async ({ story, moves }) => {
+    return this.#app.commands.send("edit", async ({ story, moves }) => {
       await story.judged;
       const { ruling, goalSpans } = this.#state.story;
-      if (ruling) await moves.seek({ tick: skipTarget(goalSpans, ruling, this.fix, this.#state.run.shown.tick), step: 0 });
+      if (!ruling || !this.story?.lesson) return;
+      await moves.seek({ tick: skipTarget(goalSpans, ruling, this.fix, this.#state.run.shown.tick), step: 0 });
     });
   }
 
@@ -154,7 +155,7 @@ export class Lesson {
 
   /** An earlier command may open a run that is not a lesson's. @param {(controls: Controls) => unknown} work */
   async #send(work) {
-    await this.#app.commands.send("edit", (controls) => this.story?.lesson && work(controls));
+    await this.#app.commands.send("rerun", (controls) => this.story?.lesson && work(controls));
   }
 
   /** @param {() => string} link */

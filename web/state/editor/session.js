@@ -219,7 +219,7 @@ export class EditorSession {
       const card = line > 0 ? shown.story.cards.findLastIndex((each) => (each.line ?? 0) <= line) + 1 : 0;
       await this.#preview.show(controls, shown, card);
     };
-    await this.#app.commands.send("edit", show, "preview");
+    await this.#app.commands.send("rerun", show, "preview");
     this.#changed();
   }
 

@@ -53,7 +53,7 @@ export class Commands {
       wait,
       moves: new Moves(store, seeker, player, story),
       actions: new Actions(store, seeker, player),
-      runs: new Runs(store, seeker, queue, (text, how) => this.open(text, how)),
+      runs: new Runs(store, seeker, wait, (text, how) => this.open(text, how)),
     };
   }
 
@@ -66,7 +66,7 @@ export class Commands {
    * @returns {Promise<T | undefined>} undefined if a later command superseded it
    */
   send(kind, work, key) {
-    if (kind === "edit" && this.#postponed?.holdsEdits) this.sendPostponed();
+    if ((kind === "edit" || kind === "rerun") && this.#postponed?.holdsEdits) this.sendPostponed();
     const { store, seeker, story, wait } = this.#controls;
     const command = async () => {
       const { playback, run } = store.state;

@@ -1,11 +1,11 @@
 /** Runs commands one at a time, in the order in which they were sent. It knows nothing about runs. */
 
 /**
- * @typedef {"step" | "move" | "switch" | "open" | "edit"} Kind
- *   step: goes on from the shown position; move: goes to a given position; switch: goes to another branch, or to a new
- *   run made from the shown one; open: shows a run that does not depend on the shown one; edit: must not be left out
- * @typedef {{ kind: Kind, key: string | undefined, controller: AbortController, download: AbortController | null }} Command
- *   download: of the open that was pending when it was sent
+ * @typedef {"step" | "move" | "switch" | "open" | "edit" | "rerun"} Kind
+ *   step: goes on from the shown position; move: goes to a given position; switch: goes to another branch; open: shows
+ *   a run that does not depend on the shown one; edit: must not be left out; rerun: an edit that may open a variant of
+ *   the shown run, and so cancels the download of an earlier open
+ * @typedef {{ kind: Kind, key: string | undefined, controller: AbortController }} Command
  */
 
 /** A command aborts these kinds directly before it, since it would undo their effect. @type {Record<Kind, Kind[]>} */
@@ -15,6 +15,7 @@ const SUPERSEDES = {
   switch: ["step", "move"],
   open: ["step", "move", "switch", "open"],
   edit: [],
+  rerun: [],
 };
 
 const SUPERSEDED = new Error("a later command superseded this one");
@@ -83,9 +84,10 @@ export class CommandQueue {
    * @returns {Promise<T | undefined>} undefined if a later command superseded it
    */
   send(kind, work, key) {
+    if (kind === "rerun") this.#download?.abort(SUPERSEDED);
     this.#supersede(kind, key);
     const controller = new AbortController();
-    this.#commands.push({ kind, key, controller, download: this.#download });
+    this.#commands.push({ kind, key, controller });
     const run = async () => {
       try {
         controller.signal.throwIfAborted();
@@ -126,11 +128,6 @@ export class CommandQueue {
    * @param {Promise<T>} promise
    */
   wait = (promise) => abortable(promise, this.#commands[0].controller.signal);
-
-  /** For a running command that opens a run of its own, which a download that began before it must not replace. */
-  cancelEarlierDownload() {
-    this.#commands[0].download?.abort(SUPERSEDED);
-  }
 
   /** @param {Kind} kind @param {string | undefined} key */
   #supersede(kind, key) {

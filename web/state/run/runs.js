@@ -28,20 +28,20 @@ import { loadRun } from "./load.js";
 export class Runs {
   #store;
   #seeker;
-  #queue;
+  #wait;
   #openAgain;
   #count = 0;
 
   /**
    * @param {import("../store.js").Store} store
    * @param {import("./seeker.js").Seeker} seeker
-   * @param {import("./queue.js").CommandQueue} queue
+   * @param {import("./queue.js").CommandQueue["wait"]} wait
    * @param {(text: string, how: OpenOptions) => Promise<unknown>} openAgain for the button after a failed download
    */
-  constructor(store, seeker, queue, openAgain) {
+  constructor(store, seeker, wait, openAgain) {
     this.#store = store;
     this.#seeker = seeker;
-    this.#queue = queue;
+    this.#wait = wait;
     this.#openAgain = openAgain;
   }
 
@@ -51,8 +51,7 @@ export class Runs {
    * @param {OpenOptions} how
    */
   async open(link, how) {
-    this.#queue.cancelEarlierDownload();
-    const loaded = await this.#queue.wait(loadRun(link, how));
+    const loaded = await this.#wait(loadRun(link, how));
     return this.show(link, loaded, how, this.#store.state.route.screen);
   }
 
@@ -104,8 +103,7 @@ export class Runs {
     const telling = challengeOf(store.state) && (branch?.telling ?? null);
     const isStory = !telling && Boolean(branch?.telling ?? valueIn(cluster, "story") ?? valueIn(cluster, "do"));
     const fail = (/** @type {unknown} */ error) => this.#fail(newRunLink(cluster, changes), error);
-    this.#queue.cancelEarlierDownload();
-    const engine = await this.#queue.wait(Engine.make().catch(fail));
+    const engine = await this.#wait(Engine.make().catch(fail));
     if (!engine) return false;
     let link = "";
     /** @type {Sim} */

@@ -79,7 +79,7 @@ export class Edits {
       if (change && "error" in change) return this.#reject(row.key, change.error);
     }
     const changes = Object.fromEntries(pending.map(({ key }) => [key, this.next(key)]));
-    await this.#app.commands.send("edit", (controls) => restartWith(controls, changes));
+    await this.#app.commands.send("rerun", (controls) => restartWith(controls, changes));
     const { runError } = store.state.notices;
     if (runError === null) return;
     store.notices.dismissRunError();

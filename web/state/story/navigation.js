@@ -89,7 +89,7 @@ export class StoryNavigation {
 
   /** Goes to a decision. @param {number} card @param {number | null} answer its index, to play on with it; null to ask again */
   decide(card, answer) {
-    return this.#commands.send("edit", async (controls) => (await loadAnswers()).decide(controls, card, answer));
+    return this.#commands.send("rerun", async (controls) => (await loadAnswers()).decide(controls, card, answer));
   }
 
   /**
@@ -98,7 +98,7 @@ export class StoryNavigation {
    * @param {Record<string, string>} changes of the run's URL
    */
   replayWith(card, changes) {
-    return this.#commands.send("edit", (controls) => replayWith(controls, card, changes), "input");
+    return this.#commands.send("rerun", (controls) => replayWith(controls, card, changes), "input");
   }
 
   /** @returns {{ steps: Step[], current: number }} the cards, with the outcomes of the reader's actions after the card that waited for them */

@@ -102,11 +102,13 @@ async function overlapped({ scene: sceneName, inputs, seed = 1, isEarly = false 
     sent.from = isHeld ? inputs.length : sent.index + 1;
     history.push(sent);
     if (release) releases.push(release);
-    // The address bar and the editor do not say when they have finished.
+    // The address bar and the editor return nothing. They have finished once the page is at rest.
     sent.isPending = result instanceof Promise;
-    result?.then((value) => Object.assign(sent, { isPending: false, until: history.length, value })).catch((error) => errors.push(error));
+    result?.then((value) => Object.assign(sent, { isPending: false, until: Math.min(sent.until, history.length), value })).catch((error) => errors.push(error));
     await microtasks();
     for (let left = tasks; left > 0 && (await runTask()); left--);
+    const isAtRest = page.commands.isIdle && (page.editor?.isChecked ?? true);
+    for (const each of isAtRest ? history : []) each.until = Math.min(each.until, history.length);
   }
   const pending = () => history.filter(({ isPending }) => isPending);
   await runTasks();
@@ -116,34 +118,38 @@ async function overlapped({ scene: sceneName, inputs, seed = 1, isEarly = false 
   if (errors.length > 0) throw errors[0];
   assert.deepEqual(namesOf(blocked), [], "these inputs waited for a download, or never ended");
   assert.deepEqual(namesOf(pending()), [], "these inputs never ended");
-  return { state: stateOf(page), history, entries: globalThis.history.length };
+  return { state: stateOf(page), history, extras: { entries: globalThis.history.length, live: page.store.state.run.branches[0].live.tick } };
 }
 
 const namesOf = (inputs) => inputs.map(({ name }) => name);
 
-/** Yields each order in which the inputs may take effect: as sent, but an open moves to the end of its download. */
-function* orders(history, placed = []) {
-  const input = history[placed.length];
-  if (!input) {
-    const kept = history.filter(({ index }) => placed[index] !== null);
-    kept.sort((a, b) => placed[a.index] - placed[b.index]);
-    const typed = kept.filter(({ control }) => control === "editor");
-    if (typed.every(({ index }, position) => position === 0 || typed[position - 1].index < index)) yield kept;
+/** @returns {(number | null)[]} where among the others an input may take effect; null if it may be cancelled */
+function placesOf(input, history) {
+  const later = history.slice(input.index + 1, input.until);
+  if (input.isInEditor) {
+    // Moves may go first, but no edit.
+    const end = later.findIndex((other) => !other.isMove && !other.isInEditor);
+    const moves = (end < 0 ? later : later.slice(0, end)).filter(({ isMove }) => isMove);
+    return [input.index, ...moves.map(({ index }) => index + 0.1 + input.index / 100)];
+  }
+  if (!input.isOpen) return [input.index];
+  // It takes its place when its download ends, and never after a later choice of a run.
+  const choice = later.find(({ isOpen, opensVariant }) => isOpen || opensVariant);
+  const isCancellable = choice || history.some(({ isInEditor, index }) => isInEditor && index > input.index && index < input.until);
+  const places = isCancellable ? [null] : [];
+  for (let sent = choice?.index ?? input.until; sent >= input.from; sent--) places.push(sent - 0.5);
+  return places;
+}
+
+/** Yields each order in which the inputs may take effect. */
+function* orders(history, places = []) {
+  if (places.length < history.length) {
+    for (const place of placesOf(history[places.length], history)) yield* orders(history, [...places, place]);
     return;
   }
-  const later = history.slice(input.index + 1);
-  if (!input.isOpen) {
-    yield* orders(history, [...placed, input.index]);
-    // The editor shows a text when its check ends, so moves may go first.
-    for (const other of input.control === "editor" ? later : []) {
-      if (!other.isMove && other.control !== "editor") break;
-      if (other.control !== "editor") yield* orders(history, [...placed, other.index + 0.1 + input.index / 100]);
-    }
-    return;
-  }
-  const isCancellable = later.some(({ isOpen, opensVariant, index }) => (isOpen || opensVariant) && index < input.until);
-  if (isCancellable) yield* orders(history, [...placed, null]);
-  for (let sent = input.until; sent >= input.from; sent--) yield* orders(history, [...placed, sent - 0.5]);
+  const order = history.filter(({ index }) => places[index] !== null).sort((a, b) => places[a.index] - places[b.index]);
+  const typed = order.filter(({ isInEditor }) => isInEditor);
+  if (typed.every(({ index }, position) => position === 0 || typed[position - 1].index < index)) yield order;
 }
 
 /** Whether an input that was sent before this one finished makes it pointless, with nothing in between that needs it. */
@@ -151,6 +157,11 @@ function isSuperseded(order, position) {
   const input = order[position];
   const later = order.slice(position + 1);
   const isTimely = (other) => other.index < input.until;
+  if (input.isInEditor) {
+    // The last text and the last position of the cursor both count.
+    const end = later.findIndex(({ isInEditor }) => !isInEditor);
+    return (end < 0 ? later : later.slice(0, end)).some((other) => other.control === input.control && isTimely(other));
+  }
   if (input.control) return later[0]?.control === input.control && isTimely(later[0]);
   if (!input.isMove) return false;
   const end = later.findIndex(({ isMove }) => !isMove);
@@ -174,9 +185,9 @@ function allowed(history) {
   return lists.sort((a, b) => surprises(a) - surprises(b));
 }
 
-/** Throws unless the sequence ends in an allowed state. @param {Sequence} sequence @returns that state, and the length of the browser's history */
+/** Throws unless the sequence ends in an allowed state. @param {Sequence} sequence @returns that state, with the length of the browser's history and of the first branch */
 export async function check(sequence) {
-  const { state, history, entries } = await overlapped(sequence);
+  const { state, history, extras } = await overlapped(sequence);
   const lists = allowed(history);
   for (const list of lists) {
     if (!isDeepStrictEqual(state, await oneByOne(sequence.scene, namesOf(list)))) continue;
@@ -184,7 +195,7 @@ export async function check(sequence) {
     counts.overlaps += history.some(({ isPending, index, until, value }) => !isPending && value && until > index + 1) ? 1 : 0;
     counts.leftOut += list.length < history.length ? 1 : 0;
     counts.overtaken += list.some(({ index }, position) => index < list[position - 1]?.index) ? 1 : 0;
-    return { ...state, entries };
+    return { ...state, ...extras };
   }
   assert.ok(lists.length > 0, "an open was cancelled, although no later one was sent");
   const whole = lists.toSorted((a, b) => b.length - a.length)[0];

@@ -95,3 +95,20 @@ test("a URL that is entered while another is being replayed adds no history entr
   assert.match(link, /seed=5/);
   assert.equal(entries, 3);
 });
+
+test("a new seed that waits for a seek cancels a download that ends meanwhile", async () => {
+  const inputs = ["seek far", "crash R1", "paste a URL", "new seed"].map((name) => ({ name }));
+  assert.match((await check({ scene: "free play", inputs })).link, /seed=7/);
+});
+
+test("the address returns to the shown run if a rejected link cancels the download of an entered one", async () => {
+  const inputs = [{ name: "enter a URL", isSlow: true }, { name: "paste a bad URL" }];
+  assert.match((await check({ scene: "free play", inputs })).address, /seed=1/);
+});
+
+test("a seek, a switch of branches or an open aborts a long seek", async () => {
+  for (const name of ["seek to 50", "first branch", "paste a URL"]) {
+    const { live } = await send("free play", ["seek far", name]);
+    assert.equal(live, 200, name);
+  }
+});

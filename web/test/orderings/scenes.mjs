@@ -21,6 +21,8 @@ const edit = (send) => ({ send });
 const rerun = (send) => ({ send, opensVariant: true });
 /** Of several in a row from the same control, only the last must count. */
 const drag = (control, send) => ({ ...rerun(send), control });
+/** Takes effect when the check of the text ends. */
+const inEditor = (control, send) => ({ send, control, isInEditor: true });
 const open = (send) => ({ send, isOpen: true, supersedesMoves: true });
 /** An open that shows an error. It cancels the download of an earlier one, and nothing else. */
 const rejected = (send) => ({ send, isOpen: true });
@@ -71,8 +73,8 @@ export const SCENES = {
       ...NAVIGATION,
       "insert an action": edit(({ commands }) => commands.send("edit", ({ actions }) => actions.insert("150.luck.1", "reseed"))),
       "first branch": { ...goTo(({ commands }) => commands.switchBranch(1)), isSwitch: true },
-      "new seed": rerun(({ commands }) => commands.send("edit", (controls) => restartWith(controls, { seed: 7 }))),
-      "add a spare": rerun(({ commands }) => commands.send("edit", (controls) => addSpares(controls, 1))),
+      "new seed": rerun(({ commands }) => commands.send("rerun", (controls) => restartWith(controls, { seed: 7 }))),
+      "add a spare": rerun(({ commands }) => commands.send("rerun", (controls) => addSpares(controls, 1))),
     },
   },
   lesson: {
@@ -115,11 +117,11 @@ export const SCENES = {
       ...COMMON,
       next: CARDS.next,
       back: CARDS.back,
-      "type a caption": drag("editor", ({ editor }) => editor.edit(story(100, "R2 is down."))),
-      "type an action": drag("editor", ({ editor }) => editor.edit(story(200, "It is down."))),
-      "type an error": drag("editor", ({ editor }) => editor.edit(story("x", "It is down."))),
-      "cursor to card 1": drag("editor", ({ editor }) => editor.moveTo(LINE_OF.firstCard)),
-      "cursor to card 2": drag("editor", ({ editor }) => editor.moveTo(LINE_OF.secondCard)),
+      "type a caption": inEditor("text", ({ editor }) => editor.edit(story(100, "R2 is down."))),
+      "type an action": inEditor("text", ({ editor }) => editor.edit(story(200, "It is down."))),
+      "type an error": inEditor("text", ({ editor }) => editor.edit(story("x", "It is down."))),
+      "cursor to card 1": inEditor("cursor", ({ editor }) => editor.moveTo(LINE_OF.firstCard)),
+      "cursor to card 2": inEditor("cursor", ({ editor }) => editor.moveTo(LINE_OF.secondCard)),
     },
   },
 };
