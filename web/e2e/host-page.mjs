@@ -156,14 +156,19 @@ export function passFrames(root, count) {
  * @param {number} frames for how many the tick must not change
  * @returns {Promise<number>} the tick at which it stopped
  */
-export function stoppedTick(page, readTick, frames = 30) {
-  return eventually(async () => {
+export async function stoppedTick(page, readTick, frames = 30) {
+  const tick = await eventually(async () => {
     const before = await readTick();
     await passFrames(page, frames);
     const after = await readTick();
     assert.equal(after, before, "the run goes on");
     return after;
   });
+  // One stall of the machine could pass for a stop.
+  await passFrames(page, frames);
+  const later = await readTick();
+  assert.equal(later, tick, "the run goes on");
+  return tick;
 }
 
 /**

@@ -64,7 +64,10 @@ test("the header starts new runs, and each control changes only what it names", 
   await poll(() => person.place()).toEqual(five);
   await seed.fill(" 42 ");
   await change(() => seed.press("Enter"));
-  await expect(warning, "a success clears the warning").toHaveCount(0);
+  // A retry would also pass once the warning had timed out.
+  await person.idle();
+  const warnings = await warning.count();
+  assert.equal(warnings, 0, "a success clears the warning");
   const heavy = await change(() => page.getByLabel("Random faults").selectOption("heavy"));
   assert.match(heavy.link, /^v=1&seed=42&replicas=5&faults=heavy&.*heartbeat-wait=18&/);
 });

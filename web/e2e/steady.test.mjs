@@ -97,8 +97,11 @@ sweep("nothing lies on the cells that prove a violation, and it is told in one l
     if (viewport !== PHONE) await expect(person.button("Course")).toBeVisible();
     const line = page.getByRole("button", { name: /^Violated at / });
     await line.waitFor();
+    // A retry would wait until the notices had timed out.
+    await person.idle();
+    const notices = await Promise.all((await page.locator("vsr-notices .notice").all()).map(boxOf));
     await eventually(async () => {
-      const told = [await boxOf(line), ...(await Promise.all((await page.locator("vsr-notices .notice").all()).map(boxOf)))];
+      const told = [await boxOf(line), ...notices];
       const evidence = [person.logOf(1, "violates an invariant"), person.replica(0), person.replica(1), person.replica(2)];
       for (const [index, each] of evidence.entries()) {
         const box = await boxOf(each);

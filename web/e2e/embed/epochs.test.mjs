@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { after } from "node:test";
 import { packStory } from "../../pure/story/url.js";
 import { epochTest, NEWEST_EPOCH, test } from "../../test/soak.mjs";
-import { expect, poll } from "../expect.mjs";
+import { expect } from "../expect.mjs";
 import { CHALLENGE, openHost, pressPlay, replica } from "../host-page.mjs";
 
 const host = await openHost();
@@ -105,7 +105,9 @@ epochTest([3], "a challenge in an archived build waits too", async () => {
   await pressPlay(embed);
   await embed.frameLocator("iframe").getByText("within 10 s").waitFor();
   await page.waitForFunction("v.state");
-  await poll(() => page.evaluate("v.status.isPlaying")).toBe(false);
+  // A retry would also pass once a challenge that plays had reached its time limit.
+  const isPlaying = await page.evaluate("v.status.isPlaying");
+  expect(isPlaying).toBe(false);
   await close();
 });
 

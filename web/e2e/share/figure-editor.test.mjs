@@ -25,6 +25,7 @@ test("each view has its own poster, which outlasts an edit, and the figure outla
   const name = (await savePoster()).suggestedFilename();
   assert.notEqual(name, first);
   await sentence.fill("The backups wait.");
+  await expect(field).toHaveValue(/^## The backups wait\.$/m);
   await poll(() => field.inputValue()).toContain(`poster="${name}"`);
   await dialog.getByLabel("Height").fill("380");
   await sentence.focus();

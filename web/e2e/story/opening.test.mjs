@@ -90,6 +90,9 @@ test("each answer fits the card, and its buttons watch, try again, write and sav
   await person.replica(0, "crashed").waitFor();
   await isAnswered("act=28.crash.0_29.crash.1&at=300", "Stalled, but not lost");
   await isAnswered("act=151.crash.0&at=400", "It survived");
+  await isAnswered("act=28.cut.0-12&at=400", "It survived");
+  await isAnswered("act=28.crash.0_29.crash.1_300.restart.0_300.restart.1&at=900", "It survived");
+  await isAnswered("act=1.end-story_1.crash.0_5.send.c0.hi&at=600", "It is safe so far");
   await isAnswered("act=28.crash.2&at=300", "It is safe so far");
   await press(person, "Try again");
   await isAt(person, QUESTION);

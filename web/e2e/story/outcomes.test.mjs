@@ -37,7 +37,9 @@ test("in an embed the card waits, and the host's steps lead through its outcomes
   await pressPlay(embed);
   await heading(embed, "Your turn");
   await page.waitForFunction("v.status.title === 'Your turn' && !v.status.isPlaying");
-  await expect(card(embed).locator(".row button i"), "an ordinary card would count down").toHaveCount(0);
+  // A retry would also pass once a countdown had ended.
+  const countdowns = await card(embed).locator(".row button i").count();
+  expect(countdowns, "an ordinary card would count down").toBe(0);
   await page.evaluate("v.step()");
   await heading(embed, "Electing");
   await page.evaluate("v.step()");
