@@ -293,6 +293,8 @@ export class StoryPlayback {
     const { isPlaying, figure } = this.#store.state.playback;
     this.#enter(card);
     this.#card = card;
+    // Otherwise the next result of the lookahead would take a card off the screen that the reader has gone back to.
+    if (this.#read.card >= card) this.#read = NOTHING_READ;
     this.#chosen = null;
     this.#visit = NO_VISIT;
     this.#prediction = NO_PREDICTION;

@@ -112,3 +112,8 @@ test("a seek, a switch of branches or an open aborts a long seek", async () => {
     assert.equal(live, 200, name);
   }
 });
+
+test("a card to which the reader has gone back stays when the lookahead finds the next", async () => {
+  const { card } = await check({ scene: "decision", inputs: [{ name: "answer" }, { name: "back" }], seed: 0 });
+  assert.match(card, /^card 3 /);
+});
