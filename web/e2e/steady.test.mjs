@@ -25,10 +25,12 @@ const LOSES = "v=1&story=unheard&mutations=M71";
  * @param {import("playwright-core").Locator} what
  * @returns {Promise<{ x: number, y: number, width: number, height: number }>}
  */
-async function boxOf(what) {
-  const box = await what.boundingBox();
-  assert.ok(box !== null);
-  return box;
+function boxOf(what) {
+  return eventually(async () => {
+    const box = await what.boundingBox();
+    assert.ok(box !== null);
+    return box;
+  });
 }
 
 /** The shared page, at another size. @param {{ width: number, height: number }} viewport */
