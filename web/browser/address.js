@@ -66,7 +66,7 @@ export class Address {
     const listeners = new AbortController();
     const { signal } = listeners;
     // Entries that differ in their query or state fire only popstate.
-    for (const type of ["popstate", "hashchange"]) addEventListener(type, () => this.#navigated(), { signal });
+    for (const type of ["popstate", "hashchange"]) addEventListener(type, () => this.#navigated(type), { signal });
     addEventListener("vsr-reload", () => this.#write(), { signal });
     const unsubscribe = this.#app.store.subscribe((state) => this.#changed(state));
     void this.#restore(false).then((isShown) => isShown && onOpened());
@@ -164,8 +164,11 @@ export class Address {
     this.#known = { href: location.href, hash: location.hash, entry: JSON.stringify(history.state) };
   }
 
-  #navigated() {
-    if (location.href === this.#known.href && JSON.stringify(history.state) === this.#known.entry) return;
+  /** @param {string} type of the event. One navigation may fire both */
+  #navigated(type) {
+    // The same URL may be entered again before the page has opened it and written its entry.
+    const isEntered = type === "popstate" && history.state === null;
+    if (!isEntered && location.href === this.#known.href && JSON.stringify(history.state) === this.#known.entry) return;
     const { store, commands, now } = this.#app;
     const isSettled = this.#restoring === 0 && !commands.hasPendingOpen && !store.state.run.isOpening && !store.state.run.earlier;
     if (isSettled && history.state?.visit === this.#position.visit) return this.#moveWithinVisit(history.state);

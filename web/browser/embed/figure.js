@@ -33,7 +33,12 @@ export class FigurePlayer {
     app.store.subscribe(() => queueMicrotask(() => this.#follow()));
   }
 
-  /** Call this once a run has opened. @param {Controls} controls @param {URLSearchParams} options @param {boolean} isRestored keep the tick at which it opened */
+  /**
+   * Call this once a run has opened.
+   * @param {Controls} controls
+   * @param {URLSearchParams} options
+   * @param {boolean} isRestored keep the tick at which it opened
+   */
   async open(controls, options, isRestored) {
     const { store, audience } = this.#app;
     const { hasSteps } = figureOf(options);

@@ -149,7 +149,7 @@ export class Banners extends Panel {
                 <b>The engine crashed after tick ${trap.tick}.</b> This is a bug in the playground. Please report it with the URL below.
                 <code>${trap.text}</code><code>#${trap.link}</code>
               </p>
-              <button class="main" @click=${() => commands.open(mergeLink(trap.link, { at: Math.max(0, trap.tick) }), { isCalm: true })}>Reload before the crash</button>
+              <button class="main" @click=${() => reloadBefore(commands, trap)}>Reload before the crash</button>
               <button @click=${() => this.#copy(trap.link)}>Copy URL</button>
             </div>`
           : nothing
@@ -229,6 +229,15 @@ async function reload() {
  */
 function addressOf(link) {
   return `${location.href.split("#")[0]}#${link}`;
+}
+
+/**
+ * Replays the run in a new instance, up to its last good tick.
+ * @param {import("../panel.js").App["commands"]} commands
+ * @param {{ link: string, tick: number }} trap
+ */
+function reloadBefore(commands, { link, tick }) {
+  return commands.open(mergeLink(link, { at: Math.max(0, tick) }), { isCalm: true });
 }
 
 customElements.define("vsr-notices", Notices);

@@ -117,3 +117,8 @@ test("a card to which the reader has gone back stays when the lookahead finds th
   const { card } = await check({ scene: "decision", inputs: [{ name: "answer" }, { name: "back" }], seed: 0 });
   assert.match(card, /^card 3 /);
 });
+
+test("a URL counts when it is entered again before it has opened", async () => {
+  const inputs = ["enter a URL", "paste an old URL", "enter a URL"].map((name) => ({ name }));
+  assert.match((await check({ scene: "free play", inputs })).link, /seed=3/);
+});
