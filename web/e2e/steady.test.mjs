@@ -203,7 +203,7 @@ test("with four clients and heavy faults the line above the stage speaks of stal
 });
 
 test("a long narration is shown whole, in a box as high as a short one's", async () => {
-  const person = await Person.shared(site);
+  const person = await Person.calm(site);
   const measure = async () => {
     const heights = [];
     for (const [width, height] of [[1280, 720], [900, 700], [844, 390], [360, 640]]) {
