@@ -162,8 +162,7 @@ export class EmbedController {
         const kept = this.#source;
         this.#source = source;
         const playsOn = store.state.playback.isPlaying && isOn(this.options, "autoplay");
-        await this.#open(source);
-        if (store.state.notices.broken?.isRunKept) this.#source = kept;
+        if (!(await this.#open(source))) this.#source = kept;
         else if (playsOn && !(await this.#waitsForReader())) await commands.send("edit", () => store.playback.play());
         return this.#onChange();
       }
@@ -178,7 +177,8 @@ export class EmbedController {
         this.#isPlayDeferred = Boolean(challengeOf(store.state)) && branchOf(store.state)?.acts.length === 0;
         return;
       case "restore":
-        return this.#open({ run: command.link, settings: "" }, true);
+        await this.#open({ run: command.link, settings: "" }, true);
+        return;
       case "reset": {
         const { isPlaying } = store.state.playback;
         await this.#open(this.#source);
@@ -192,7 +192,10 @@ export class EmbedController {
         this.#query = command.query;
         this.#showView();
         this.#onChange();
-        if (comparison() !== before.comparison || this.options.get("poll") !== before.poll || mode() !== before.mode) return this.#open(this.#source);
+        if (comparison() !== before.comparison || this.options.get("poll") !== before.poll || mode() !== before.mode) {
+          await this.#open(this.#source);
+          return;
+        }
         if (JSON.stringify(speedIn(this.options)) !== before.speed) store.playback.setSpeed(speedIn(this.options));
         if (store.state.playback.figure) await commands.send("edit", (controls) => this.#figure.configure(controls, this.options));
         break;
@@ -252,7 +255,7 @@ export class EmbedController {
     showExercise(this.#app.store, this.options, false);
   }
 
-  /** @param {{ run: string, settings: string }} source @param {boolean} isRestored */
+  /** @param {{ run: string, settings: string }} source @param {boolean} isRestored @returns whether it is shown */
   async #open({ run, settings }, isRestored = false) {
     const { store, commands, beside, now } = this.#app;
     const how = { isCalm: true, isGiven: run !== "", changes: Object.fromEntries(pairsOf(settings)) };
@@ -266,7 +269,10 @@ export class EmbedController {
     // The actions of the last run were its author's, or are discarded on purpose, so the reader gets no offer to return to them.
     store.playback.setFigure(null);
     store.run.setActed(false);
-    if (!(await commands.open(run, how))) return store.playback.setFigure(figure);
+    if (!(await commands.open(run, how))) {
+      store.playback.setFigure(figure);
+      return false;
+    }
     beside.close();
     store.playback.setSpeed(speedIn(this.options));
     const { earlier } = store.state.run;
@@ -293,6 +299,7 @@ export class EmbedController {
       });
     }
     this.#onChange();
+    return true;
   }
 
   /** @param {Command} command that needs no download */

@@ -71,6 +71,8 @@ export class Undo extends Panel {
     // The loss of actions is then announced even if they came from a URL.
     this.app.store.run.setActed(true);
     const isPaused = !this.state.playback.isPlaying;
+    // The new run starts at tick 0, so it need not wait for a long seek.
+    this.app.commands.endSeek();
     void this.app.commands.send("rerun", ({ runs }) => runs.start({}, { isPaused }));
   }
 

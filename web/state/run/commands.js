@@ -122,7 +122,7 @@ export class Commands {
 
   /**
    * Opens a link, pasted text or a story. It takes its place in the queue when its download ends, unless a later open
-   * has cancelled it.
+   * or rerun has cancelled it.
    * @param {string | Promise<string>} input if empty, the opening story
    * @param {OpenOptions} how
    * @param {(controls: Controls) => unknown} [afterwards] continues the same command, once the run is shown

@@ -108,7 +108,7 @@ export class CommandQueue {
    * @template T
    * @param {(download: <R>(promise: Promise<R>) => Promise<R>) => Promise<T>} open waits through `download`, and then
    *   sends a command
-   * @returns {Promise<T | undefined>} undefined if a later open cancelled it
+   * @returns {Promise<T | undefined>} undefined if a later open or rerun cancelled it
    */
   async runOpen(open) {
     this.#download?.abort(SUPERSEDED);
