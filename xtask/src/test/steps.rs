@@ -180,25 +180,24 @@ pub(crate) const STEPS: [Step; 35] = [
         node_tests::soak(project, tools, &[Suite::Script])
     })
     .with_inputs(&["site", "cli", "script"]),
+    // These two mostly wait for one file, so they fill a core that the last build leaves idle.
+    step("other-browsers", Ci, OTHER_BROWSERS, |project, tools| {
+        node_tests::run(project, tools, &[Suite::OtherBrowsers])
+    })
+    .with_inputs(&["site", "quick-site", "newest-epoch"]),
+    step("package", Ci, BROWSER, |project, tools| {
+        node_tests::run(project, tools, &[Suite::Hosting])
+    })
+    .with_inputs(&["site", "quick-site", "cli", "newest-epoch"]),
     step("journeys", Quick, BROWSER, |project, tools| {
         node_tests::run(project, tools, &[Suite::Journeys])
     })
     .with_inputs(SITE)
     .exclusive(),
-    step("other-browsers", Ci, OTHER_BROWSERS, |project, tools| {
-        node_tests::run(project, tools, &[Suite::OtherBrowsers])
-    })
-    .with_inputs(&["site", "quick-site", "newest-epoch"])
-    .exclusive(),
     step("page", Ci, BROWSER, |project, tools| {
         node_tests::run(project, tools, &[Suite::Page])
     })
     .with_inputs(BUILT)
-    .exclusive(),
-    step("package", Ci, BROWSER, |project, tools| {
-        node_tests::run(project, tools, &[Suite::Hosting])
-    })
-    .with_inputs(&["site", "cli", "newest-epoch"])
     .exclusive(),
     step("page-sweeps", Soak, BROWSER, |project, tools| {
         node_tests::soak(project, tools, &[Suite::Journeys, Suite::Page])
