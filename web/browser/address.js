@@ -5,10 +5,12 @@
  * Moving between the entries of a visit never changes the run. A page cannot delete an entry, so Back and Forward skip those whose layer was closed.
  */
 
-import { valueIn } from "../pure/link.js";
+import { runOf, valueIn } from "../pure/link.js";
 import { PANEL_NAMES } from "../pure/routes.js";
+import { noteIn, withNote } from "../pure/share/note.js";
 import { openLayers } from "../state/navigation/layers.js";
 import { pausedCard } from "../state/navigation/places.js";
+import { receivedNote } from "../state/slices/notes.js";
 import { branchOf } from "../state/store.js";
 import { goToCard } from "../state/story/moves.js";
 import { pageUrl, showExtras, showRoute, showView, viewQuery } from "./view-query.js";
@@ -85,6 +87,22 @@ export class Address {
     return run.hasActed || isReading ? this.#app.now.link() : hash;
   }
 
+  /** A URL that was rejected keeps its note while it is being corrected. @param {State} state */
+  #noteOf(state) {
+    const isRejected = !state.run.hasActed && state.notices.broken?.link === this.#known.hash.slice(1);
+    return isRejected ? noteIn(location.search) : receivedNote(state);
+  }
+
+  /** The note of the URL that is being opened. An edit of the fragment leaves the last run's note in the query. */
+  #arrivingNote() {
+    const { href, hash } = this.#known;
+    const { run, notices } = this.#app.store.state;
+    const note = location.hash.length > 1 ? noteIn(location.search) : "";
+    const isCorrected = notices.broken !== null && !notices.broken.isRunKept && !run.hasActed;
+    const isOtherRun = href !== "" && history.state === null && runOf(location.hash) !== runOf(hash) && !isCorrected;
+    return isOtherRun && note === noteIn(new URL(href).search) ? "" : note;
+  }
+
   /** @param {State} state */
   #changed(state) {
     const previous = this.#previous;
@@ -138,11 +156,12 @@ export class Address {
     if (location.hash !== this.#known.hash || this.#restoring > 0 || now.isBusy || trap || phase === "failed") return;
     this.#writtenAt = performance.now();
     // The query of an archived run, such as an experiment's keys, is for the build in the frame.
-    this.#put("replaceState", store.state, earlier ? new URL(`#${earlier.now}`, location.href).href : undefined);
+    const archived = earlier && withNote(new URL(`#${earlier.now}`, location.href).href, receivedNote(store.state));
+    this.#put("replaceState", store.state, archived ?? undefined);
   }
 
   /** @param {"pushState" | "replaceState"} method @param {State} state @param {string} url */
-  #put(method, state, url = pageUrl(this.#linkOf(state), viewQuery(state))) {
+  #put(method, state, url = withNote(pageUrl(this.#linkOf(state), viewQuery(state)), this.#noteOf(state))) {
     /** @type {Entry} */
     const entry = {
       ...this.#position,
@@ -218,6 +237,7 @@ export class Address {
     const entry = history.state;
     const { href, hash } = location;
     const [link, query] = [hash.slice(1), new URLSearchParams(location.search)];
+    const note = this.#arrivingNote();
     const position = entry?.visit ? { visit: entry.visit, depth: entry.depth ?? 0, isFirst: entry.isFirst ?? true } : newVisit();
     this.#position = position;
     this.#visited = position;
@@ -233,6 +253,8 @@ export class Address {
       showRoute(this.#app, query, entry === null && valueIn(link, "at") === null);
     };
     const showEntry = async (/** @type {import("../state/run/commands.js").Controls} */ controls) => {
+      const branch = branchOf(store.state);
+      if (isSameRun && branch) store.notes.attach(branch, note);
       if (isSameRun) onShown();
       if (panel) store.route.showPanel(panel);
       else if (entry) store.route.closePanel();
@@ -241,7 +263,7 @@ export class Address {
       return true;
     };
     try {
-      const how = { isCalm: store.state.preferences.isCalm, reusesBranch: true, words: entry?.words ?? null, onShown };
+      const how = { isCalm: store.state.preferences.isCalm, reusesBranch: true, words: entry?.words ?? null, note, onShown };
       if (!(await (isSameRun ? commands.send("edit", showEntry) : commands.open(link, how, showEntry)))) {
         void this.#leaveIfCancelled(position, link);
         return false;

@@ -43,6 +43,7 @@ const KEYS = [
   "select",
   "compare",
   "name",
+  "note",
   ...EXPERIMENT_KEYS,
 ];
 const NAME_LENGTH_MAX = 80;
@@ -193,7 +194,7 @@ export function showPlanted(store, query) {
 /**
  * @param {string} link
  * @param {string} view from `viewQuery`
- * @returns {string} this page's URL for a run
+ * @returns {string} this page's URL for a run, without a note
  */
 export function pageUrl(link, view) {
   const url = new URL(location.href);

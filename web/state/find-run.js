@@ -2,6 +2,7 @@
 
 import { hasRun, mergeLink, runOf, valueIn } from "../pure/link.js";
 import { onDemand } from "../pure/on-demand.js";
+import { splitNote } from "../pure/share/note.js";
 import { packStory, STORY_BYTES_MAX, splitChallenge, splitStory, unpackStory } from "../pure/story/url.js";
 import { isTitled } from "../pure/story/playback.js";
 import { EngineTrap } from "../sim/engine.js";
@@ -11,8 +12,8 @@ import { messageOf } from "./errors.js";
 /** @typedef {import("../sim/engine.js").Engine} Engine */
 /** @typedef {import("../pure/types.js").Telling} Telling */
 /**
- * @typedef {{ link: string, notes: string[], story: Telling | null, packed?: string | null } & Partial<Origin>} Found
- *   story: the one that came with the input; packed: the `text` key of a URL
+ * @typedef {{ link: string, notes: string[], story: Telling | null, packed?: string | null, note?: string | null }
+ *   & Partial<Origin>} Found story: the one that came with the input; packed: the `text` key of a URL; note: its sender's
  * @typedef {{ isFromFlags: boolean, isHashComputed: boolean }} Origin the latter if a command was run to get the hash
  */
 
@@ -69,8 +70,9 @@ export function fitStory(story, link) {
 async function readInput(engine, text, isGiven, words) {
   if (text === "") return { link: OPENING.link, notes: [], story: OPENING };
   if (isGiven && words === null && isTitled(text)) return readMarkdown(engine, text);
-  const { rest, id } = splitChallenge(text);
-  const found = readRun(engine, rest);
+  const { rest: withoutNote, note } = splitNote(text);
+  const { rest, id } = splitChallenge(withoutNote);
+  const found = { ...readRun(engine, rest), note };
   if (id !== null) return { ...found, ...(await (await loadChallenges()).findChallenge(id, found.link)) };
   return { ...found, story: words === null ? null : await parseStory(words) };
 }
@@ -96,7 +98,8 @@ async function readMarkdown(engine, text) {
     storyError = error;
   }
   try {
-    return readRun(engine, text);
+    const { rest, note } = splitNote(text);
+    return { ...readRun(engine, rest), note };
   } catch (error) {
     if (error instanceof EngineTrap) throw error;
     if (story) return { link: story.link, notes: [], story };

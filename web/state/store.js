@@ -1,10 +1,12 @@
 /** The page's state, as one slice for each owner, and the questions that span several slices. */
 
+import { isNoteTooLong } from "../pure/share/note.js";
 import { isPictureCue, pictureCueAt, showCueAt } from "../pure/story/picture-cue.js";
 import { isReaderLed, markedAt } from "../pure/story/playback.js";
 import { AUTOMATIC, cuedTable, isNarrating, tableCues } from "../pure/table/choice.js";
 import { linkOf } from "./branches.js";
 import { JobsSlice } from "./slices/jobs.js";
+import { NotesSlice, receivedNote } from "./slices/notes.js";
 import { NoticesSlice } from "./slices/notices.js";
 import { PlaybackSlice } from "./slices/playback.js";
 import { PreferencesSlice } from "./slices/preferences.js";
@@ -26,6 +28,8 @@ import { StorySlice } from "./slices/story.js";
  * @property {JobsSlice["value"]} jobs
  * @property {NoticesSlice["value"]} notices
  * @property {PreferencesSlice["value"]} preferences
+ * @property {NotesSlice["value"]} notes
+ * @property {string} senderNote the note that came with the shown run, as plain text; empty if none did, or if it is too long
  */
 
 /** Holds the slices, and calls its listeners when one changes. */
@@ -52,6 +56,7 @@ export class Store {
   jobs = new JobsSlice(this.#changed);
   notices = new NoticesSlice(this.#changed);
   preferences = new PreferencesSlice(this.#changed);
+  notes = new NotesSlice(this.#changed);
 
   /** @returns {Readonly<State>} a snapshot, which later changes leave alone */
   get state() {
@@ -64,8 +69,15 @@ export class Store {
       jobs: this.jobs.value,
       notices: this.notices.value,
       preferences: this.preferences.value,
+      notes: this.notes.value,
+      senderNote: this.#senderNote(),
     };
     return this.#state;
+  }
+
+  #senderNote() {
+    const note = receivedNote({ notes: this.notes.value, run: this.run.value });
+    return isNoteTooLong(note) ? "" : note;
   }
 
   /** @param {(state: State) => void} listener @returns {() => void} unsubscribes */

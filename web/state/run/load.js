@@ -1,6 +1,7 @@
 /** Downloads and parses what an open needs. It reads and writes no state, so it can run beside the queue. */
 
 import { actsOf, valueIn } from "../../pure/link.js";
+import { withNote } from "../../pure/share/note.js";
 import { isOfStory, isWithoutRules, narrationFor } from "../../pure/story/playback.js";
 import { withSource } from "../../pure/story/url.js";
 import { Engine, EngineTrap } from "../../sim/engine.js";
@@ -17,11 +18,12 @@ import { findRun, fitStory, loadAnswers } from "../find-run.js";
  * @property {boolean} [isGiven] the visitor asked for it, so it gets an entry in the browser's history
  * @property {string | null} [words] the Markdown of the link's story, if it is known
  * @property {Record<string, string | null>} [changes] link keys to override
+ * @property {string | null} [note] the sender's, if the text is only the fragment of its URL
  */
 
 /**
  * @typedef {{ kind: "run", source: string, found: Awaited<ReturnType<typeof findRun>>, sim: Sim, name: string,
- *   telling: Telling | null, epoch: import("../store.js").State["notices"]["epoch"] }} LoadedRun
+ *   telling: Telling | null, epoch: import("../store.js").State["notices"]["epoch"], note: string | null }} LoadedRun
  *   source: its link, with the text of its story; epoch: set if it was made for an epoch whose build is missing
  * @typedef {{ kind: "earlier", source: string, earlier: import("../slices/run.js").Earlier, retryMs: number }} Archived
  *   retryMs: when to ask again for a build that the site is still making; else 0
@@ -52,8 +54,10 @@ export async function loadRun(text, source) {
 }
 
 /** @param {Engine} engine @param {string} text @param {Source} source @returns {Promise<Loaded>} */
-async function load(engine, text, { isGiven = false, words = null, changes = {} }) {
+async function load(engine, text, { isGiven = false, words = null, changes = {}, note: given }) {
   const found = await findRun(engine, text, { isGiven, words, changes });
+  // With other settings, it is no longer the sender's run.
+  const note = Object.keys(changes).length > 0 ? null : (given ?? found.note ?? null);
   const { link, story } = found;
   const builtIn = await builtInStory(valueIn(link, "story"));
   const source = withSource(link, story);
@@ -64,18 +68,18 @@ async function load(engine, text, { isGiven = false, words = null, changes = {} 
     const theirLink = theirs >= FIRST_EPOCH_WITH_TEXT ? source : link;
     const above = siteAbove(location.href, ours);
     const page = location.pathname.endsWith(".html") ? "index.html" : "";
-    if (above !== null) return { kind: "elsewhere", url: `${above}${page}#${theirLink}` };
+    if (above !== null) return { kind: "elsewhere", url: withNote(`${above}${page}#${theirLink}`, note ?? "") };
     const build = theirs < ours ? await findBuild(location.href, theirs) : null;
     if (build && build.is !== "missing") {
       const address = build.is === "there" ? build.address : null;
-      const earlier = { epoch: theirs, link: theirLink, now: theirLink, address, text: build.text };
+      const earlier = { epoch: theirs, link: theirLink, now: theirLink, address, text: build.text, note: note ?? "" };
       return { kind: "earlier", source, earlier, retryMs: build.retryMs };
     }
     epoch.text = build?.text ?? "";
   }
   const sim = engine.start(link);
   const telling = await storyOf(sim.link(), story, builtIn);
-  return { kind: "run", source, found, sim, name: nameOf(sim, link, telling), telling, epoch };
+  return { kind: "run", source, found, sim, name: nameOf(sim, link, telling), telling, epoch, note };
 }
 
 /**

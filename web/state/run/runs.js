@@ -3,6 +3,7 @@
 import { actsOf, comparePositions, mergeLink, parsePosition, valueIn } from "../../pure/link.js";
 import { commandLink, newRunLink } from "../../pure/new-run.js";
 import { proofText } from "../../pure/proof.js";
+import { isNoteTooLong } from "../../pure/share/note.js";
 import { isAboutExecutor } from "../../pure/story/playback.js";
 import { withSource } from "../../pure/story/url.js";
 import { Engine, EngineTrap } from "../../sim/engine.js";
@@ -147,21 +148,21 @@ export class Runs {
   }
 
   /** @param {LoadedRun} loaded @param {OpenOptions} how @param {Screen} screen */
-  async #showRun({ found, sim, name, telling, epoch }, how, screen) {
+  async #showRun({ found, sim, name, telling, epoch, note }, how, screen) {
     const { notices, preferences } = this.#store;
     const { isGiven, reusesBranch = false, words = null, onShown } = how;
     // A story goes on by itself, once its first card was read.
     const isCalm = how.isCalm && (telling === null || preferences.value.isCalm);
-    const isShown = await this.#begin(sim, found.link, { isCalm, name, telling, reusesBranch });
+    const isShown = await this.#begin(sim, found.link, { isCalm, name, telling, reusesBranch, note });
     // The hash of another epoch is no proof.
     if (isShown && !epoch) this.#verify(sim, found.link, found.isHashComputed ?? false);
     if (onShown) onShown();
     else if (isGiven) this.#chooseScreen(screen, telling);
     const problems = words === null ? (telling?.problems.filter(({ warning }) => !warning) ?? []) : [];
-    notices.set({ epoch, problems });
+    notices.set({ epoch, problems, refusedNote: note !== null && isNoteTooLong(note) ? note : null });
     if (isShown && found.isFromFlags) notices.set({ commandSeed: valueIn(sim.link(), "seed") });
     if (found.warning !== null) notices.notify(found.warning, "warn");
-    for (const note of found.notes) notices.notify(`Note: ${note}.`);
+    for (const remark of found.notes) notices.notify(`Note: ${remark}.`);
   }
 
   /** @param {string} text @param {Rejected} rejected @param {OpenOptions} how */
@@ -174,8 +175,8 @@ export class Runs {
   }
 
   /** @param {string} text @param {unknown} error @param {OpenOptions} how */
-  #brokenLink(text, error, { isCalm, words = null, changes = {} }) {
-    const retry = () => this.#openAgain(text, { isCalm, isGiven: true, words, changes });
+  #brokenLink(text, error, { isCalm, words = null, changes = {}, note = null }) {
+    const retry = () => this.#openAgain(text, { isCalm, isGiven: true, words, changes, note });
     return { link: text, text: messageOf(error), retry: error instanceof StoryLoadError ? retry : null };
   }
 
@@ -197,16 +198,18 @@ export class Runs {
   /**
    * @param {Sim} sim
    * @param {string} link
-   * @param {{ isCalm: boolean, name: string, reusesBranch?: boolean, telling?: Telling | null }} how
+   * @param {{ isCalm: boolean, name: string, reusesBranch?: boolean, telling?: Telling | null, note?: string | null }} how
+   *   note: without one, a branch that is reused keeps its own
    * @returns {Promise<boolean>} false if the engine trapped
    */
-  async #begin(sim, link, { isCalm, name, reusesBranch = false, telling = null }) {
-    const { run, playback } = this.#store;
+  async #begin(sim, link, { isCalm, name, reusesBranch = false, telling = null, note = null }) {
+    const { run, playback, notes } = this.#store;
     this.#count += 1;
     const cluster = mergeLink(sim.link(), { act: null, at: null, hash: null });
     const at = parsePosition(valueIn(link, "at") ?? "");
     const known = reusesBranch ? findBranch(run.value.branches, cluster, actsOf(link), telling) : undefined;
     const root = known ?? rootBranch(run.nextBranch(), this.#count, cluster, actsOf(link), name, telling);
+    if (note !== null) notes.attach(root, note);
     if (run.value.earlier) run.set({ earlier: null, phase: "loading" });
     this.#seeker.open(sim, root);
     const to = at ?? { tick: 0, step: 0 };

@@ -19,6 +19,7 @@ const NOTICE_MS = 7000;
  * @property {{ message: string, refusal: import("../../pure/engine-types.js").SettingRefusal | null } | null} runError
  * @property {{ theirs: number, ours: number, text: string } | null} epoch of a run that is played here though another
  *   build made it; text: what the site says of that build
+ * @property {string | null} refusedNote the sender's note, if it is too long
  * @property {string | null} commandSeed the seed of a pasted command, which may be one for Apache Iggy's fuzzer
  */
 
@@ -30,6 +31,7 @@ const initial = () => ({
   problems: [],
   runError: null,
   epoch: null,
+  refusedNote: null,
   commandSeed: null,
 });
 
@@ -98,6 +100,10 @@ export class NoticesSlice extends Slice {
     this.set({ epoch: null });
   }
 
+  dismissRefusedNote() {
+    this.set({ refusedNote: null });
+  }
+
   dismissCommand() {
     this.set({ commandSeed: null });
   }
@@ -123,6 +129,6 @@ export class NoticesSlice extends Slice {
 
   /** Another run is shown, so the banners about the last one go. */
   reset() {
-    this.set({ broken: null, problems: [], runError: null, epoch: null, commandSeed: null });
+    this.set({ broken: null, problems: [], runError: null, epoch: null, refusedNote: null, commandSeed: null });
   }
 }

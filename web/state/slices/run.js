@@ -12,6 +12,7 @@ import { Slice } from "./slice.js";
  * @property {string} now the link of what its build shows
  * @property {string | null} address of that build; nothing while the site is making it
  * @property {string} text what the site says meanwhile
+ * @property {string} note the sender's, which that build cannot show
  */
 
 /**

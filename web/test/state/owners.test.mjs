@@ -16,6 +16,7 @@ const OWNERS = {
   jobs: /^state\/analysis\//,
   notices: /^state\/run\/runs\.js$/,
   preferences: /^$/,
+  notes: /^$/,
 };
 
 test("each slice of the state is written only by its owner", () => {
