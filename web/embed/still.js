@@ -118,7 +118,7 @@ function setCaption(title) {
   draw();
 }
 
-/** The table of languages loads on demand, to keep other posters under 40 kB. @param {string} value */
+/** The table of languages loads on demand, to keep other posters under 45 kB. @param {string} value */
 function parseLanguage(value) {
   if (!languageScript.src) {
     Object.assign(languageScript, { src: `assets/${EMBED_FILES.languages}`, onload: () => isStarted || show() });

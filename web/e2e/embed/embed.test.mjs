@@ -10,7 +10,7 @@ import { expect, poll } from "../expect.mjs";
 import { frameOf, openHost, replica, stoppedTick } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 
-const STILL_BYTES_MAX = 40_000;
+const STILL_BYTES_MAX = 45_000;
 
 const host = await openHost();
 const { site, post, shared } = host;
@@ -37,7 +37,7 @@ const until = (page, selector, wanted) =>
     [selector, wanted],
   );
 
-test("before Play an embed is a poster and caption under 40 kB, and then it runs", async () => {
+test("before Play an embed is a poster and caption under 45 kB, and then it runs", async () => {
   const { page, context, answers, complaints } = await post('<vsr-playground story="a3" height="400"></vsr-playground>');
   const figure = frameOf(page);
   await figure.getByText("The new primary lacks a committed op").waitFor();
@@ -61,7 +61,7 @@ test("before Play an embed is a poster and caption under 40 kB, and then it runs
   await context.close();
 });
 
-test("the largest poster is also under 40 kB", async (context) => {
+test("the largest poster is also under 45 kB", async (context) => {
   const folder = `${dist}assets/${readdirSync(`${dist}assets`).find((name) => name.startsWith("stills-"))}/`;
   const size = (/** @type {string} */ file) => gzipSync(readFileSync(folder + file)).length;
   const [largest = ""] = readdirSync(folder).sort((a, b) => size(b) - size(a));

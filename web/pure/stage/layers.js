@@ -46,7 +46,7 @@ export const uncached = (_, draw) => draw();
 export const layersOf = (still, layout, colours, memo = uncached) => stack({ still, layout, colours, memo }, fullNotes);
 
 /**
- * For a poster's code. An embed loads at most 40 kB before it starts, so its script must not reach `fullNotes`.
+ * For a poster's code. An embed loads at most 45 kB before it starts, so its script must not reach `fullNotes`.
  * @param {Still} still
  * @param {Layout} layout
  * @param {Palette} colours
