@@ -34,6 +34,9 @@ import { sumsOf } from "./sums.js";
  * @property {() => import("../pure/types.js").RuleInfo[]} rule_catalog
  * @property {(name: string, text: string) => import("../pure/types.js").ParsedRule} parse_rule
  * @property {new (link: string, subject: string, group: number) => { advance: (until: number) => import("../pure/types.js").History | null }} HistoryReplay
+ * @property {new (link: string, question: string, group: number, looksAhead: boolean) => {
+ *   advance: (until: number) => import("../pure/types.js").WhatHappened | null,
+ *   ask: (question: string, group: number) => void }} WhatHappenedReplay
  * @property {new (order: import("../pure/types.js").Order) => { go_on: (ms: number, heard: (report: import("../pure/types.js").Report) => void) => boolean }} Errand
  */
 
@@ -234,6 +237,20 @@ export class Engine {
   history(link, subject, group) {
     const replay = guard(() => new this.#glue.HistoryReplay(link, subject, group));
     return (until) => guard(() => replay.advance(until));
+  }
+
+  /**
+   * Starts a replay that tells what happened. `advance` simulates a few ticks, and gives null until it has a result.
+   * @param {string} link
+   * @param {{ question: string, group: number }} subject
+   * @param {boolean} looksAhead whether to go on to the outcome of the last action
+   */
+  whatHappened(link, subject, looksAhead) {
+    const replay = guard(() => new this.#glue.WhatHappenedReplay(link, subject.question, subject.group, looksAhead));
+    return {
+      advance: (/** @type {number} */ until) => guard(() => replay.advance(until)),
+      ask: (/** @type {typeof subject} */ { question, group }) => guard(() => replay.ask(question, group)),
+    };
   }
 
   /**

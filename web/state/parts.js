@@ -23,6 +23,7 @@ import { openCuedHistories } from "./story/cued-history.js";
 import { playAhead } from "./story/lookahead.js";
 import { StoryPlayback } from "./story/playback.js";
 import { Tools } from "./tools.js";
+import { Narrator } from "./what-happened/narrator.js";
 
 /** @typedef {ReturnType<typeof makeParts>["app"]} App what panels, keys and the address bar speak to */
 
@@ -55,5 +56,7 @@ export function makeParts(clock = null) {
   const places = new Places({ store, commands, now, audience });
   const course = new Course(store, audience, places);
   const jobs = new Jobs(store);
-  return { app: { store, commands, tools, now, copies, audience, beside, places, course, jobs }, seeker, recorder, forecaster };
+  const whatHappened = new Narrator(store);
+  const app = { store, commands, tools, now, copies, audience, beside, places, course, jobs, whatHappened };
+  return { app, seeker, recorder, forecaster };
 }

@@ -14,6 +14,7 @@ import { RouteSlice } from "./slices/route.js";
 import { RunSlice } from "./slices/run.js";
 import { SelectionSlice } from "./slices/selection.js";
 import { StorySlice } from "./slices/story.js";
+import { WhatHappenedSlice } from "./slices/what-happened.js";
 
 /** @import { Position } from "../pure/link.js" */
 /** @import { Branch } from "./branches.js" */
@@ -25,6 +26,7 @@ import { StorySlice } from "./slices/story.js";
  * @property {StorySlice["value"]} story
  * @property {RouteSlice["value"]} route
  * @property {SelectionSlice["value"]} selection
+ * @property {WhatHappenedSlice["value"]} whatHappened
  * @property {JobsSlice["value"]} jobs
  * @property {NoticesSlice["value"]} notices
  * @property {PreferencesSlice["value"]} preferences
@@ -53,6 +55,7 @@ export class Store {
   route = new RouteSlice(this.#changed, this);
   /** @type {SelectionSlice} */
   selection = new SelectionSlice(this.#changed, this);
+  whatHappened = new WhatHappenedSlice(this.#changed);
   jobs = new JobsSlice(this.#changed);
   notices = new NoticesSlice(this.#changed);
   preferences = new PreferencesSlice(this.#changed);
@@ -66,6 +69,7 @@ export class Store {
       story: this.story.value,
       route: this.route.value,
       selection: this.selection.value,
+      whatHappened: this.whatHappened.value,
       jobs: this.jobs.value,
       notices: this.notices.value,
       preferences: this.preferences.value,

@@ -13,6 +13,7 @@ const OWNERS = {
   story: /^state\/(story|challenge)\//,
   route: /^$/,
   selection: /^state\/(tools|analysis\/history-replay)\.js$/,
+  whatHappened: /^state\/what-happened\//,
   jobs: /^state\/analysis\//,
   notices: /^state\/run\/runs\.js$/,
   preferences: /^$/,
