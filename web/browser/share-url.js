@@ -11,7 +11,7 @@ import { pageUrl, viewQuery } from "./view-query.js";
 /**
  * @param {import("../state/parts.js").App} app
  * @param {number | null} start an earlier tick to open at. At 0 the run plays by itself.
- * @returns {string} on the public site, and by way of the run's preview page if it has one
+ * @returns {string} without a note, on the public site, and by way of the run's preview page if it has one
  */
 export function shareUrl({ store: { state }, now, audience }, start = null) {
   if (state.route.screen === "library") return publicUrl(pageUrl("", `view=${state.route.section}`));

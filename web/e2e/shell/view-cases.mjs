@@ -25,6 +25,7 @@ export const CASES = [
   ["follow=I4", "v=1&story=a3&mutations=M08&at=700", ["vsr-verdict-card", "R1 skipped rule M08"]],
   ["present=1", STORY, ["vsr-presenter", "Exit"], CARD],
   [`compare=${btoa("v=1&seed=4&load=0.1")}&name=Crash&name=Calm`, RUN, ["vsr-pair", /Crash.*Calm/s]],
+  ["note=Look+here", STORY, ["vsr-banners", "Look here"], CARD],
   ["card=off", STORY, tab("Overview")],
   ["card=on", "v=1&story=a1&act=100.end-story&at=200", ["vsr-card .words", "You left the story"]],
   ["panels=explore.events", RUN, ["vsr-logs", "R2"], ["vsr-events", "R1"]],

@@ -99,6 +99,21 @@ epochTest([OLD], "a link of an earlier epoch is verified by its own build, which
   await person.close();
 });
 
+epochTest([OLD], "the sender's note is shown above an earlier build, until the visitor acts there", async () => {
+  const person = await Person.calm(site);
+  await person.page.goto(`${site.url}?note=Look%20at%20R0#${await earlierLink()}`);
+  const [frame, note] = [frameOf(person), person.page.getByText("Look at R0")];
+  await frame.getByText("verified", { exact: true }).waitFor();
+  await note.waitFor();
+  assert.doesNotMatch(await person.page.locator("iframe").getAttribute("src"), /note/);
+  await frame.getByRole("button", { name: /^Replica 0, crashed/ }).click();
+  await frame.getByRole("button", { name: "Restart replica 0", exact: true }).click();
+  await addressSays(person, /restart\.0/);
+  await expect(note).toHaveCount(0);
+  await poll(() => person.page.evaluate(() => location.search)).toBe("");
+  await person.close();
+});
+
 epochTest([3], "a solution URL from 74866c6 is judged by that build, and by the current one", async () => {
   const person = await Person.calm(site);
   await person.page.goto(`${site.url}#v=1&seed=211&delay-mean=1&load=0&retry=100&do=0.warm.1&epoch=3&act=53.crash.0&at=564&challenge=failover`);

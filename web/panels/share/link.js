@@ -1,4 +1,4 @@
-/** Share's URL: where it starts, and buttons that copy, send or save it. */
+/** Share's URL: where it starts, its note, and buttons that copy, send or save it. */
 
 import { css, html, nothing } from "lit";
 import { copyText } from "../../browser/clipboard.js";
@@ -6,10 +6,12 @@ import { save } from "../../browser/picture-files.js";
 import { shareUrl } from "../../browser/share-url.js";
 import { countText } from "../../pure/format.js";
 import { SCREENS } from "../../pure/routes.js";
+import { isNoteTooLong, withNote } from "../../pure/share/note.js";
 import { startsBefore } from "../../pure/share/starts.js";
 import { branchOf } from "../../state/store.js";
 import "../editor/authoring.js";
 import { Panel, shared } from "../panel.js";
+import { draftNote } from "./note-field.js";
 import "./public-address.js";
 
 /** Chats cut longer links; longer still is better sent as a file. */
@@ -78,6 +80,10 @@ export class ShareLink extends Panel {
     return SCREENS[this.state.route.screen].hasRun;
   }
 
+  get #note() {
+    return this.#hasRun ? draftNote(this.state) : "";
+  }
+
   get #field() {
     return /** @type {HTMLTextAreaElement} */ (this.renderRoot.querySelector("textarea"));
   }
@@ -85,14 +91,20 @@ export class ShareLink extends Panel {
   /** @override */
   render() {
     const { route, run } = this.state;
-    this.#url = shareUrl(this.app, this.#start);
+    const note = this.#note;
+    const isRefused = isNoteTooLong(note);
+    this.#url = isRefused ? "" : withNote(shareUrl(this.app, this.#start), note);
+    const noteField = html`<vsr-note-field .app=${this.app} @note=${() => this.#say("")}></vsr-note-field>`;
+    const button = (/** @type {string} */ label, /** @type {() => unknown} */ onClick) =>
+      html`<button ?disabled=${isRefused} @click=${onClick}>${label}</button>`;
     return html`${this.#hasRun && run.shown.tick > 0 ? this.#startField() : nothing}
+      ${this.#hasRun ? noteField : nothing}
       <p class="soft">This URL ${this.#purpose()}</p>
       <textarea readonly aria-label="URL" .value=${this.#url} @focus=${() => this.#field.select()}></textarea>
       <div class="row">
-        <button class="main" @click=${this.#copy}>Copy URL</button>
-        ${"share" in navigator ? html`<button @click=${this.#send}>Send to an app…</button>` : nothing}
-        ${route.screen === "library" ? nothing : html`<button @click=${this.#save}>Save as a file</button>`}
+        <button class="main" ?disabled=${isRefused} @click=${this.#copy}>Copy URL</button>
+        ${"share" in navigator ? button("Send to an app…", this.#send) : nothing}
+        ${route.screen === "library" ? nothing : button("Save as a file", this.#save)}
         <span class="soft num">${countText(this.#url.length)} characters</span>
         <span role="status">${this.#status}</span>
       </div>
@@ -104,7 +116,9 @@ export class ShareLink extends Panel {
 
   /** @override */
   focus() {
-    void this.updateComplete.then(() => this.renderRoot.querySelector("button")?.focus());
+    const first = isNoteTooLong(this.#note) ? "vsr-note-field" : "button";
+    const find = () => /** @type {HTMLElement | null} */ (this.renderRoot.querySelector(first));
+    void this.updateComplete.then(() => find()?.focus());
   }
 
   #purpose() {

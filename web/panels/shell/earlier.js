@@ -8,6 +8,8 @@ import { keyed } from "lit/directives/keyed.js";
 import { ref } from "lit/directives/ref.js";
 import { FRONT_PAGE } from "../../browser/site.js";
 import { mergeLink } from "../../pure/link.js";
+import { noteRefusal, withNote } from "../../pure/share/note.js";
+import { receivedNote } from "../../state/slices/notes.js";
 import { shared, Panel } from "../panel.js";
 
 /** An earlier build writes its address no oftener. */
@@ -44,6 +46,13 @@ export class Earlier extends Panel {
         white-space: nowrap;
         padding: 3px 0;
         text-underline-offset: 3px;
+      }
+      .note {
+        padding: 4px 20px;
+        background: var(--stage);
+        border-bottom: 1px solid var(--rule);
+        overflow: hidden;
+        overflow-wrap: anywhere;
       }
       iframe {
         border: 0;
@@ -103,18 +112,27 @@ export class Earlier extends Panel {
     const { earlier } = this.state.run;
     if (!earlier) return nothing;
     const { link, now, address, text } = earlier;
-    return html`<nav aria-label="Build">
+    // That build would not show the note, and its Share would pass it on.
+    const { search } = new URL(withNote(location.href, ""));
+    return html`<div><nav aria-label="Build">
         <p>Made with an earlier build${address === null ? nothing : html`<span class="more">, which replays it here</span>`}.</p>
         <a href="#${mergeLink(now, { epoch: null, hash: null })}">Open in the current build</a>
-      </nav>
+      </nav>${this.#note()}</div>
       ${
         address === null
           ? html`<section role="status">
               <h2>Preparing the build that recorded this run.</h2>
               <p>${text} The run opens when it is ready.</p>
             </section>`
-          : keyed(link, html`<iframe ${ref(this.#take)} src="${new URL(FRONT_PAGE, address).href}${location.search}#${link}" title="The run, in the build that made it"></iframe>`)
+          : keyed(link, html`<iframe ${ref(this.#take)} src="${new URL(FRONT_PAGE, address).href}${search}#${link}" title="The run, in the build that made it"></iframe>`)
       }`;
+  }
+
+  #note() {
+    const [received, { senderNote }] = [receivedNote(this.state), this.state];
+    if (received === "") return nothing;
+    if (senderNote === "") return html`<p class="note" role="alert">${noteRefusal(received)}</p>`;
+    return html`<p class="note"><span class="soft">The sender’s note:</span> <bdi>${senderNote}</bdi></p>`;
   }
 
   /** @param {Element | undefined} frame */

@@ -9,7 +9,9 @@ import { copyText } from "../../browser/clipboard.js";
 import { isEmbed } from "../../browser/host.js";
 import { mergeLink } from "../../pure/link.js";
 import { proofText } from "../../pure/proof.js";
+import { noteRefusal } from "../../pure/share/note.js";
 import { isTitled } from "../../pure/story/playback.js";
+import { branchOf } from "../../state/store.js";
 import { shared, Panel } from "../panel.js";
 
 /** Passing messages, and what is said to people who do not see the stage. */
@@ -72,6 +74,15 @@ export class Notices extends Panel {
   }
 }
 
+/**
+ * @param {Readonly<import("../../state/store.js").State>} state
+ * @returns {string} the sender's note, if its run does not open with What happened, which would show it
+ */
+function bannerNote(state) {
+  const isElsewhere = Boolean(branchOf(state)?.telling) || state.route.screen === "bugs";
+  return isElsewhere && !isEmbed && state.route.screen !== "library" ? state.senderNote : "";
+}
+
 /** Banners that ask for a decision. */
 export class Banners extends Panel {
   /** @override */
@@ -106,6 +117,11 @@ export class Banners extends Panel {
       a {
         color: inherit;
       }
+      .banner.note {
+        background: var(--stage);
+        overflow: hidden;
+        overflow-wrap: anywhere;
+      }
       .grow {
         flex: 1 1 300px;
         min-width: 0;
@@ -121,15 +137,17 @@ export class Banners extends Panel {
     `,
   ];
 
+  #closedNote = "";
+
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
-    const { broken, epoch, problems, commandSeed } = state.notices;
-    return [broken, epoch, problems, commandSeed, state.run.trap, state.run.proof];
+    const { broken, epoch, problems, commandSeed, refusedNote } = state.notices;
+    return [broken, epoch, problems, commandSeed, refusedNote, bannerNote(state), state.run.trap, state.run.proof];
   }
 
   /** @override */
   render() {
-    const { broken, epoch, problems, commandSeed } = this.state.notices;
+    const { broken, epoch, problems, commandSeed, refusedNote } = this.state.notices;
     const { trap, proof } = this.state.run;
     const { store, commands } = this.app;
     return html`
@@ -156,6 +174,8 @@ export class Banners extends Panel {
       }
       ${epoch ? this.#epoch(epoch) : nothing}
       ${commandSeed !== null && !isEmbed ? this.#command(commandSeed) : nothing}
+      ${refusedNote !== null && !isEmbed ? this.#refusedNote(refusedNote) : nothing}
+      ${this.#senderNote()}
       ${problems.length > 0 ? this.#problems(problems) : nothing}
       ${
         proof?.is === "differs"
@@ -165,6 +185,27 @@ export class Banners extends Panel {
           : nothing
       }
     `;
+  }
+
+  #senderNote() {
+    const note = bannerNote(this.state);
+    if (note === "" || note === this.#closedNote) return nothing;
+    const close = () => {
+      this.#closedNote = note;
+      this.requestUpdate();
+    };
+    return html`<div class="banner note" role="note">
+      <p><span class="soft">The sender’s note:</span> <bdi>${note}</bdi></p>
+      <button aria-label="Close the note" @click=${close}>Close</button>
+    </div>`;
+  }
+
+  /** @param {string} note */
+  #refusedNote(note) {
+    return html`<div class="banner" role="alert">
+      <p>${noteRefusal(note)} The run is not affected.</p>
+      <button @click=${() => this.app.store.notices.dismissRefusedNote()}>Close</button>
+    </div>`;
   }
 
   /** Iggy's fuzzer has the same name and flags, so a copied command seems to replay its run. @param {string} seed */

@@ -6,9 +6,9 @@
 /** In Unicode code points. */
 export const NOTE_LENGTH_MAX = 280;
 
-/** The lookahead requires a run after the query. */
-const NOTE_IN_URL = /([?&](?:amp;)?note=)([^&#]{0,65536})(?=(?:&[^#\s]*)?#[\w-]+(?:=|%3D))/gi;
-const LINE_WRAP = /\s*\n[>\s]*/g;
+const KEY = /(?:[?&]|&amp;)note=/g;
+const RUN_START = /^[A-Za-z\d-]+(?:=|%3D)/;
+const SPACE = /[ \t\n\f\r]/;
 
 /**
  * @param {string} text
@@ -28,6 +28,11 @@ export const noteLength = (note) => [...note].length;
 /** @param {string} note */
 export const isNoteTooLong = (note) => noteLength(note) > NOTE_LENGTH_MAX;
 
+/** @param {string} note one that is too long */
+export function noteRefusal(note) {
+  return `The sender’s note is not shown: it has ${noteLength(note)} characters, and the limit is ${NOTE_LENGTH_MAX}.`;
+}
+
 /** @param {string} query @returns {string} its note, even one that is too long; empty if it has none */
 export const noteIn = (query) => cleanNote(new URLSearchParams(query).get("note") ?? "");
 
@@ -44,7 +49,10 @@ export function withNote(url, note) {
   return result.href;
 }
 
-/** Markdown and chat apps format, or end a URL at, the punctuation that `encodeURIComponent` leaves. @param {string} note */
+/**
+ * Markdown and chat apps format, or end a URL at, the punctuation that `encodeURIComponent` leaves.
+ * @param {string} note
+ */
 function encodeNote(note) {
   const encode = (/** @type {string} */ mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`;
   return encodeURIComponent(note).replace(/[!'()*._~-]/g, encode);
@@ -58,12 +66,36 @@ function encodeNote(note) {
 export function splitNote(text) {
   /** @type {string | null} */
   let note = null;
-  const rest = text.replace(NOTE_IN_URL, (all, key, value) => {
-    const joined = value.replace(LINE_WRAP, "");
-    // The parameter of some other URL, followed by prose.
-    if (/\s/.test(value) && (value.includes("://") || (joined !== value && /\s/.test(joined)))) return all;
-    note ??= noteIn(`note=${joined}`);
-    return key;
+  if (!text.includes("note=")) return { rest: text, note };
+  const parts = text.split("#").map((part, index, all) => {
+    const range = RUN_START.test(all[index + 1] ?? "") && noteRange(part);
+    if (!range) return part;
+    note ??= noteIn(`note=${joinLines(part.slice(range.from, range.until))}`);
+    return part.slice(0, range.from) + part.slice(range.until);
   });
-  return { rest, note };
+  return { rest: parts.join("#"), note };
+}
+
+/** Finds the value of the first `note` in the query at the end of a text. @param {string} text */
+function noteRange(text) {
+  // Only the note's own value may have spaces, so it starts in or just before the last word.
+  const lastSpace = Math.max(...[..." \t\n\f\r"].map((space) => text.lastIndexOf(space)));
+  let from = -1;
+  for (const { index, 0: key } of text.matchAll(KEY)) {
+    from = index + key.length;
+    if (index > lastSpace) break;
+  }
+  if (from < 0) return null;
+  const [value] = text.slice(from).split("&", 1);
+  const until = from + value.length;
+  // The parameter of some other URL, followed by prose.
+  const hasUrl = SPACE.test(value) && value.includes("://");
+  const isProse = lastSpace >= until || hasUrl || (value.includes("\n") && SPACE.test(joinLines(value)));
+  return isProse ? null : { from, until };
+}
+
+/** Undoes the wrapping and quoting of an email. @param {string} value */
+function joinLines(value) {
+  const lines = value.split("\n");
+  return lines.map((line) => line.replace(/^[> \t]+/, "").trimEnd()).join("");
 }

@@ -1,6 +1,6 @@
 /**
- * The notes that came with shared URLs. A note is about the run that its sender saw, so it holds only while exactly those
- * actions are shown: it goes when the visitor acts or opens another run, and returns with Undo.
+ * The notes that came with shared URLs. A note is about the run that its sender saw, so it holds only while exactly
+ * those actions are shown. It goes when the visitor acts or opens another run, and returns with Undo.
  */
 
 import { runOf } from "../../pure/link.js";

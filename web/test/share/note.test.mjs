@@ -10,7 +10,8 @@ const urlWith = (note, run = RUN) => withNote(`https://vsr.test/?view=messages#$
 const paste = (app, text) => app.commands.open(text, { isCalm: true, isGiven: true });
 
 test("a note in any language survives a URL, which has no character that Markdown or a chat reads", () => {
-  for (const note of ['Why (not) *this*, _that_ or ~~`x`~~? It\'s "odd" -- see [a](b)!', "50% & a+b = #1.", "主节点崩溃了 👩‍👩‍👧 🇺🇦", "چرا R0 می‌میرد؟"]) {
+  const marked = 'Why (not) *this*, _that_ or ~~`x`~~? It\'s "odd" -- see [a](b)!';
+  for (const note of [marked, "50% & a+b = #1.", "主节点崩溃了 👩‍👩‍👧 🇺🇦", "چرا R0 می‌میرد؟"]) {
     const url = urlWith(note);
     assert.match(url, /^https:\/\/vsr\.test\/\?view=messages&note=[A-Za-z\d%]+#v=1&seed=7&act=20\.crash\.0&at=40$/);
     assert.equal(noteIn(new URL(url).search), note);
