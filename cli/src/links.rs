@@ -5,7 +5,8 @@ use std::io::Read;
 use engine::command::cut_url;
 use engine::error::InputError;
 use engine::scenario::{
-    EPOCH, FoundLink, Run, TEXT_BYTES_MAX, commit_of_epoch, encode, find_link, text_from_bytes,
+    EPOCH, FoundLink, Run, TEXT_BYTES_MAX, commit_of_epoch, encode, find_link, sender_note,
+    text_from_bytes,
 };
 
 use crate::files;
@@ -20,7 +21,20 @@ pub(crate) fn read(given: &str) -> Result<Run, InputError> {
 
 /// Like [`read`], but also returns the fragment as it was written.
 pub(crate) fn read_with_text(given: &str) -> Result<FoundLink, InputError> {
-    let found = find(given)?;
+    let (found, note) = read_with_note(given)?;
+    if let Some(note) = note {
+        out::note!("the sender's note: {note}");
+    }
+    Ok(found)
+}
+
+/// Like [`read_with_text`], but leaves it to the caller to show the sender's note.
+pub(crate) fn read_with_note(given: &str) -> Result<(FoundLink, Option<String>), InputError> {
+    let (found, text) = find(given)?;
+    let note = sender_note(&text).unwrap_or_else(|error| {
+        out::note!("--link: ignored {error}");
+        None
+    });
     if let Some(passed_over) = &found.passed_over {
         out::note!("--link: {passed_over}");
     }
@@ -31,7 +45,7 @@ pub(crate) fn read_with_text(given: &str) -> Result<FoundLink, InputError> {
     for warning in found.run.quorum_warnings() {
         out::note!("{warning}");
     }
-    Ok(found)
+    Ok((found, note))
 }
 
 /// Warns if the URL is from another engine version, and names the commit that replays it exactly.
@@ -60,14 +74,15 @@ pub(crate) fn refuse_if_cut(given: &str) -> Result<(), InputError> {
     }
 }
 
-fn find(given: &str) -> Result<FoundLink, InputError> {
+/// Returns the link, and the text that it was found in.
+fn find(given: &str) -> Result<(FoundLink, String), InputError> {
     if given == STANDARD_INPUT {
         return find_in("standard input", std::io::stdin().lock());
     }
     refuse_if_cut(given)?;
     // Try the argument as a link first, since a file may be named after its link.
     let as_text = match find_link(given) {
-        Ok(found) => return Ok(found),
+        Ok(found) => return Ok((found, given.to_owned())),
         Err(error) => error,
     };
     let wrong = |found: String| {
@@ -88,14 +103,15 @@ fn find(given: &str) -> Result<FoundLink, InputError> {
     }
 }
 
-fn find_in(name: &str, source: impl Read) -> Result<FoundLink, InputError> {
+fn find_in(name: &str, source: impl Read) -> Result<(FoundLink, String), InputError> {
     let mut bytes = Vec::new();
     // Bound the read itself: some special files report a size of zero but have content.
     let limit = u64::try_from(TEXT_BYTES_MAX).unwrap_or(u64::MAX) + 1;
     let read = source.take(limit).read_to_end(&mut bytes);
     let found = read
         .map_err(|error| InputError::new("text", error.to_string(), "readable text"))
-        .and_then(|_| find_link(&text_from_bytes(&bytes)));
+        .map(|_| text_from_bytes(&bytes))
+        .and_then(|text| Ok((find_link(&text)?, text)));
     found.map_err(|error| {
         InputError::new(
             format!("{name}: {}", error.what),

@@ -3,7 +3,7 @@
 use engine::command::replay_phases;
 use engine::error::InputError;
 use engine::run::VerdictKind;
-use engine::scenario::EPOCH;
+use engine::scenario::{EPOCH, FoundLink};
 
 use crate::args::{ReplayArgs, values};
 use crate::links;
@@ -14,19 +14,15 @@ use crate::runner::{self, exit_code};
 
 /// Replays the link, prints the result and verifies the link's hash. Returns the exit code.
 pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
-    let run = links::read(arguments.link.link.text())?;
+    let (FoundLink { run, .. }, note) = links::read_with_note(arguments.link.link.text())?;
     let ticks = values::ticks(&arguments.link.ticks)?;
     let phases = replay_phases(&run, ticks);
     let summarize = arguments.summary || summary::is_wanted(arguments.json, arguments.verbose);
+    let note_row = summary::row("sender note", note.as_deref().unwrap_or_default());
     if summarize {
-        out::line(summary::header(
-            &run,
-            summary::url_defaults(&run),
-            phases.ticks,
-        ));
+        out::line(summary::header(&run, summary::url_defaults(&run), phases.ticks) + &note_row);
     } else if !arguments.json {
-        out::text(&report::header(&run, phases.ticks));
-        out::text("\n");
+        out::line(report::header(&run, phases.ticks) + &note_row);
     }
     let result = runner::catch_panic(|| {
         runner::simulate(run.clone(), phases, arguments.prove, arguments.json)
@@ -42,6 +38,7 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
     if arguments.json {
         let mut value = report::outcome_json(&run, phases.ticks, &outcome);
         value["verified"] = hash_matches.into();
+        value["note"] = note.into();
         if let Some(stall) = &outcome.stall {
             value["stall"] = stall.as_str().into();
         }

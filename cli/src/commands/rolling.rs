@@ -1,10 +1,11 @@
 //! `rolling`: the test of apache/iggy#4433. Producers write while each replica in turn is killed and
 //! restarted, then every message is read back. Prints one row per load and set of disabled rules.
 
+use engine::command::replay_command;
 use engine::error::InputError;
 use engine::ids::{ReplicaId, Tick};
 use engine::run::{Simulation, VerdictKind};
-use engine::scenario::{decode, seed_from_text};
+use engine::scenario::{decode, seed_from_text, url_with_note};
 use engine::trace::{Recorder, Recording};
 use serde_json::json;
 
@@ -12,6 +13,7 @@ use crate::ack_tracker::{AckTracker, ReadBack, RepairRange};
 use crate::args::analysis::RollingArgs;
 use crate::output::out;
 use crate::output::report::verdict_name;
+use crate::output::summary::counted;
 use crate::watchdog::MONITOR;
 
 /// Messages per send request.
@@ -194,6 +196,7 @@ pub(crate) fn run(arguments: &RollingArgs) -> Result<u8, InputError> {
         ));
     }
     let sets = given.map_or(RULES.to_vec(), |rules| vec![rules]);
+    let mut first_loss = None;
     for disabled in sets {
         for case in &cases {
             let row = run_case(case, seed, disabled)?;
@@ -202,12 +205,39 @@ pub(crate) fn run(arguments: &RollingArgs) -> Result<u8, InputError> {
             } else {
                 row.text(case, disabled)
             });
+            if row.read_back.unreadable + row.read_back.erased > 0 {
+                first_loss.get_or_insert_with(|| row.url());
+            }
         }
+    }
+    // Standard output has only the table, which programs read.
+    if let Some(url) = first_loss.filter(|_| !arguments.json) {
+        out::note!("\nTo replay the first run that lost messages:");
+        out::note!("{}", replay_command(&url));
     }
     Ok(0)
 }
 
 impl Row {
+    /// The read-back is not part of the run, so a replay learns its result only from the note.
+    fn url(&self) -> String {
+        let ReadBack {
+            acknowledged,
+            unreadable,
+            erased,
+            ..
+        } = self.read_back;
+        let messages = counted(
+            acknowledged as u64,
+            "acknowledged message",
+            "acknowledged messages",
+        );
+        let note = format!(
+            "Read back at the end: {unreadable} of {messages} unreadable, {erased} erased."
+        );
+        url_with_note(&self.link, &note)
+    }
+
     fn text(&self, case: &Case, disabled: &str) -> String {
         let range = self.most_requested.map_or_else(
             String::new,
@@ -257,6 +287,7 @@ impl Row {
             "stalled": self.stalled,
             "verdict": self.verdict,
             "link": self.link,
+            "url": self.url(),
         })
     }
 }

@@ -3,7 +3,7 @@
 use std::io::Write as _;
 use std::process::{Output, Stdio};
 
-use crate::harness::{TempFile, command, run_cli, stderr, stdout};
+use crate::harness::{TempFile, command, json_lines, report_value, run_cli, stderr, stdout};
 
 const LINK: &str = "v=1&seed=3&act=20.crash.1&at=100&epoch=10";
 
@@ -60,6 +60,31 @@ fn replay_explains_a_stall_and_how_to_undo_its_faults() {
     );
     let healed = link.replace("&at=2500", "_2500.join.2-01_2500.fill.1.off&at=3500");
     assert!(stall_rows(&healed).is_empty());
+}
+
+#[test]
+fn the_senders_note_is_shown_as_text() {
+    let url = format!("https://example.org/?note=Why+%E4%B8%BB%1B%5B2J%0Averdict%E2%80%AE#{LINK}");
+    let note = "Why 主[2J verdict";
+    let file = TempFile::with_content("noted.txt", format!("See <{url}>."));
+    for arguments in [format!("--summary {url}"), file.path().to_string()] {
+        let out = stdout(&run_cli(&format!("replay {arguments}")));
+        assert_eq!(report_value(&out, "sender note"), note);
+        assert!(out.contains(LINK), "{out}");
+    }
+    let json = json_lines(&stdout(&run_cli(&format!("replay --json {url}"))));
+    assert_eq!(json[0]["note"], note);
+    let traced = stderr(&run_cli(&format!("trace {url}")));
+    assert!(traced.contains(&format!("the sender's note: {note}\n")));
+}
+
+#[test]
+fn a_note_of_over_280_characters_is_refused_and_its_run_is_replayed() {
+    let url = format!("https://example.org/?note={}#{LINK}", "x".repeat(281));
+    let replayed = replay(&url, b"");
+    assert!(!replayed.1.contains("xxx"));
+    let refusal = "--link: ignored the sender's note: 281 characters; expected at most 280\n";
+    assert_replayed(replayed, refusal);
 }
 
 #[test]

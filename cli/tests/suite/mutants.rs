@@ -81,6 +81,11 @@ fn rolling_restart_matches_the_report_of_iggy_4433() {
         assert_eq!(row["lost"], row["unreadable"], "{row}");
         assert_eq!(row["erased"], 0, "{row}");
         assert_eq!(row["stalled"].as_array().unwrap().len(), stalled, "{row}");
+        let url = row["url"].as_str().unwrap();
+        let note = engine::scenario::sender_note(url).unwrap().unwrap();
+        let count = format!(" {} of {acknowledged} ", row["unreadable"]);
+        assert!(note.contains(&count), "{note}");
+        assert_eq!(url.split_once('#').unwrap().1, row["link"]);
     }
 }
 

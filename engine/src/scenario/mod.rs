@@ -41,9 +41,9 @@ pub use golden::{GOLDEN, GoldenRun};
 pub use link::{LINK_BYTES_MAX, decode, encode, seed_from_text};
 pub(crate) use link::{decode_unchecked, keys as url_keys};
 pub use mutations::{mutations_from_text, write_mutations};
-#[doc(hidden)]
-pub use pasted::has_different_runs;
 pub use pasted::{FoundLink, TEXT_BYTES_MAX, find_link, text_from_bytes};
+#[doc(hidden)]
+pub use pasted::{has_different_runs, sender_note, url_with_note};
 pub use plane::Plane;
 pub(crate) use problem::excerpt_for_error;
 pub use problem::whole_number;

@@ -5,6 +5,7 @@
 mod continuation;
 mod keys;
 mod messages;
+mod note;
 mod pairs;
 mod rules;
 mod scan;
@@ -14,6 +15,7 @@ use super::link::decode;
 use super::problem::excerpt_for_error;
 use super::run::Run;
 use crate::error::InputError;
+pub use note::{sender_note, url_with_note};
 pub(super) use pairs::normalize_action_case;
 use pairs::{RepairedUrl, repair};
 pub(super) use rules::{Within, respell_rules};
@@ -56,7 +58,7 @@ fn best_candidate(text: &str) -> Result<Candidate, InputError> {
         let expected = format!("at most {TEXT_BYTES_MAX}");
         return Err(InputError::new("URL", found, expected));
     }
-    let text = messages::with_hex_messages(text);
+    let text = messages::with_hex_messages(&note::without_notes(text));
     let text = with_url_rules(&text, Within::Text)?;
     let text = join_listed_pairs(&text).unwrap_or(text);
     let matches = find_matches(&text).take(URLS_MAX);
