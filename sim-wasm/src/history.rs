@@ -35,6 +35,47 @@ impl HistoryReplay {
     }
 }
 
+/// Tells what happened in a run.
+#[wasm_bindgen]
+pub struct WhatHappenedReplay(frame::WhatHappenedReplay);
+
+#[wasm_bindgen]
+impl WhatHappenedReplay {
+    /// `question` is `run`, `loss`, an invariant's code, `write.ID`, or `outage.TICK` in the group with id `group`.
+    /// With `looks_ahead`, the answer also covers the outcome of the last action.
+    ///
+    /// # Errors
+    /// If the link or the question is invalid.
+    #[wasm_bindgen(constructor)]
+    pub fn new(
+        link: &str,
+        question: &str,
+        group: f64,
+        looks_ahead: bool,
+    ) -> Result<WhatHappenedReplay, JsError> {
+        let replay =
+            frame::WhatHappenedReplay::new(&decode(link)?, question, GroupId(group as u64))?;
+        Ok(Self(if looks_ahead {
+            replay.looking_ahead()
+        } else {
+            replay
+        }))
+    }
+
+    /// Changes the question.
+    ///
+    /// # Errors
+    /// If the question is invalid.
+    pub fn ask(&mut self, question: &str, group: f64) -> Result<(), JsError> {
+        Ok(self.0.ask(question, GroupId(group as u64))?)
+    }
+
+    /// Simulates a few ticks. Returns what happened up to tick `until`, or null if there is more to do.
+    pub fn advance(&mut self, until: u32) -> Result<JsValue, JsError> {
+        to_js(&self.0.advance(Tick(until.into())))
+    }
+}
+
 /// Describes the events of a run.
 #[wasm_bindgen]
 pub struct EventReplay(frame::EventReplay);

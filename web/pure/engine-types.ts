@@ -260,6 +260,18 @@ export type Catalog = {
   invariants: Array<InvariantEntry>,
 };
 
+/** A log entry in a cell. */
+export type CellEntry = {
+  holding: Holding,
+  /** Whether it is another entry at the subject's op. */
+  is_rival: boolean,
+  op: Op,
+  /** The view in which it was prepared. */
+  view: View,
+  /** The text of a typed write, or else the op, such as `op 13`. */
+  label: string,
+};
+
 /** What a challenge asks for and allows. */
 export type ChallengeRules = {
   goal: string,
@@ -960,6 +972,14 @@ export type FixChoice = {
   setup: string,
 };
 
+/** A fault that is in no step. */
+export type FoldedFault = {
+  tick: Tick,
+  text: string,
+  /** The numbers of its events. */
+  events: Array<number>,
+};
+
 /** A heading, paragraph or answer that has emphasis, code or links. */
 export type Formatted = {
   /** The 1-based card number, or 0 for the title and summary. */
@@ -1095,6 +1115,11 @@ export type HistoryLine = {
   departure: Departure | null,
   is_violation: boolean,
 };
+
+/** How a replica holds an entry. For a replica that is down, this is what its machine has kept. */
+export type Holding = "stored"
+  | "committed"
+  | "lost";
 
 /** What the clients have seen so far. Unstable. */
 export type Impact = {
@@ -1783,6 +1808,39 @@ export type NamedMarks = {
   placeholders?: Array<string>,
 };
 
+/** A client's wait for the reply to the subject. */
+export type NarratedRequest = {
+  client: ClientId,
+  from: Tick,
+  /** The tick of the reply, or else the end of the replay. */
+  until: Tick,
+  is_answered: boolean,
+  /** They cover the wait, in order. */
+  parts: Array<WaitPart>,
+};
+
+export type NarratedSentence = {
+  text: string,
+  kind: SentenceKind,
+  /** The tick of its first event. */
+  tick: Tick,
+  /** The numbers of the events that it states. Empty if it states a change that has no event, such as the end of a clog. */
+  events: Array<number>,
+};
+
+/** Events that came within a moment of each other, and the cluster after them. */
+export type NarratedStep = {
+  /** The tick at whose end all of its events have happened, and its cells hold. */
+  tick: Tick,
+  /** What the time before it was spent on, with a line for each part of over a second. */
+  waits: Array<string>,
+  /** Its sentences, joined. */
+  text: string,
+  sentences: Array<NarratedSentence>,
+  /** One for each replica, by id. */
+  cells: Array<ReplicaCell>,
+};
+
 /** What a tool acts on. */
 export type Needs = "running"
   | "power"
@@ -1790,6 +1848,13 @@ export type Needs = "running"
   | "disk"
   | "clock"
   | "link";
+
+export type OfferedSubject = {
+  /** The question that asks for it. */
+  subject: string,
+  /** A few words, such as `C1’s wait of 5.3 s`. */
+  label: string,
+};
 
 /** A position in a group's log, from 1. Op 0 is the root of the hash chain. */
 export type Op = number;
@@ -2194,6 +2259,18 @@ export type RepairRequestFrame = {
   from: Op,
   through: Op,
   times: number,
+};
+
+/** A replica's role, and what it holds of the subject. */
+export type ReplicaCell = {
+  role: LaneRole,
+  /** Zero if it is down, recovering or a spare. */
+  view: View,
+  is_paused: boolean,
+  /** Absent if it holds neither the subject nor a rival entry, and has lost no copy since the step before. */
+  entry: CellEntry | null,
+  /** The whole cell in words, such as `primary of view 1, has “milk” at op 13, committed`. */
+  text: string,
 };
 
 export type ReplicaFault = {
@@ -2682,6 +2759,21 @@ export type SenderRow = {
   /** What a written rule gives for this log. */
   rank?: string,
 };
+
+/** What a sentence is about. */
+export type SentenceKind = "fault"
+  | "fault-end"
+  | "operation"
+  | "request"
+  | "prepare"
+  | "commit"
+  | "reply"
+  | "copy-lost"
+  | "view-start"
+  | "catch-up"
+  | "decision"
+  | "harm"
+  | "summary";
 
 /** Everything in the selected group that overlaps a range of ticks, oldest first. Unstable. */
 export type Sequence = {
@@ -3642,6 +3734,25 @@ export type WaitKind = "disk"
   | "peers"
   | "reply";
 
+export type WaitPart = {
+  from: Tick,
+  until: Tick,
+  kind: WaitPartKind,
+  text: string,
+};
+
+/** What a part of a wait was spent on. */
+export type WaitPartKind = "heartbeat-timeout"
+  | "view-change-timeout"
+  | "abdication-timeout"
+  | "prepare-timeout"
+  | "recovery-timeout"
+  | "retry-timeout"
+  | "no-quorum"
+  | "blocked-link"
+  | "work"
+  | "unknown";
+
 /** The newest entry of one WAL slot. */
 export type WalCell = {
   slot: number,
@@ -3651,6 +3762,36 @@ export type WalCell = {
   header: Stored,
   /** The running replica's log has dropped this entry, which stays until it is overwritten. */
   is_truncated: boolean,
+};
+
+/** A run, told as the life of one request, op or replica. */
+export type WhatHappened = {
+  /** The question that asks for this subject again: `run`, an invariant's code, `loss`, `write.ID` or `outage.TICK`. */
+  subject: string,
+  /** The group that the steps and cells are about. */
+  group: GroupId,
+  /** The outcome, without a full stop. */
+  headline: string,
+  /** Whether the outcome is a violation or lost data. */
+  is_harm: boolean,
+  /** When the outcome came, or `until` if it is still open. */
+  outcome_at: Tick,
+  /** The last tick that was replayed. */
+  until: Tick,
+  /** Sentences about the cluster, its random faults and its changed rules. */
+  setup: Array<string>,
+  /** What the cells show, such as `“milk” on each replica`. */
+  caption: string,
+  /** In order, and at most eight. Empty if there has been no fault, write or change of view. */
+  steps: Array<NarratedStep>,
+  /** Counts the faults that no step names, such as `12 more faults`. */
+  folded_label: string | null,
+  /** Those faults, in order. Of the random ones, only the first are listed. */
+  folded: Array<FoldedFault>,
+  /** The request that the steps follow. */
+  request: NarratedRequest | null,
+  /** A subject that has become more important since this one was chosen. */
+  offer: OfferedSubject | null,
 };
 
 /** A preset mix of client requests, aimed at topic partitions, the metadata group or both. */

@@ -48,6 +48,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<crate::frame::Prediction>();
     types.visit::<crate::frame::Question>();
     types.visit::<crate::frame::History>();
+    types.visit::<crate::frame::WhatHappened>();
     types.visit::<crate::frame::Vocabulary>();
     types.visit::<crate::fuzz::compare::Metric>();
     types.visit::<crate::fuzz::compare::Plan>();

@@ -172,6 +172,16 @@ impl Blocker {
         capitalised(self.evidence.fill(&row.sentence[row.heading_bytes..]))
     }
 
+    /// The sentence without the name of its phase, its capital and its full stop.
+    pub(crate) fn clause(&self) -> String {
+        let row = self.row();
+        let mut template = row.sentence[row.heading_bytes..]
+            .trim_end_matches('.')
+            .to_owned();
+        template[..1].make_ascii_lowercase();
+        self.evidence.fill(&template)
+    }
+
     /// Whether it is a shortage of acks or logs, which silent replicas can explain.
     pub(super) fn counts_replies(&self) -> bool {
         use Kind::*;
@@ -203,7 +213,7 @@ impl Blocker {
     }
 
     /// Adds it to a list in which replicas with the same blocker share a sentence.
-    pub(super) fn add_to(self, list: &mut Vec<Self>) {
+    pub(crate) fn add_to(self, list: &mut Vec<Self>) {
         let key = |it: &Self| (it.kind, it.evidence.op, it.evidence.view);
         match list.iter_mut().find(|it| key(it) == key(&self)) {
             Some(known) => known.evidence.who = known.evidence.who.union(self.evidence.who),

@@ -43,10 +43,10 @@ pub struct FaultSpan {
 
 /// A fault on every link from a sender to a receiver. For a fault of replicas, both sets are those replicas.
 #[derive(Clone, Copy)]
-pub(super) struct Extent {
-    pub(super) senders: ProcessSet,
-    pub(super) receivers: ProcessSet,
-    pub(super) is_two_way: bool,
+pub(crate) struct Extent {
+    pub(crate) senders: ProcessSet,
+    pub(crate) receivers: ProcessSet,
+    pub(crate) is_two_way: bool,
 }
 
 impl Extent {
@@ -127,7 +127,7 @@ fn with_earlier_cuts(alike: &[Span], all: &[Span]) -> Vec<Span> {
 }
 
 /// Like [`extents`], but a link with the fault in both directions is never split between two one-way extents.
-fn link_extents(mut spans: Vec<Span>) -> Vec<Extent> {
+pub(crate) fn link_extents(mut spans: Vec<Span>) -> Vec<Extent> {
     let mut found = Vec::new();
     loop {
         let has_reverse = |span: &Span| {

@@ -7,6 +7,7 @@ mod decide;
 pub(crate) mod faults;
 mod members;
 pub(crate) mod membership;
+mod obstacle;
 mod quorum;
 pub(crate) mod quorum_log;
 pub(crate) mod silence;
@@ -34,6 +35,7 @@ pub use blocker::{GroupPhase, WaitCause, replica_blocker};
 pub(crate) use context::describe_faults;
 use faults::{action_texts, names};
 pub(crate) use members::{Members, connections, longest_wait, select};
+pub(crate) use obstacle::{Obstacle, has_settled};
 use wording::Evidence;
 
 // What is said of a primary with a quorum.

@@ -13,6 +13,7 @@ pub(crate) mod history;
 pub(crate) mod impact;
 pub(crate) mod lanes;
 pub(crate) mod lookahead;
+pub(crate) mod narrative;
 pub(crate) mod outage;
 pub(crate) mod outlook;
 pub(crate) mod proof;

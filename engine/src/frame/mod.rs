@@ -39,6 +39,11 @@ pub use crate::explain::{
     history::recent_history,
     impact::{Impact, impact},
     lanes::{LaneDecision, Sequence, main_decision, sequence},
+    narrative::{
+        CellEntry, FoldedFault, Holding, NarratedRequest, NarratedSentence, NarratedStep,
+        OfferedSubject, ReplicaCell, SentenceKind, WaitPart, WaitPartKind, WhatHappened,
+        WhatHappenedReplay,
+    },
     outage::{Outage, describe_stall, explain_outage},
     proof::{PROOF_EVENTS, prove_worst, prove_worst_within},
     removal::{Removal, without_fault},

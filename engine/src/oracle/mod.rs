@@ -724,7 +724,9 @@ impl Oracles {
     fn report_with_summary(&mut self, mut violation: Violation, summary: &str) {
         violation.text = self.causes.with_assumptions(violation.text);
         self.violation_log
-            .report(violation, || self.causes.format_summary(summary));
+            .report_with(violation, || summary.to_owned(), &|it| {
+                self.causes.format_summary(it)
+            });
     }
 
     /// Adds to an invariant's check count for an external checker, such as the reply auditor.

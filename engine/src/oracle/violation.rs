@@ -64,6 +64,8 @@ pub struct ViolationLog {
     kept: Vec<Violation>,
     /// A plain-language summary of each kept violation.
     pub(super) summaries: Vec<Rc<str>>,
+    /// What the checker found, without the disabled rules and broken assumptions that its summary adds.
+    clauses: Vec<String>,
     violation_counts: [u64; INVARIANT_COUNT],
     check_counts: [u64; INVARIANT_COUNT],
     pub(super) suspensions: SuspensionLog,
@@ -78,12 +80,29 @@ pub struct ViolationLog {
 impl ViolationLog {
     /// Records a violation. `summary` is called only if the violation is kept.
     pub fn report(&mut self, violation: Violation, summary: impl FnOnce() -> String) {
+        self.report_with(violation, summary, &str::to_owned);
+    }
+
+    /// Like [`Self::report`]. The summary is made from the clause.
+    pub(super) fn report_with(
+        &mut self,
+        violation: Violation,
+        clause: impl FnOnce() -> String,
+        summarize: &dyn Fn(&str) -> String,
+    ) {
         let found = &mut self.violation_counts[violation.property as usize];
         *found += 1;
         if *found <= KEPT_PER_INVARIANT {
             self.kept.push(violation);
-            self.summaries.push(Rc::from(summary()));
+            let clause = clause();
+            self.summaries.push(Rc::from(summarize(&clause)));
+            self.clauses.push(clause);
         }
+    }
+
+    /// What the checker found in a kept violation, without a capital or a full stop.
+    pub(crate) fn clause(&self, index: usize) -> &str {
+        &self.clauses[index]
     }
 
     /// Returns the kept violations, in the order they were found.
@@ -187,7 +206,9 @@ impl Report<'_> {
             text: causes.with_assumptions(text),
         };
         self.violation_log
-            .report(violation, || causes.format_summary(&summary(owners)));
+            .report_with(violation, || summary(owners), &|it| {
+                causes.format_summary(it)
+            });
     }
 }
 

@@ -141,6 +141,10 @@ impl Simulation {
         replicas.any(|id| self.simulator.has_entry(id, group, (op, checksum)))
     }
 
+    pub(crate) fn replica_ids(&self) -> impl Iterator<Item = ReplicaId> + use<> {
+        (0..self.run.cluster.replicas).map(ReplicaId)
+    }
+
     fn read_group<T>(
         &self,
         group: GroupId,

@@ -122,7 +122,7 @@ impl RoleLog {
     }
 }
 
-fn role_of(replica: &Replica, started: Option<View>) -> (Role, View) {
+pub(crate) fn role_of(replica: &Replica, started: Option<View>) -> (Role, View) {
     let role = match replica.status() {
         _ if replica.is_spare() => return (Role::Spare, View(0)),
         Status::Normal if !replica.is_primary() => Role::Backup,

@@ -72,9 +72,14 @@ impl Recorder {
 
     /// Creates a recorder that retains only the selected events, until [`Self::take_events`].
     pub(crate) fn filtered(filter: fn(&EventKind) -> bool) -> Self {
+        Self::new(Recording::Nothing, 0).with_filter(filter)
+    }
+
+    /// Also retains the selected events, until [`Self::take_events`].
+    pub(crate) fn with_filter(self, filter: fn(&EventKind) -> bool) -> Self {
         Self {
             filter: Some(filter),
-            ..Self::new(Recording::Nothing, 0)
+            ..self
         }
     }
 

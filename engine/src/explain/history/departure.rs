@@ -15,7 +15,7 @@ use crate::vsr::mutation::Mutation;
 
 /// A decision that a disabled rule changed.
 #[derive(Clone)]
-pub(super) struct Hit {
+pub(in crate::explain) struct Hit {
     pub(super) event: Event,
     replica: ReplicaId,
     pub(super) mutation: Mutation,
@@ -36,7 +36,7 @@ impl Hit {
     }
 
     /// The marked line, and the decision that followed unless the op's history has it.
-    pub(super) fn lines(
+    pub(in crate::explain) fn lines(
         &self,
         sim: &Simulation,
         group: GroupId,
@@ -70,14 +70,14 @@ impl Hit {
 
 /// The hits before a violation.
 #[derive(Default)]
-pub(super) struct Hits {
+pub(in crate::explain) struct Hits {
     hits: Vec<Hit>,
     /// The step in which a replica last stored an op, if that was the violation's op.
     stored: Option<(Tick, u32, ReplicaId)>,
 }
 
 impl Hits {
-    pub(super) fn observe(&mut self, event: &Event, is_about_op: bool) {
+    pub(in crate::explain) fn observe(&mut self, event: &Event, is_about_op: bool) {
         let EventKind::Noted { replica, note, .. } = &event.kind else {
             return;
         };
@@ -113,7 +113,7 @@ impl Hits {
     }
 
     /// Takes the hits among which to look for the last chance to avoid a violation.
-    pub(super) fn take_candidates(&mut self, violation: &Violation) -> Vec<Hit> {
+    pub(in crate::explain) fn take_candidates(&mut self, violation: &Violation) -> Vec<Hit> {
         let mut hits = std::mem::take(&mut self.hits);
         // A later op's fsync would have covered this op too, but the rule was broken at its own write.
         let own = hits
@@ -126,7 +126,11 @@ impl Hits {
     }
 
     /// For a stall, the lines of each rule's last hit by a replica that is stuck.
-    pub(super) fn last_hits(&self, sim: &Simulation, violation: &Violation) -> Vec<HistoryLine> {
+    pub(in crate::explain) fn last_hits(
+        &self,
+        sim: &Simulation,
+        violation: &Violation,
+    ) -> Vec<HistoryLine> {
         // Availability names the healthy quorum, but the whole group is stuck. A lost wakeup stops a shard, in any group.
         let is_stuck = |hit: &&Hit| {
             let is_named = violation.replicas.contains(hit.replica);
@@ -161,6 +165,6 @@ impl Hits {
 }
 
 /// Whether progress failed to come. A deposed primary is one event, which a replay can tie to a hit.
-pub(super) fn is_stall(violation: &Violation) -> bool {
+pub(in crate::explain) fn is_stall(violation: &Violation) -> bool {
     violation.property.is_liveness() && violation.property != Invariant::StablePrimary
 }

@@ -76,7 +76,7 @@ impl Trial {
 }
 
 #[derive(Default)]
-pub(super) struct LastChance {
+pub(in crate::explain) struct LastChance {
     hits: Vec<Hit>,
     /// Enabling every rule in the tick of hit `low - 1` avoids the violation.
     low: usize,
@@ -90,7 +90,7 @@ pub(super) struct LastChance {
 }
 
 impl LastChance {
-    pub(super) fn new(hits: Vec<Hit>) -> Self {
+    pub(in crate::explain) fn new(hits: Vec<Hit>) -> Self {
         Self {
             high: hits.len(),
             hits,
@@ -99,7 +99,12 @@ impl LastChance {
     }
 
     /// Simulates a few ticks of a trial. Returns whether the search has finished.
-    pub(super) fn advance(&mut self, run: &Run, violation: &Violation, monitor: Monitor) -> bool {
+    pub(in crate::explain) fn advance(
+        &mut self,
+        run: &Run,
+        violation: &Violation,
+        monitor: Monitor,
+    ) -> bool {
         let Some(trial) = &mut self.trial else {
             self.trial = self.next_trial(run, violation);
             if let Some(trial) = &mut self.trial {
@@ -170,7 +175,11 @@ impl LastChance {
     }
 
     /// The marked lines. There are none unless a replay avoided the violation.
-    pub(super) fn lines(&self, sim: &Simulation, violation: &Violation) -> Vec<HistoryLine> {
+    pub(in crate::explain) fn lines(
+        &self,
+        sim: &Simulation,
+        violation: &Violation,
+    ) -> Vec<HistoryLine> {
         let Some((hit, is_confirmed)) = &self.found else {
             return Vec::new();
         };

@@ -3,9 +3,9 @@
 //! A history comes from a replay of the run, so it reaches further back than the event log, and
 //! the run that it describes is never touched.
 
-mod departure;
+pub(super) mod departure;
 mod divergence;
-mod last_chance;
+pub(super) mod last_chance;
 mod op;
 mod overview;
 mod stalled_request;
@@ -30,6 +30,7 @@ use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::mutation::Mutation;
 use op::OpHistory;
 use violation::ViolationReplay;
+pub(super) use violation::subject_op;
 
 /// How far back a replay can look from the event that it is reading.
 const EVENTS_KEPT: usize = 30_000;

@@ -170,13 +170,7 @@ impl Explanation {
 
     fn new(sim: &Simulation, violation: Violation, words: String) -> Self {
         let (invariant, group) = (violation.property, violation.group);
-        let op = match invariant {
-            // A stale read names the last op that its replica had executed, which is not at fault.
-            Invariant::Linearizability => None,
-            Invariant::Durability if !violation.text.is_empty() => lowest_dropped(sim, &violation),
-            _ if invariant.is_liveness() => stuck_op::find(sim, group),
-            _ => violation.op.filter(|&op| op > Op(0)),
-        };
+        let op = subject_op(sim, &violation);
         Self {
             words,
             is_expected: false,
@@ -370,6 +364,17 @@ impl Explanation {
             insert(&mut history.lines, line);
         }
         history
+    }
+}
+
+/// The op to follow for a violation that has just been found.
+pub(in crate::explain) fn subject_op(sim: &Simulation, violation: &Violation) -> Option<Op> {
+    match violation.property {
+        // A stale read names the last op that its replica had executed, which is not at fault.
+        Invariant::Linearizability => None,
+        Invariant::Durability if !violation.text.is_empty() => lowest_dropped(sim, violation),
+        invariant if invariant.is_liveness() => stuck_op::find(sim, violation.group),
+        _ => violation.op.filter(|&op| op > Op(0)),
     }
 }
 

@@ -134,6 +134,11 @@ impl Incidents {
         self.ended.iter().chain(&self.open)
     }
 
+    /// How many have begun, including those that are forgotten.
+    pub(crate) fn count(&self) -> usize {
+        self.count as usize
+    }
+
     pub(super) fn id_of(&self, active: &Span) -> Option<u32> {
         self.open.iter().rfind(|it| it.has(active)).map(|it| it.id)
     }

@@ -9,7 +9,7 @@ use crate::vsr::io::{Status, Timer};
 use crate::vsr::message::{Frame, Message, Operation, Rejection};
 
 /// Describes a topic partition's answer to a poll: the texts that a user wrote, or else how many messages.
-pub(super) fn messages_read(result: &[u8]) -> Option<String> {
+pub(crate) fn messages_read(result: &[u8]) -> Option<String> {
     const QUOTED_MAX: u32 = 4;
     let Ok(Answer::Messages { first, payloads }) = Answer::decode(result) else {
         return None;

@@ -1,0 +1,219 @@
+//! Each replica's role and copy of the subject, over time.
+
+use super::subject::FollowedEntry;
+use super::types::{CellEntry, Holding, ReplicaCell};
+use crate::ids::{GroupId, ReplicaId, Tick, View};
+use crate::run::Simulation;
+use crate::sim::roles::{Role, role_of};
+use crate::vsr::{Replica, ReplicaSet};
+
+/// An index among the followed entries, and whether the replica has executed that entry.
+pub(super) type Held = (usize, bool);
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct ReplicaState {
+    pub(super) role: Role,
+    pub(super) view: View,
+    pub(super) is_paused: bool,
+    /// Whether it lacks ops that were committed a while ago.
+    pub(super) is_behind: bool,
+    pub(super) held: Option<Held>,
+}
+
+/// The entries to look for.
+pub(super) struct Followed {
+    pub(super) group: GroupId,
+    pub(super) entries: Vec<FollowedEntry>,
+    /// The indices of those that have been executed, in the order of their first execution, and by whom.
+    pub(super) executed: Vec<(usize, ReplicaSet)>,
+}
+
+impl Followed {
+    /// `before` is the replica's state in the previous tick, if that is known.
+    pub(super) fn read(
+        &self,
+        sim: &Simulation,
+        id: ReplicaId,
+        before: Option<ReplicaState>,
+    ) -> ReplicaState {
+        let simulator = sim.simulator();
+        let node = &simulator.nodes()[usize::from(id.0)];
+        let Some(state) = simulator.group(id, self.group) else {
+            return ReplicaState {
+                role: if node.up {
+                    Role::Recovering
+                } else {
+                    Role::Down
+                },
+                view: View(0),
+                is_paused: node.paused,
+                is_behind: false,
+                held: self.on_machine(sim, id, before),
+            };
+        };
+        let (replica, progress) = (&state.borrow().replica, sim.record().progress(self.group));
+        let (role, view) = role_of(replica, progress.started.map(|it| it.view));
+        ReplicaState {
+            role,
+            view,
+            is_paused: node.paused,
+            is_behind: role != Role::Spare
+                && progress.lag(replica.complete_through(), sim.now()) > 0,
+            held: self.find(sim, &|index| self.in_replica(replica, index)),
+        }
+    }
+
+    /// The subject comes before a rival, an executed entry before a stored one, and a later entry before an earlier one.
+    fn find(&self, sim: &Simulation, is_executed: &dyn Fn(usize) -> Option<bool>) -> Option<Held> {
+        let prepared =
+            (0..self.entries.len()).filter(|&it| self.entries[it].entry.at.tick <= sim.now());
+        let held = prepared.filter_map(|index| Some((index, is_executed(index)?)));
+        held.max_by_key(|&(index, is_executed)| (!self.entries[index].is_rival, is_executed))
+    }
+
+    /// Whether a running replica has executed an entry, or `None` if it lacks it.
+    fn in_replica(&self, replica: &Replica, index: usize) -> Option<bool> {
+        let (entry, log) = (self.entries[index].entry, replica.log());
+        let is_executed = replica.commit_min() >= entry.op;
+        let is_held = match log.header(entry.op) {
+            Some(header) => {
+                header.checksum == entry.checksum
+                    && (is_executed || log.prepare(entry.op).is_some())
+            }
+            None => is_executed && self.is_in_state(replica.config().replica, index),
+        };
+        is_held.then_some(is_executed)
+    }
+
+    /// A state names no entries. It has the last one that its replica executed at that op, or else that any did.
+    fn is_in_state(&self, id: ReplicaId, index: usize) -> bool {
+        let op = self.entries[index].entry.op;
+        let at_op = || {
+            self.executed
+                .iter()
+                .filter(|it| self.entries[it.0].entry.op == op)
+        };
+        let own = at_op().rfind(|it| it.1.contains(id));
+        own.or_else(|| at_op().next_back())
+            .is_some_and(|it| it.0 == index)
+    }
+
+    /// What a replica that is down or booting has kept. A truncated entry can remain in its WAL, and does not count.
+    fn on_machine(
+        &self,
+        sim: &Simulation,
+        id: ReplicaId,
+        before: Option<ReplicaState>,
+    ) -> Option<Held> {
+        let storage = sim.simulator().storage(id, self.group);
+        self.find(sim, &|index| {
+            let entry = self.entries[index].entry;
+            let has_executed = match before {
+                Some(before) => before.held.filter(|it| it.0 == index)?.1,
+                None => self
+                    .executed
+                    .iter()
+                    .any(|it| it.0 == index && it.1.contains(id)),
+            };
+            let is_in_snapshot = || storage.state_op() >= entry.op && self.is_in_state(id, index);
+            match storage.has_entry((entry.op, entry.checksum)) {
+                true => Some(has_executed),
+                false => is_in_snapshot().then_some(true),
+            }
+        })
+    }
+
+    /// `lost` is an entry of the subject that the replica had since the previous step.
+    pub(super) fn cell(&self, state: ReplicaState, lost: Option<usize>) -> ReplicaCell {
+        let holding = |(index, is_executed)| {
+            (
+                index,
+                if is_executed {
+                    Holding::Committed
+                } else {
+                    Holding::Stored
+                },
+            )
+        };
+        let own = state.held.filter(|it| !self.entries[it.0].is_rival);
+        let shown = (own.map(holding))
+            .or(lost.map(|it| (it, Holding::Lost)))
+            .or(state.held.map(holding));
+        let mut text = role_text(state);
+        let entry = shown.map(|(index, holding)| {
+            let FollowedEntry {
+                entry,
+                is_rival,
+                name,
+                label,
+            } = &self.entries[index];
+            text += &match holding {
+                Holding::Stored => format!(", stores {name} as op {}", entry.op),
+                Holding::Committed => format!(", has committed {name} as op {}", entry.op),
+                Holding::Lost => format!(", no longer has {name}"),
+            };
+            CellEntry {
+                holding,
+                is_rival: *is_rival,
+                op: entry.op,
+                view: entry.view,
+                label: label.clone(),
+            }
+        });
+        ReplicaCell {
+            role: state.role,
+            view: state.view,
+            is_paused: state.is_paused,
+            entry,
+            text,
+        }
+    }
+}
+
+fn role_text(
+    ReplicaState {
+        role,
+        view,
+        is_paused,
+        ..
+    }: ReplicaState,
+) -> String {
+    let role = match role {
+        Role::Primary => format!("primary of view {view}"),
+        Role::StalePrimary => format!("stale primary of view {view}"),
+        Role::Abdicated => format!("abdicated primary of view {view}"),
+        Role::Backup => format!("backup in view {view}"),
+        Role::ViewChange => format!("changing to view {view}"),
+        Role::Recovering => "recovering".into(),
+        Role::Spare => "spare".into(),
+        Role::Down => "down".into(),
+    };
+    role + if is_paused { ", paused" } else { "" }
+}
+
+/// One replica's states, each from the end of its tick on.
+#[derive(Default)]
+pub(super) struct Lane(pub(super) Vec<(Tick, ReplicaState)>);
+
+impl Lane {
+    /// Before the first state, this is the first.
+    pub(super) fn at(&self, tick: Tick) -> ReplicaState {
+        self.0[self.0.partition_point(|it| it.0 <= tick).saturating_sub(1)].1
+    }
+
+    /// The states from the end of tick `from` to the end of tick `until`.
+    pub(super) fn between(
+        &self,
+        from: Tick,
+        until: Tick,
+    ) -> impl DoubleEndedIterator<Item = ReplicaState> {
+        let first = self.0.partition_point(|it| it.0 <= from).saturating_sub(1);
+        let end = self.0.partition_point(|it| it.0 <= until).max(first);
+        self.0[first..end].iter().map(|it| it.1)
+    }
+
+    /// Each change, with the state before it.
+    pub(super) fn changes(&self) -> impl Iterator<Item = (Tick, ReplicaState, ReplicaState)> {
+        self.0.windows(2).map(|it| (it[1].0, it[0].1, it[1].1))
+    }
+}

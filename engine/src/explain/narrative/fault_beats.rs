@@ -1,0 +1,214 @@
+//! Ranks the faults of a run by how they bear on the subject. That is an overlap in time and place, and no proof.
+
+use super::beat::{Beat, Findings, Rank};
+use super::faults::{beginning_words, ending_words, is_scripted};
+use super::types::{SentenceKind, WaitPartKind};
+use super::waits::LONG_TICKS;
+use crate::collections::sort_by_key;
+use crate::explain::footprint::Footprint;
+use crate::ids::{Process, Tick};
+use crate::scenario::fault::Impact;
+use crate::scenario::{Effect, Verb};
+use crate::sim::faults::incidents::Incident;
+use crate::sim::roles::Role;
+use crate::vsr::ReplicaSet;
+
+/// A fault that happens this often is told once, with a count.
+const REPEATS_MIN: usize = 3;
+
+/// Without a request, the faults of this long before a violation bear on it.
+const LEAD_UP_TICKS: u64 = 1_500;
+
+/// A fault that overlaps a stretch of waiting for less is a coincidence.
+const OVERLAP_TICKS_MIN: u64 = 10;
+
+pub(super) fn fault_beats(findings: &Findings) -> Vec<Beat> {
+    let (history, horizon) = (&findings.survey.faults, findings.horizon);
+    let outcome = findings.subject.outcome_at(findings.survey);
+    let (mut beginnings, mut endings) = (Vec::new(), Vec::new());
+    for incident in history.incidents.iter().take_while(|it| it.from <= horizon) {
+        let Some((rank, weight)) = rank(findings, incident) else {
+            continue;
+        };
+        let effect = incident.origins.first().map(|it| it.action.verb.effect());
+        let kind = match effect {
+            Some(Effect::Operates | Effect::Configures) if incident.fault.is_none() => {
+                SentenceKind::Operation
+            }
+            _ => SentenceKind::Fault,
+        };
+        let beat = Beat {
+            events: history.beginning(incident),
+            faults: vec![incident.id],
+            ..Beat::new(kind, rank, incident.from, beginning_words(incident))
+        };
+        beat.weighing(weight).merge_into(&mut beginnings);
+        for ending in history.endings(incident, horizon) {
+            let rank = match rank {
+                Rank::Relevant | Rank::Decisive if ending.tick <= outcome => Rank::Scripted,
+                _ if is_scripted(incident) || findings.subject.target.is_none() => {
+                    rank.min(Rank::Useful)
+                }
+                _ => continue,
+            };
+            let words = ending_words(incident, &ending, !history.has_link_fault(ending.tick));
+            endings.push(Beat {
+                events: ending.events,
+                ended: vec![incident.id],
+                ..Beat::new(SentenceKind::FaultEnd, rank, ending.tick, words).weighing(weight)
+            });
+        }
+    }
+    let mut beats = count_repeats(beginnings);
+    sort_by_key(&mut endings, |it| it.tick);
+    let mut merged = Vec::new();
+    for ending in endings {
+        ending.merge_into(&mut merged);
+    }
+    beats.extend(merged);
+    beats
+}
+
+/// Of the scripted faults with the same words, keeps the one that matters most. Those that decided something all stay.
+fn count_repeats(beats: Vec<Beat>) -> Vec<Beat> {
+    let mut kept = Vec::new();
+    for (index, beat) in beats.iter().enumerate() {
+        let alike = || {
+            beats
+                .iter()
+                .enumerate()
+                .filter(|it| it.1.words == beat.words)
+        };
+        let times = alike().count();
+        if times < REPEATS_MIN || alike().all(|it| it.1.rank != Rank::Scripted) {
+            kept.push(beat.clone());
+        } else if alike()
+            .rev()
+            .max_by_key(|it| (it.1.rank, it.1.weight))
+            .map(|it| it.0)
+            == Some(index)
+        {
+            kept.push(Beat {
+                suffix: format!(". This happened {times} times in the run"),
+                ..beat.clone()
+            });
+        } else if beat.rank > Rank::Scripted {
+            kept.push(beat.clone());
+        }
+    }
+    kept
+}
+
+/// `None` for a fault that is only counted.
+fn rank(findings: &Findings, incident: &Incident) -> Option<(Rank, u64)> {
+    let subject = findings.subject;
+    let footprint = Footprint::of(incident, findings.survey.sim.run().cluster.replicas);
+    let hits_primary = findings
+        .primary_before(incident.from)
+        .is_some_and(|it| footprint.takes_out(it));
+    let takes_out = footprint.replicas.iter().any(|it| footprint.takes_out(it));
+    let severity = u64::from(takes_out) + u64::from(hits_primary);
+    let overlap = waiting_overlap(findings, incident);
+    if destroys_copy(findings, incident, footprint.replicas) {
+        Some((Rank::Decisive, 0))
+    } else if subject.harm.is_some() && leads_up_to_harm(findings, incident) {
+        // A later fault is closer to the harm.
+        let rank = if takes_out || incident.fault.is_none() {
+            Rank::Relevant
+        } else {
+            Rank::Scripted
+        };
+        Some((rank, severity << 32 | incident.from.0))
+    } else if overlap > 0 && subject.harm.is_none() {
+        Some((
+            if overlap > LONG_TICKS {
+                Rank::Decisive
+            } else {
+                Rank::Relevant
+            },
+            overlap,
+        ))
+    } else if is_scripted(incident) {
+        Some((Rank::Scripted, severity))
+    } else {
+        (subject.target.is_none() && subject.harm.is_none()).then_some((Rank::Background, severity))
+    }
+}
+
+/// For how long a fault was on what the subject's client was waiting for.
+fn waiting_overlap(findings: &Findings, incident: &Incident) -> u64 {
+    let can_delay = |kind: crate::scenario::fault::FaultKind| {
+        !matches!(
+            kind.impact(),
+            Impact::Harmless | Impact::Armed | Impact::Undermines
+        )
+    };
+    if !incident.fault.is_some_and(|it| can_delay(it.kind)) {
+        return 0;
+    }
+    let (stretches, targets) = (&findings.follow.waits.stretches, &incident.targets);
+    let first = stretches.partition_point(|it| it.ticks.end <= incident.from);
+    let until = incident.until.unwrap_or(Tick(u64::MAX));
+    let overlaps = stretches[first..]
+        .iter()
+        .take_while(|it| it.ticks.start < until)
+        .map(|stretch| {
+            let is_on_it = match stretch.hinges_on() {
+                Some(process) => targets.iter().any(|it| it.0 == process || it.1 == process),
+                None => targets
+                    .iter()
+                    .any(|it| matches!(it, (Process::Replica(_), Process::Replica(_)))),
+            };
+            let is_routine = stretch.length() <= LONG_TICKS && stretch.kind() == WaitPartKind::Work;
+            match stretch.client.is_some() && is_on_it && !is_routine {
+                true => until.min(stretch.ticks.end).0 - incident.from.max(stretch.ticks.start).0,
+                false => 0,
+            }
+        });
+    Some(overlaps.sum())
+        .filter(|&it| it >= OVERLAP_TICKS_MIN)
+        .unwrap_or(0)
+}
+
+/// Whether a fault damaged a harmed subject's op, or took a copy of it from a replica that it hit.
+fn destroys_copy(findings: &Findings, incident: &Incident, replicas: ReplicaSet) -> bool {
+    let Some(harm) = findings
+        .subject
+        .harm
+        .as_ref()
+        .filter(|it| incident.from <= it.tick)
+    else {
+        return false;
+    };
+    let entries = &findings.follow.followed.entries;
+    let is_followed = |op| entries.iter().any(|it| it.entry.op == op);
+    let damages_op = incident.origins.iter().any(|it| match it.action.verb {
+        Verb::Corrupt(_, op, _) | Verb::Punch(_, op) => is_followed(op),
+        Verb::Misdirect(_, op, to) => is_followed(op) || is_followed(to),
+        _ => false,
+    });
+    let undermines = incident
+        .fault
+        .is_some_and(|it| matches!(it.kind.impact(), Impact::Undermines | Impact::Armed));
+    let mut lanes = findings.lanes().filter(|it| replicas.contains(it.0));
+    damages_op
+        || lanes.any(|(_, lane)| {
+            lane.changes().any(|(tick, before, after)| {
+                let is_lost =
+                    after.role == Role::Down && before.held.is_some() && after.held.is_none();
+                let is_then = tick == incident.from || undermines && incident.overlaps(tick, tick);
+                is_lost && is_then && tick <= harm.tick
+            })
+        })
+}
+
+/// Whether a fault was active between the subject's beginning and the harm.
+fn leads_up_to_harm(findings: &Findings, incident: &Incident) -> bool {
+    let harmed = findings.subject.outcome_at(findings.survey);
+    let began = findings.subject.wait(findings.survey).map(|it| it.0.start);
+    let from = began.unwrap_or(Tick(harmed.0.saturating_sub(LEAD_UP_TICKS)));
+    let is_harmless = incident
+        .fault
+        .is_some_and(|it| it.kind.impact() == Impact::Harmless);
+    incident.overlaps(from, harmed) && !is_harmless
+}

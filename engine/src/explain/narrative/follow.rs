@@ -1,0 +1,253 @@
+//! The second replay. It follows one subject: who holds it, who commits it, and what its client waits for.
+
+use std::ops::Range;
+
+use super::cells::{Followed, Lane};
+use super::harm::Target;
+use super::requests::Stamp;
+use super::subject::{FollowedEntry, Subject};
+use super::survey::Survey;
+use super::waits::Waits;
+use crate::explain::history::departure::Hits;
+use crate::ids::{ClientId, Op, Process, ReplicaId, Tick, View};
+use crate::run::Simulation;
+use crate::trace::moment::checksum_in;
+use crate::trace::{Event, EventKind, PacketOutcome, Recorder, Recording};
+use crate::vsr::ReplicaSet;
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::kind::MessageKind;
+use crate::vsr::view_change::dvc_merge::written_winner;
+use crate::vsr::written::{RuleName, log_values};
+
+/// The first execution of a followed entry.
+pub(super) struct Commit {
+    pub(super) entry: usize,
+    pub(super) at: Stamp,
+    pub(super) by: ReplicaId,
+    /// The acks that its primary had counted.
+    pub(super) acks: Option<u8>,
+    /// False if it was skipped as a duplicate.
+    pub(super) has_effect: bool,
+}
+
+/// How a written rule ranked the logs of a view change.
+pub(super) struct LogChoice {
+    pub(super) view: View,
+    /// Each sender and its rank, the chosen one first.
+    pub(super) ranks: Vec<(ReplicaId, String)>,
+}
+
+pub(super) struct Follow {
+    pub(super) sim: Simulation,
+    subject: Subject,
+    client: Option<ClientId>,
+    /// The request's wait, as far as the survey knows it.
+    wait: Range<Tick>,
+    pub(super) followed: Followed,
+    /// By replica.
+    pub(super) lanes: Vec<Lane>,
+    pub(super) waits: Waits,
+    pub(super) commits: Vec<Commit>,
+    /// The events in which a replica truncated an entry.
+    pub(super) truncations: Vec<(usize, ReplicaId, Stamp)>,
+    /// The packets of the request and of its reply that ended during the wait.
+    pub(super) packets: Vec<(Stamp, MessageKind, ReplicaId, PacketOutcome)>,
+    pub(super) log_choices: Vec<LogChoice>,
+    pub(super) hits: Hits,
+    /// The last count of acks at a followed op, by primary.
+    acks: Vec<(ReplicaId, Op, u8)>,
+}
+
+impl Follow {
+    pub(super) fn new(survey: &Survey, subject: &Subject) -> Self {
+        let run = survey.sim.run();
+        // Only a run that records everything remembers the logs of a view change.
+        let recorder = match run.mutations.written.has(RuleName::Log) {
+            true => Recorder::new(Recording::Everything, usize::MAX),
+            false => Recorder::filtered(is_followed),
+        };
+        let mut sim = Simulation::new(run.clone(), recorder).expect("the run was validated");
+        sim.quorum_log.stop();
+        sim.set_monitor(survey.sim.monitor());
+        let mut this = Self {
+            lanes: sim.replica_ids().map(|_| Lane::default()).collect(),
+            sim,
+            subject: subject.clone(),
+            client: subject.request(survey).map(|it| it.client),
+            wait: Tick(0)..Tick(0),
+            followed: Followed {
+                group: subject.group,
+                entries: Vec::new(),
+                executed: Vec::new(),
+            },
+            waits: Waits::default(),
+            commits: Vec::new(),
+            truncations: Vec::new(),
+            packets: Vec::new(),
+            log_choices: Vec::new(),
+            hits: Hits::default(),
+            acks: Vec::new(),
+        };
+        this.extend(survey, subject);
+        this.read_replicas();
+        this
+    }
+
+    /// Takes in what the survey has found since. Returns false if the replay has passed some of it, and must start again.
+    pub(super) fn extend(&mut self, survey: &Survey, subject: &Subject) -> bool {
+        let identity = |it: &Subject| -> (_, Option<Target>, _) {
+            (
+                it.group,
+                it.target,
+                it.harm.as_ref().map(|it| (it.invariant(), it.tick)),
+            )
+        };
+        let (entries, now) = (subject.entries(survey), self.sim.now());
+        let passed =
+            |all: &[FollowedEntry]| all.iter().filter(|it| it.entry.at.tick <= now).count();
+        let (mut wait, is_answered) = subject.wait(survey).unwrap_or((Tick(0)..Tick(0), true));
+        if !is_answered && wait.end == survey.now() {
+            wait.end = Tick(u64::MAX);
+        }
+        let clipped = |it: &Range<Tick>| it.start.min(now)..it.end.min(now);
+        let is_same = identity(subject) == identity(&self.subject)
+            && passed(&entries) == passed(&self.followed.entries)
+            && clipped(&wait) == clipped(&self.wait);
+        (self.followed.entries, self.wait) = (entries, wait);
+        is_same
+    }
+
+    pub(super) fn tick(&mut self) {
+        self.sim.tick();
+        let group = self.followed.group;
+        for event in self.sim.take_events() {
+            self.observe(&event);
+        }
+        self.read_replicas();
+        let client = self.client.filter(|_| self.wait.contains(&self.sim.now()));
+        self.waits.sample(&self.sim, group, client);
+    }
+
+    fn read_replicas(&mut self) {
+        for (id, lane) in self.sim.replica_ids().zip(&mut self.lanes) {
+            let before = lane.0.last().map(|it| it.1);
+            let state = self.followed.read(&self.sim, id, before);
+            if Some(state) != before {
+                lane.0.push((self.sim.now(), state));
+            }
+        }
+    }
+
+    fn observe(&mut self, event: &Event) {
+        let (at, checksum) = (Stamp::of(event), checksum_in(event));
+        let index =
+            (self.followed.entries.iter()).position(|it| Some(it.entry.checksum) == checksum);
+        let violation = self
+            .subject
+            .harm
+            .as_ref()
+            .and_then(|it| it.violation.as_ref());
+        let violated = self.subject.harm.as_ref().and_then(|it| it.event);
+        if violation.is_some_and(|it| event.tick <= it.tick)
+            && violated.is_none_or(|it| event.number < it)
+        {
+            self.hits.observe(event, index.is_some());
+        }
+        if !event.concerns(self.followed.group) {
+            return;
+        }
+        self.waits.observe(event);
+        match event.kind {
+            EventKind::Noted {
+                replica, ref note, ..
+            } => self.on_decision(at, replica, note, index),
+            EventKind::Ended {
+                from,
+                to,
+                kind,
+                fate,
+                ..
+            } if self.wait.contains(&event.tick) => {
+                if let (Process::Client(client), Process::Replica(replica))
+                | (Process::Replica(replica), Process::Client(client)) = (from, to)
+                    && Some(client) == self.client
+                {
+                    self.packets.push((at, kind, replica, fate));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn on_decision(
+        &mut self,
+        at: Stamp,
+        by: ReplicaId,
+        note: &ProtocolEvent,
+        index: Option<usize>,
+    ) {
+        match (note, index) {
+            (&ProtocolEvent::AckCounted { op, have, .. }, _) => {
+                if self.followed.entries.iter().any(|it| it.entry.op == op) {
+                    self.acks.push((by, op, have));
+                }
+            }
+            (ProtocolEvent::ViewEntered { .. } | ProtocolEvent::Booted { .. }, _) => {
+                self.acks.retain(|it| it.0 != by)
+            }
+            (&ProtocolEvent::Executed { effect, .. }, Some(entry)) => {
+                let executed = &mut self.followed.executed;
+                if let Some(known) = executed.iter_mut().find(|it| it.0 == entry) {
+                    known.1.insert(by);
+                    return;
+                }
+                executed.push((entry, ReplicaSet::one(by)));
+                let op = self.followed.entries[entry].entry.op;
+                self.commits.push(Commit {
+                    entry,
+                    at,
+                    by,
+                    acks: self
+                        .acks
+                        .iter()
+                        .rfind(|it| (it.0, it.1) == (by, op))
+                        .map(|it| it.2),
+                    has_effect: effect,
+                });
+            }
+            (ProtocolEvent::EntryDropped { .. }, Some(entry)) => {
+                self.truncations.push((entry, by, at))
+            }
+            (&ProtocolEvent::ViewStarted { view, .. }, _) => {
+                self.log_choices.extend(self.log_choice(view))
+            }
+            _ => {}
+        }
+    }
+
+    fn log_choice(&self, view: View) -> Option<LogChoice> {
+        let (rule, record) = (
+            self.sim.run().mutations.written.get(RuleName::Log)?,
+            self.sim.record(),
+        );
+        let mut changes = record.mechanisms(self.followed.group)?.view_changes.iter();
+        let attempt = changes.find(|it| it.view == view)?.attempt.as_ref()?;
+        let received = || attempt.received.iter().filter(|it| !it.predates_wipe);
+        let winner = written_winner(rule, &Vec::from_iter(received().map(|it| &*it.dvc)))?;
+        let mut ranks =
+            Vec::from_iter(received().map(|it| (it.from, rule.result_text(&log_values(&it.dvc)))));
+        ranks[..=winner].rotate_right(1);
+        Some(LogChoice { view, ranks })
+    }
+}
+
+fn is_followed(kind: &EventKind) -> bool {
+    match kind {
+        EventKind::Sent { .. } => false,
+        EventKind::Ended { kind, fate, .. } => {
+            matches!(kind, MessageKind::Request | MessageKind::Reply)
+                || *fate != PacketOutcome::Delivered
+        }
+        _ => true,
+    }
+}

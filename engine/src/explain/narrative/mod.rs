@@ -1,0 +1,294 @@
+//! What happened: any run, told as the life of one request in a headline and at most eight steps.
+//!
+//! A first replay surveys the run, and a subject is chosen from it. A second replay follows that subject. Everything that
+//! could be told is then a beat with a rank, and the highest-ranked beats that fit become the steps.
+
+mod beat;
+mod cells;
+mod fault_beats;
+mod faults;
+mod follow;
+mod harm;
+mod requests;
+mod steps;
+mod subject;
+mod subject_beats;
+mod summary;
+mod survey;
+#[cfg(test)]
+mod tests;
+mod text;
+mod types;
+mod waits;
+
+pub use types::{
+    CellEntry, FoldedFault, Holding, NarratedRequest, NarratedSentence, NarratedStep,
+    OfferedSubject, ReplicaCell, SentenceKind, WaitPart, WaitPartKind, WhatHappened,
+};
+
+use super::history::departure::is_stall;
+use super::history::last_chance::LastChance;
+use crate::error::InputError;
+use crate::ids::{GroupId, Tick};
+use crate::oracle::Invariant;
+use crate::run::monitor::Monitor;
+use crate::scenario::Run;
+use beat::{Beat, Findings, Rank};
+use faults::Words;
+use follow::Follow;
+use subject::{Question, Subject};
+use survey::Survey;
+
+/// The ticks that one call simulates.
+const SLICE_TICKS: u32 = 32;
+
+/// With random faults, the second replay ends this long after the outcome or the last scripted fault.
+const AFTERMATH_TICKS: u64 = 1_200;
+
+/// Replays a run in slices to tell [`WhatHappened`]. The run that it describes is never touched. Unstable.
+pub struct WhatHappenedReplay {
+    survey: Survey,
+    question: Question,
+    /// What `Question::Run` has been answered with. It stays while the run goes on.
+    chosen: Option<Question>,
+    looks_ahead: bool,
+    makes_final_checks: bool,
+    /// The survey's subject, until the survey goes on.
+    subject: Option<Subject>,
+    follow: Option<Follow>,
+    /// Searches for the decision of a disabled rule that led to the subject's violation.
+    search: Option<LastChance>,
+}
+
+impl WhatHappenedReplay {
+    /// `question` is `run`, `loss`, an invariant's code, `write.ID`, or `outage.TICK` for an outage of `group`.
+    /// If the run has no such subject, the answer is that to `run`.
+    ///
+    /// # Errors
+    /// If the run or the question is invalid.
+    pub fn new(run: &Run, question: &str, group: GroupId) -> Result<Self, InputError> {
+        run.validate()?;
+        let question = Question::parse(question, group)?;
+        let this = Self {
+            survey: Survey::new(run),
+            question,
+            chosen: None,
+            looks_ahead: false,
+            makes_final_checks: false,
+            subject: None,
+            follow: None,
+            search: None,
+        };
+        Ok(match question {
+            Question::Violation(Invariant::Durability | Invariant::Linearizability) => {
+                this.with_final_checks()
+            }
+            _ => this,
+        })
+    }
+
+    /// Also covers the actions after the end that is asked for, and the outcome of the last one.
+    #[must_use]
+    pub fn looking_ahead(self) -> Self {
+        Self {
+            looks_ahead: true,
+            ..self
+        }
+    }
+
+    /// Makes the linearizability search and the audit of durability at the end, if no violation has shown by then.
+    #[must_use]
+    pub fn with_final_checks(mut self) -> Self {
+        self.survey.sim.keep_histories();
+        self.makes_final_checks = true;
+        self
+    }
+
+    /// Reports the replays' ticks to a watchdog.
+    #[must_use]
+    pub fn monitored(mut self, monitor: Monitor) -> Self {
+        self.survey.sim.set_monitor(monitor);
+        self
+    }
+
+    /// Changes the question, and keeps the survey.
+    ///
+    /// # Errors
+    /// If the question is invalid.
+    pub fn ask(&mut self, question: &str, group: GroupId) -> Result<(), InputError> {
+        (self.question, self.chosen, self.subject) =
+            (Question::parse(question, group)?, None, None);
+        Ok(())
+    }
+
+    /// Simulates a few ticks. Returns the answer once it covers the run up to `until`. A later `until` then extends it.
+    pub fn advance(&mut self, until: Tick) -> Option<WhatHappened> {
+        if !self.advance_survey(until) {
+            self.subject = None;
+            return None;
+        }
+        if self.subject.is_none() {
+            self.choose_subject();
+        }
+        let (survey, subject, follow) =
+            (&self.survey, self.subject.as_ref()?, self.follow.as_mut()?);
+        let horizon = horizon(survey, subject);
+        for _ in 0..SLICE_TICKS {
+            if follow.sim.now() >= horizon || follow.sim.has_failed() {
+                return self.advance_search().then(|| self.tell(horizon))?;
+            }
+            follow.tick();
+        }
+        None
+    }
+
+    /// Returns what happened up to `until`.
+    #[must_use]
+    pub fn finish(mut self, until: Tick) -> WhatHappened {
+        loop {
+            if let Some(told) = self.advance(until) {
+                return told;
+            }
+        }
+    }
+
+    /// Returns whether it had nothing left to do.
+    fn advance_survey(&mut self, until: Tick) -> bool {
+        let survey = &mut self.survey;
+        let started = survey.now();
+        while survey.now().0 < started.0 + u64::from(SLICE_TICKS)
+            && (survey.now() < until || self.looks_ahead && survey.awaits_outcome())
+            && !survey.sim.has_failed()
+        {
+            survey.tick();
+        }
+        if survey.now() > started {
+            return false;
+        }
+        let violations = &survey.harms.violations;
+        let is_found = match self.question {
+            Question::Violation(invariant) => violations
+                .iter()
+                .any(|it| it.invariant() == Some(invariant)),
+            _ => !violations.is_empty(),
+        };
+        if std::mem::take(&mut self.makes_final_checks) && !is_found {
+            survey.make_final_checks();
+        }
+        true
+    }
+
+    fn choose_subject(&mut self) {
+        let subject = Subject::answering(&self.survey, self.chosen.unwrap_or(self.question));
+        if self.question == Question::Run {
+            self.chosen = Some(subject.question);
+        }
+        if !self
+            .follow
+            .as_mut()
+            .is_some_and(|it| it.extend(&self.survey, &subject))
+        {
+            (self.follow, self.search) = (Some(Follow::new(&self.survey, &subject)), None);
+        }
+        self.subject = Some(subject);
+    }
+
+    /// Returns whether the search has finished, or is not needed.
+    fn advance_search(&mut self) -> bool {
+        let violation = self
+            .subject
+            .as_ref()
+            .and_then(|it| it.harm.as_ref()?.violation.as_ref());
+        let (Some(violation), Some(follow)) =
+            (violation.filter(|it| !is_stall(it)), &mut self.follow)
+        else {
+            return true;
+        };
+        let search = (self.search)
+            .get_or_insert_with(|| LastChance::new(follow.hits.take_candidates(violation)));
+        let sim = &self.survey.sim;
+        (0..SLICE_TICKS / 4).any(|_| search.advance(sim.run(), violation, sim.monitor()))
+    }
+
+    fn tell(&self, horizon: Tick) -> Option<WhatHappened> {
+        let (survey, subject, follow) =
+            (&self.survey, self.subject.as_ref()?, self.follow.as_ref()?);
+        let findings = Findings {
+            survey,
+            subject,
+            follow,
+            horizon,
+        };
+        let mut beats = findings.subject_beats();
+        beats.extend(fault_beats::fault_beats(&findings));
+        beats.extend(self.decisions(&findings));
+        let closing = findings.closing();
+        let chosen = steps::choose(beats, usize::from(!closing.is_empty()));
+        let (folded, folded_label) = findings.folded(&chosen);
+        let best = (self.question == Question::Run).then(|| Subject::most_important(survey));
+        Some(WhatHappened {
+            subject: subject.question.text(),
+            group: subject.group,
+            headline: findings.headline(),
+            is_harm: subject.harm.is_some(),
+            outcome_at: subject.outcome_at(survey),
+            until: survey.now(),
+            setup: findings.setup(),
+            caption: findings.caption(),
+            steps: findings.steps(&chosen, closing),
+            folded_label,
+            folded,
+            request: findings.request(),
+            offer: best
+                .filter(|it| it.question != subject.question)
+                .map(|it| OfferedSubject {
+                    subject: it.question.text(),
+                    label: it.label(survey),
+                }),
+        })
+    }
+
+    /// The decisions of disabled rules that the violation's history marks.
+    fn decisions(&self, findings: &Findings) -> Vec<Beat> {
+        let Some(violation) = findings
+            .subject
+            .harm
+            .as_ref()
+            .and_then(|it| it.violation.as_ref())
+        else {
+            return Vec::new();
+        };
+        let sim = &findings.follow.sim;
+        let lines = match &self.search {
+            Some(search) => search.lines(sim, violation),
+            None => findings.follow.hits.last_hits(sim, violation),
+        };
+        let marked = lines.into_iter().filter(|it| it.departure.is_some());
+        let beats = marked.map(|line| {
+            let words = Words::Plain(line.text.trim_end_matches('.').to_owned());
+            Beat {
+                events: line.events,
+                ..Beat::new(SentenceKind::Decision, Rank::Decisive, line.tick, words)
+                    .weighing(u64::MAX)
+            }
+        });
+        beats.collect()
+    }
+}
+
+/// How far the second replay goes. Random faults long after the outcome are only counted.
+fn horizon(survey: &Survey, subject: &Subject) -> Tick {
+    if !survey.has_random_faults() {
+        return survey.now();
+    }
+    let scripted = survey
+        .faults
+        .incidents
+        .iter()
+        .rfind(|it| faults::is_scripted(it));
+    let last = subject
+        .outcome_at(survey)
+        .max(scripted.map_or(Tick(0), |it| it.from));
+    let waited = subject.wait(survey).map_or(last, |it| it.0.end);
+    survey.now().min(Tick(last.max(waited).0 + AFTERMATH_TICKS))
+}

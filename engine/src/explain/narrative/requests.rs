@@ -1,0 +1,354 @@
+//! Lists every request of a run, across its retries, and the log entries that primaries made of them.
+
+use crate::diagnosis::connections;
+use crate::digest::checksum_bytes;
+use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick, View};
+use crate::machine::Command;
+use crate::machine::codec::{pinned_text, quoted};
+use crate::run::Simulation;
+use crate::trace::labels::messages_read;
+use crate::trace::{Event, EventKind};
+use crate::vsr::events::protocol::ProtocolEvent;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Purpose {
+    Write,
+    Read,
+    Other,
+    Registration,
+}
+
+impl Purpose {
+    fn of(body: &[u8], group: GroupId) -> Self {
+        match Command::decode(body) {
+            _ if group == crate::ids::GROUP_METADATA => Self::Other,
+            Ok(Command::SendMessages { .. }) => Self::Write,
+            Ok(Command::Poll { .. } | Command::PollPinned) => Self::Read,
+            _ => Self::Other,
+        }
+    }
+
+    pub(super) fn noun(self) -> &'static str {
+        match self {
+            Self::Write => "write",
+            Self::Read => "read",
+            Self::Other => "request",
+            Self::Registration => "session registration",
+        }
+    }
+}
+
+/// When an event happened, and its number.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Stamp {
+    pub(super) tick: Tick,
+    pub(super) event: u64,
+}
+
+impl Stamp {
+    pub(super) fn of(event: &Event) -> Self {
+        Self {
+            tick: event.tick,
+            event: event.number,
+        }
+    }
+}
+
+/// The first attempt of a request.
+#[derive(Clone, Copy)]
+pub(super) struct Sending {
+    pub(super) at: Stamp,
+    pub(super) to: ReplicaId,
+    session: Op,
+    number: RequestNumber,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct Answer {
+    pub(super) at: Stamp,
+    pub(super) op: Op,
+    pub(super) checksum: Checksum,
+    pub(super) view: View,
+}
+
+/// What a request has if an action submitted it.
+pub(super) struct Scripted {
+    pub(super) id: u32,
+    body_checksum: Checksum,
+    /// The message of a typed write.
+    pub(super) text: Option<String>,
+    /// What a read returned.
+    pub(super) result: Option<String>,
+}
+
+pub(super) struct Request {
+    pub(super) client: ClientId,
+    pub(super) group: GroupId,
+    pub(super) purpose: Purpose,
+    /// The action that submitted it, or else its first attempt.
+    pub(super) began: Stamp,
+    pub(super) scripted: Option<Box<Scripted>>,
+    pub(super) sent: Option<Sending>,
+    pub(super) attempts: u32,
+    pub(super) answer: Option<Answer>,
+    /// When its client lost the session, and so gave it up.
+    pub(super) abandoned: Option<Stamp>,
+}
+
+impl Request {
+    pub(super) fn text(&self) -> Option<&str> {
+        self.scripted.as_ref()?.text.as_deref()
+    }
+
+    /// Such as `“milk”` or `C1’s write`.
+    pub(super) fn name(&self) -> String {
+        let described = || format!("C{}’s {}", self.client, self.purpose.noun());
+        self.text().map_or_else(described, quoted)
+    }
+
+    pub(super) fn ended(&self) -> Option<Tick> {
+        self.answer
+            .map(|it| it.at)
+            .or(self.abandoned)
+            .map(|it| it.tick)
+    }
+}
+
+/// A log entry, when it was prepared.
+#[derive(Clone, Copy)]
+pub(super) struct Entry {
+    pub(super) group: GroupId,
+    pub(super) op: Op,
+    pub(super) checksum: Checksum,
+    pub(super) view: View,
+    pub(super) primary: ReplicaId,
+    pub(super) at: Stamp,
+    /// Its index among the requests. A handover has none.
+    pub(super) request: Option<usize>,
+}
+
+/// A read that one replica answered from its own state.
+pub(super) struct LocalRead {
+    pub(super) at: Stamp,
+    pub(super) group: GroupId,
+    pub(super) client: ClientId,
+    pub(super) replica: ReplicaId,
+    pub(super) executed: Op,
+    pub(super) result: Option<String>,
+}
+
+#[derive(Default)]
+pub(super) struct Requests {
+    pub(super) all: Vec<Request>,
+    pub(super) entries: Vec<Entry>,
+    pub(super) local_reads: Vec<LocalRead>,
+    /// The indices of those that have not ended.
+    open: Vec<usize>,
+    next_scripted: u32,
+}
+
+impl Requests {
+    /// Call it at the end of the event's tick.
+    pub(super) fn observe(&mut self, sim: &Simulation, event: &Event) {
+        let at = Stamp::of(event);
+        match event.kind {
+            EventKind::Acted(ref act) if !act.action.verb.is_fault() => self.add_scripted(sim, at),
+            EventKind::Requested {
+                client,
+                group,
+                to,
+                session,
+                request: number,
+                body_checksum,
+                ..
+            } => {
+                let sending = Sending {
+                    at,
+                    to,
+                    session,
+                    number,
+                };
+                self.on_sent(sim, (client, group), sending, body_checksum);
+            }
+            EventKind::Replied {
+                client,
+                group,
+                ref reply,
+                view,
+                ..
+            } => {
+                if let Some(request) = self.end(client, group) {
+                    let (op, checksum) = (reply.op, reply.checksum);
+                    request.answer = Some(Answer {
+                        at,
+                        op,
+                        checksum,
+                        view,
+                    });
+                    if let (Some(scripted), Purpose::Read) =
+                        (&mut request.scripted, request.purpose)
+                    {
+                        scripted.result = messages_read(&reply.result);
+                    }
+                }
+            }
+            EventKind::SessionLost { client, group } => {
+                if let Some(request) = self.end(client, group) {
+                    request.abandoned = Some(at);
+                }
+            }
+            EventKind::Noted {
+                replica,
+                group,
+                ref note,
+            } => self.on_decision(sim, at, (replica, group), note),
+            _ => {}
+        }
+    }
+
+    pub(super) fn is_scripted_pending(&self) -> bool {
+        self.open.iter().any(|&it| self.all[it].scripted.is_some())
+    }
+
+    /// The request that a client has sent and still waits for.
+    pub(super) fn in_flight(&self, client: ClientId, group: GroupId) -> Option<usize> {
+        self.open.iter().copied().find(|&index| {
+            let it = &self.all[index];
+            (it.client, it.group) == (client, group) && it.sent.is_some()
+        })
+    }
+
+    fn end(&mut self, client: ClientId, group: GroupId) -> Option<&mut Request> {
+        let index = self.in_flight(client, group)?;
+        self.open.retain(|&it| it != index);
+        Some(&mut self.all[index])
+    }
+
+    fn begin(
+        &mut self,
+        (client, group): (ClientId, GroupId),
+        purpose: Purpose,
+        began: Stamp,
+    ) -> usize {
+        self.open.push(self.all.len());
+        self.all.push(Request {
+            client,
+            group,
+            purpose,
+            began,
+            scripted: None,
+            sent: None,
+            attempts: 0,
+            answer: None,
+            abandoned: None,
+        });
+        self.all.len() - 1
+    }
+
+    fn add_scripted(&mut self, sim: &Simulation, at: Stamp) {
+        let (record, first) = (sim.record(), self.next_scripted);
+        for tracked in record.tracker.requests().iter().filter(|it| it.id >= first) {
+            self.next_scripted = tracked.id + 1;
+            if tracked.local_replica.is_none() {
+                let purpose = Purpose::of(&tracked.body, tracked.group);
+                let index = self.begin((tracked.client, tracked.group), purpose, at);
+                self.all[index].scripted = Some(Box::new(Scripted {
+                    id: tracked.id,
+                    body_checksum: checksum_bytes(&tracked.body),
+                    text: pinned_text(&tracked.body).map(str::to_owned),
+                    result: None,
+                }));
+            }
+        }
+    }
+
+    fn on_sent(
+        &mut self,
+        sim: &Simulation,
+        (client, group): (ClientId, GroupId),
+        sending: Sending,
+        body: Checksum,
+    ) {
+        let identity = |it: Sending| (it.session, it.number);
+        if let Some(index) = self.in_flight(client, group) {
+            if self.all[index].sent.map(identity) == Some(identity(sending)) {
+                self.all[index].attempts += 1;
+                return;
+            }
+            // A client that restarts, or has to log in again, forgets its request without an event.
+            self.end(client, group);
+            self.all[index].abandoned = Some(sending.at);
+        }
+        let queued = self.open.iter().copied().find(|&index| {
+            let it = &self.all[index];
+            (it.client, it.group) == (client, group)
+                && it
+                    .scripted
+                    .as_ref()
+                    .is_some_and(|it| it.body_checksum == body)
+        });
+        let index = queued.unwrap_or_else(|| {
+            let connection = connections(sim.simulator(), group).find(|it| it.client() == client);
+            let purpose = match connection.and_then(|it| it.pending_body()) {
+                _ if sending.number.0 == 0 => Purpose::Registration,
+                Some(body) => Purpose::of(body, group),
+                None => Purpose::Other,
+            };
+            self.begin((client, group), purpose, sending.at)
+        });
+        (self.all[index].sent, self.all[index].attempts) = (Some(sending), 1);
+    }
+
+    fn on_decision(
+        &mut self,
+        sim: &Simulation,
+        at: Stamp,
+        (replica, group): (ReplicaId, GroupId),
+        note: &ProtocolEvent,
+    ) {
+        match *note {
+            ProtocolEvent::Prepared { op, checksum, .. }
+            | ProtocolEvent::HandoverPrepared { op, checksum, .. } => {
+                let state = sim.simulator().group(replica, group);
+                let header = state.and_then(|it| it.borrow().replica.log().header(op).cloned());
+                // A primary that halted in the same tick has no log left to read.
+                let Some(header) = header.filter(|it| it.checksum == checksum) else {
+                    return;
+                };
+                let number = header.request_number();
+                let is_its_request = |it: &Request| {
+                    let is_same = |sent: Sending| {
+                        sent.number == number && (number.0 == 0 || sent.session == header.session)
+                    };
+                    (it.client, it.group) == (header.client, group) && it.sent.is_some_and(is_same)
+                };
+                let request = match header.hands_over_to() {
+                    Some(_) => None,
+                    None => self.all.iter().rposition(is_its_request),
+                };
+                self.entries.push(Entry {
+                    group,
+                    op,
+                    checksum,
+                    view: header.view,
+                    primary: replica,
+                    at,
+                    request,
+                });
+            }
+            ProtocolEvent::ReadLocally {
+                client,
+                executed,
+                ref result,
+            } => self.local_reads.push(LocalRead {
+                at,
+                group,
+                client,
+                replica,
+                executed,
+                result: messages_read(result),
+            }),
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,254 @@
+//! Chooses what a run is told as the life of.
+
+use std::ops::Range;
+
+use super::harm::{Harm, Target};
+use super::requests::{Entry, Request};
+use super::survey::Survey;
+use crate::error::InputError;
+use crate::ids::{GROUP_PARTITION_0, GroupId, Tick};
+use crate::oracle::Invariant;
+use crate::scenario::duration::duration_text;
+use crate::trace::outage::Wait;
+
+/// What the reader asks about.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Question {
+    Run,
+    Violation(Invariant),
+    Loss,
+    /// The id of a scripted request.
+    Write(u32),
+    /// The longest outage of a group that includes this tick.
+    Outage(GroupId, Tick),
+}
+
+impl Question {
+    pub(super) fn parse(text: &str, group: GroupId) -> Result<Self, InputError> {
+        let question = match text.split_once('.') {
+            None if text == "run" => Some(Self::Run),
+            None if text == "loss" => Some(Self::Loss),
+            None => {
+                (Invariant::CHECKED.into_iter().find(|it| it.id() == text)).map(Self::Violation)
+            }
+            Some(("write", id)) => id.parse().ok().map(Self::Write),
+            Some(("outage", tick)) => tick.parse().ok().map(|it| Self::Outage(group, Tick(it))),
+            Some(_) => None,
+        };
+        question.ok_or_else(|| {
+            InputError::new(
+                "subject",
+                text,
+                "run, loss, an invariant such as I4, write.ID or outage.TICK",
+            )
+        })
+    }
+
+    pub(super) fn text(self) -> String {
+        match self {
+            Self::Run => "run".into(),
+            Self::Violation(invariant) => invariant.id().into(),
+            Self::Loss => "loss".into(),
+            Self::Write(id) => format!("write.{id}"),
+            Self::Outage(_, tick) => format!("outage.{tick}"),
+        }
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct Subject {
+    /// `Run` if the run has nothing to follow.
+    pub(super) question: Question,
+    pub(super) group: GroupId,
+    pub(super) target: Option<Target>,
+    pub(super) harm: Option<Harm>,
+    /// The outage that was asked about. It outlasts its first request if the client lost its session.
+    pub(super) outage: Option<Wait>,
+}
+
+impl Subject {
+    /// If the run has no such thing, the subject is the whole run.
+    pub(super) fn answering(survey: &Survey, question: Question) -> Self {
+        let harms = &survey.harms;
+        let subject = match question {
+            Question::Run => None,
+            Question::Violation(invariant) => {
+                let violation = harms
+                    .violations
+                    .iter()
+                    .find(|it| it.invariant() == Some(invariant));
+                let loss = harms
+                    .loss
+                    .as_ref()
+                    .filter(|_| invariant == Invariant::Durability);
+                violation.or(loss).map(Self::of_harm)
+            }
+            Question::Loss => harms.loss.as_ref().map(Self::of_harm),
+            Question::Write(id) => {
+                let is_it = |it: &Request| it.scripted.as_ref().is_some_and(|it| it.id == id);
+                let index = survey.requests.all.iter().position(is_it);
+                index.and_then(|it| Self::of_scripted(survey, it))
+            }
+            Question::Outage(group, tick) => Self::of_longest_outage(survey, &|it| {
+                it.group == group && it.from <= tick && tick <= it.until()
+            }),
+        };
+        subject.unwrap_or_else(|| Self::most_important(survey))
+    }
+
+    pub(super) fn most_important(survey: &Survey) -> Self {
+        let (violations, requests) = (&survey.harms.violations, &survey.requests.all);
+        let is_visible = |it: &&Harm| it.invariant().is_some_and(Invariant::is_client_visible);
+        let harm = violations.iter().find(is_visible);
+        let harm = harm.or(violations.first()).or(survey.harms.loss.as_ref());
+        let typed = || {
+            let waited = |it: &Request| it.ended().unwrap_or(survey.now()).0 - it.began.tick.0;
+            let typed = requests
+                .iter()
+                .enumerate()
+                .filter(|it| it.1.text().is_some());
+            Self::of_scripted(survey, typed.rev().max_by_key(|it| waited(it.1))?.0)
+        };
+        (harm.map(Self::of_harm))
+            .or_else(typed)
+            .or_else(|| Self::of_longest_outage(survey, &|_| true))
+            .unwrap_or_else(|| Self::of_nothing(survey))
+    }
+
+    fn of_nothing(survey: &Survey) -> Self {
+        let groups = survey.sim.groups();
+        let group = groups.iter().copied().find(|&it| it >= GROUP_PARTITION_0);
+        Self {
+            question: Question::Run,
+            group: group
+                .or(groups.first().copied())
+                .unwrap_or(GROUP_PARTITION_0),
+            target: None,
+            harm: None,
+            outage: None,
+        }
+    }
+
+    fn of_harm(harm: &Harm) -> Self {
+        Self {
+            question: harm.invariant().map_or(Question::Loss, Question::Violation),
+            group: harm.group,
+            target: harm.target,
+            harm: Some(harm.clone()),
+            outage: None,
+        }
+    }
+
+    fn of_scripted(survey: &Survey, index: usize) -> Option<Self> {
+        let (request, target) = (&survey.requests.all[index], Some(Target::Request(index)));
+        let harms = survey.harms.violations.iter().chain(&survey.harms.loss);
+        let harm = harms
+            .filter(|it| it.target == target)
+            .min_by_key(|it| !it.is_target_lost);
+        Some(Self {
+            question: Question::Write(request.scripted.as_ref()?.id),
+            group: request.group,
+            target,
+            harm: harm.cloned(),
+            outage: None,
+        })
+    }
+
+    fn of_longest_outage(survey: &Survey, is_candidate: &dyn Fn(&Wait) -> bool) -> Option<Self> {
+        let outages = survey.sim.record().outages().into_iter();
+        let wait = outages
+            .filter(is_candidate)
+            .rev()
+            .max_by_key(|it| it.ticks)?;
+        let index = survey.requests.all.iter().position(|it| {
+            (it.client, it.group) == (wait.client, wait.group)
+                && it.sent.is_some_and(|it| it.at.tick == wait.from)
+        });
+        Some(Self {
+            question: Question::Outage(wait.group, wait.from),
+            group: wait.group,
+            target: index.map(Target::Request),
+            harm: None,
+            outage: Some(wait),
+        })
+    }
+
+    pub(super) fn request<'a>(&self, survey: &'a Survey) -> Option<&'a Request> {
+        match self.target? {
+            Target::Request(index) => Some(&survey.requests.all[index]),
+            Target::Entry(_) => None,
+        }
+    }
+
+    /// Such as `“milk”`, `C1’s write` or `op 7`.
+    pub(super) fn name(&self, survey: &Survey) -> Option<String> {
+        Some(match self.target? {
+            Target::Request(index) => survey.requests.all[index].name(),
+            Target::Entry(index) => format!("op {}", survey.requests.entries[index].op),
+        })
+    }
+
+    /// From the request's beginning to its reply, or to the present, and whether the reply has come.
+    pub(super) fn wait(&self, survey: &Survey) -> Option<(Range<Tick>, bool)> {
+        if let Some(wait) = self.outage {
+            return Some((wait.from..wait.until(), wait.is_answered));
+        }
+        let request = self.request(survey)?;
+        let until = request.ended().unwrap_or(survey.now());
+        Some((request.began.tick..until, request.answer.is_some()))
+    }
+
+    /// When the harm showed, or else when the wait ended.
+    pub(super) fn outcome_at(&self, survey: &Survey) -> Tick {
+        let of_wait = || Some(self.wait(survey)?.0.end);
+        (self.harm.as_ref().map(|it| it.tick).or_else(of_wait)).unwrap_or(survey.now())
+    }
+
+    /// Its own entries and their rivals, in the order in which they were prepared.
+    pub(super) fn entries(&self, survey: &Survey) -> Vec<FollowedEntry> {
+        let requests = &survey.requests;
+        let is_own = |index: usize, entry: &Entry| match self.target {
+            Some(Target::Request(request)) => entry.request == Some(request),
+            target => target == Some(Target::Entry(index)),
+        };
+        let all = || requests.entries.iter().enumerate();
+        let ops = Vec::from_iter(all().filter(|it| is_own(it.0, it.1)).map(|it| it.1.op));
+        let at_ops = all().filter(|it| it.1.group == self.group && ops.contains(&it.1.op));
+        let followed = at_ops.filter_map(|(index, &entry)| {
+            let request = entry.request.map(|it| &requests.all[it]);
+            let (is_rival, text) = (!is_own(index, &entry), request.and_then(Request::text));
+            // Without harm, another client's op is no part of the story.
+            let is_told = match &self.harm {
+                Some(harm) => entry.at.tick <= harm.tick,
+                None => text.is_some(),
+            };
+            (!is_rival || is_told).then(|| FollowedEntry {
+                entry,
+                is_rival,
+                name: request.map_or("a handover".into(), Request::name),
+                label: text.map_or(format!("op {}", entry.op), str::to_owned),
+            })
+        });
+        followed.collect()
+    }
+
+    /// A few words that offer it to the reader.
+    pub(super) fn label(&self, survey: &Survey) -> String {
+        match (self.question, self.outage) {
+            (Question::Violation(invariant), _) => format!("Violation: {}", invariant.name()),
+            (Question::Loss, _) => "Acknowledged but lost".into(),
+            (_, Some(wait)) => format!("C{}’s wait of {}", wait.client, duration_text(wait.ticks)),
+            _ => self.name(survey).unwrap_or_default(),
+        }
+    }
+}
+
+/// An entry of the subject, or another at the same op.
+#[derive(Clone)]
+pub(super) struct FollowedEntry {
+    pub(super) entry: Entry,
+    pub(super) is_rival: bool,
+    pub(super) name: String,
+    /// For a cell.
+    pub(super) label: String,
+}

@@ -1,0 +1,336 @@
+//! Runs that were hard to follow, and the facts that each must tell. `web/test/truth/` checks generated runs.
+
+use super::*;
+use crate::ids::GROUP_PARTITION_0;
+use crate::scenario::decode;
+use crate::sim::roles::Role;
+use crate::testing::{hashes, simulate};
+
+const FREE_PLAY: &str = "v=1&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
+const TRUNCATED: &str = "act=272.cut.0c0-12_623.send.c0.milk_797.heal&at=923";
+
+fn replay(url: &str, question: &str) -> (WhatHappenedReplay, Tick) {
+    let run = decode(url).unwrap();
+    let replay = WhatHappenedReplay::new(&run, question, GROUP_PARTITION_0).unwrap();
+    (replay, run.at.unwrap().tick)
+}
+
+fn ask(url: &str, question: &str) -> WhatHappened {
+    let (replay, until) = replay(url, question);
+    replay.looking_ahead().finish(until)
+}
+
+fn free_play(rest: &str) -> WhatHappened {
+    ask(&format!("{FREE_PLAY}&{rest}"), "run")
+}
+
+fn advance_to(replay: &mut WhatHappenedReplay, until: u64) -> WhatHappened {
+    std::iter::repeat_with(|| replay.advance(Tick(until)))
+        .flatten()
+        .next()
+        .unwrap()
+}
+
+#[track_caller]
+fn assert_tells(told: &WhatHappened, facts: &[&str]) {
+    let text = told.to_string();
+    let mut rest = text.as_str();
+    for fact in facts {
+        let found = rest.split_once(fact);
+        rest = found
+            .unwrap_or_else(|| panic!("{fact:?} is missing, or out of order:\n{text}"))
+            .1;
+    }
+    assert!(told.steps.len() <= 8, "{text}");
+}
+
+/// The cells of the first step with this kind of sentence.
+fn cells(told: &WhatHappened, kind: SentenceKind) -> Vec<(Role, Option<(&str, Holding)>)> {
+    let step = told
+        .steps
+        .iter()
+        .find(|it| it.sentences.iter().any(|it| it.kind == kind));
+    let cells = step.unwrap().cells.iter();
+    cells
+        .map(|it| {
+            (
+                it.role,
+                it.entry.as_ref().map(|it| (it.label.as_str(), it.holding)),
+            )
+        })
+        .collect()
+}
+
+#[test]
+fn a_truncated_write_is_followed_into_its_retry() {
+    let told = free_play(TRUNCATED);
+    assert_tells(
+        &told,
+        &[
+            "“milk” was truncated, but its retry was acknowledged",
+            "R0 and C0 were cut off from R1 and R2",
+            "sent “milk” to R0",
+            "as op 13, and no backup got it",
+            "heartbeat from R0",
+            "R1 became primary in view 1, without “milk”",
+            "The network healed",
+            "a retry of “milk” as op 14",
+            "R0 truncated its copy",
+            "after 2.18 s",
+        ],
+    );
+    let stale = (Role::StalePrimary, Some(("milk", Holding::Stored)));
+    assert_eq!(
+        cells(&told, SentenceKind::ViewStart)[..2],
+        [stale, (Role::Primary, None)]
+    );
+}
+
+#[test]
+fn an_acknowledged_write_is_shown_in_the_next_view() {
+    assert_tells(
+        &free_play("act=200.send.c0.milk_300.crash.0&at=1300"),
+        &[
+            "“milk” was acknowledged",
+            "R0, the primary, crashed",
+            "timeout of 5 s",
+            "view 1, with “milk”",
+            "C1 waited 5.16 s",
+        ],
+    );
+}
+
+#[test]
+fn a_written_rule_that_revives_an_old_op_is_told_with_both_logs() {
+    let url = "v=1&seed=211&clients=3&delay-min=2&delay-mean=2&load=0&retry=100&heartbeat-wait=200&ordered=yes\
+        &rule-log=lastopview.then.length&do=a0.warm.1_a0.cut.0c0-12c1c2_a0.cut.c1c2-2\
+        _a0.filter.1to2.Prepare-Commit-StartView_a0.send.c0.plum_a0.expect-r1-primary_a0.send.c1.pear_a130.crash.1\
+        _a0.join.0c0-2_a0.filter.2to0.Commit_a0.expect-replied-c0-2.9000_a0.crash.2_a0.join.0-1\
+        _a0.filter.0to1.StartView_a0.restart.1_a0.expect-r0-primary&at=2039";
+    let told = ask(url, "run");
+    assert_tells(
+        &told,
+        &[
+            "“plum” was acknowledged, and then lost",
+            "were cut off",
+            "“pear”, as op 7",
+            "R1, the primary, crashed",
+            "view 2, with “plum”",
+            "“plum” was acknowledged",
+            "R2, the primary, crashed",
+            "R1 restarted",
+            "chose R1’s log: it gave (1, 7) for R1 and (0, 7) for R0",
+            "Durability (I4) was violated",
+        ],
+    );
+    let held = cells(&told, SentenceKind::Harm)
+        .into_iter()
+        .map(|it| it.1.unwrap());
+    let expected = [
+        ("plum", Holding::Lost),
+        ("pear", Holding::Stored),
+        ("plum", Holding::Committed),
+    ];
+    assert_eq!(Vec::from_iter(held), expected);
+}
+
+#[test]
+fn a_permitted_loss_is_dated_at_the_last_crash() {
+    let told = free_play(
+        "act=114.lie.0_480.lie.1_554.lie.2_565.send.c0.hello_707.crash.0_1202.crash.1_1204.crash.2_1859.heal&at=2470",
+    );
+    assert_tells(
+        &told,
+        &[
+            "R0’s disk began to ignore fsync",
+            "R1’s disk",
+            "R2’s disk",
+            "“hello” was acknowledged",
+            "7.07 s  R0, the primary, crashed",
+            "12.04 s  R1 and R2 crashed",
+            "“hello” was lost",
+        ],
+    );
+    assert_eq!(
+        (told.subject.as_str(), told.outcome_at),
+        ("loss", Tick(1204))
+    );
+}
+
+#[test]
+fn a_rolling_restart_keeps_every_kill_and_both_stuck_replicas() {
+    let url = "v=1&seed=211&clients=6&replay=0.2&delay-mean=1&capacity=1024&load=0.013158&retry=100&repair-chunk=128\
+        &slots=16384&plane=producer&retention=65536&shards=2&batch=20&mutations=M38-M76\
+        &act=1500.kill.0_3000.restart.0_4500.kill.1_6000.restart.1_7500.kill.2_9000.restart.2&at=12000";
+    assert_tells(
+        &ask(url, "run"),
+        &[
+            "stuck in repair",
+            "R0, the primary, was killed",
+            "M38",
+            "R1, the primary, was killed",
+            "R2, the primary, was killed",
+            "R0 and R1 are still behind",
+        ],
+    );
+}
+
+#[test]
+fn each_timeout_of_a_wait_is_named() {
+    use WaitPartKind::{HeartbeatTimeout, PrepareTimeout, RetryTimeout};
+    for (url, expected, fact) in [
+        (
+            "v=1&replicas=5&act=200.crash.0&at=1800",
+            [HeartbeatTimeout, RetryTimeout],
+            "one replica every 2 s",
+        ),
+        (
+            "v=1&load=0.2&act=200.cut.0-12_600.heal&at=1500",
+            [HeartbeatTimeout, PrepareTimeout],
+            "For 2.82 s, R0 lacked acks",
+        ),
+    ] {
+        let told = ask(url, "run");
+        assert_tells(&told, &[fact]);
+        let parts = told.request.unwrap().parts;
+        let mut long = Vec::from_iter(
+            parts
+                .iter()
+                .filter(|it| it.until.0 > it.from.0 + 100)
+                .map(|it| it.kind),
+        );
+        long.dedup();
+        assert_eq!(long, expected, "{url}");
+    }
+}
+
+#[test]
+fn a_reply_without_a_delivered_retry_comes_from_the_first_attempt() {
+    assert_tells(
+        &ask(
+            "v=1&load=0&do=0.warm.1_a50.send.c0.fig_when-r1-head-3.crash.0&at=1000",
+            "run",
+        ),
+        &[
+            "crashed",
+            "view 1, with “fig”",
+            "R1 committed op 3: the first attempt",
+            "got its reply",
+        ],
+    );
+}
+
+#[test]
+fn repeated_faults_share_a_step_and_are_totalled() {
+    let pauses =
+        (0..26).map(|it| format!("{}.pause.0_{}.resume.0", 200 + 460 * it, 600 + 460 * it));
+    let told = ask(
+        &format!(
+            "v=1&load=0.2&act={}&at=12200",
+            Vec::from_iter(pauses).join("_")
+        ),
+        "run",
+    );
+    assert_tells(
+        &told,
+        &[
+            "was paused",
+            "26 times",
+            "26 outages, with 106.11 s of 122 s",
+            "no view change",
+        ],
+    );
+    assert_eq!(told.folded.len(), 25);
+}
+
+#[test]
+fn only_a_shared_run_is_told_ahead_of_its_position() {
+    let url = format!("{FREE_PLAY}&act=201.cut.0c0-12_599.send.c0.hello_1183.heal&at=181");
+    assert_tells(
+        &ask(&url, "run"),
+        &[
+            "cut off",
+            "sent “hello”",
+            "healed",
+            "“hello” was acknowledged",
+        ],
+    );
+    let (own, until) = replay(&url, "run");
+    let told = own.finish(until);
+    assert_eq!((told.until, told.steps.len()), (Tick(181), 0));
+}
+
+#[test]
+fn extending_a_replay_gives_what_a_new_one_tells() {
+    for (url, question) in [
+        (format!("{FREE_PLAY}&{TRUNCATED}"), "write.0"),
+        (
+            "v=1&seed=3&clients=2&faults=chaos&at=4000".to_owned(),
+            "run",
+        ),
+    ] {
+        let (mut extended, until) = replay(&url, question);
+        for tick in (37..until.0).step_by(61) {
+            let told = advance_to(&mut extended, tick);
+            let fresh = replay(&url, &told.subject).0.finish(Tick(tick));
+            assert_eq!(
+                WhatHappened {
+                    offer: None,
+                    ..told
+                },
+                WhatHappened {
+                    offer: None,
+                    ..fresh
+                },
+                "{url} at {tick}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_more_important_subject_is_offered_and_not_forced() {
+    let url = "v=1&load=0.2&act=200.pause.0_400.resume.0_600.crash.0&at=1500";
+    let (mut replay, until) = replay(url, "run");
+    let first = advance_to(&mut replay, 550);
+    let later = advance_to(&mut replay, until.0);
+    assert_eq!(
+        (&later.subject, &later.headline),
+        (&first.subject, &first.headline)
+    );
+    replay
+        .ask(&later.offer.unwrap().subject, GROUP_PARTITION_0)
+        .unwrap();
+    assert_eq!(
+        advance_to(&mut replay, until.0).headline,
+        ask(url, "run").headline
+    );
+    assert_ne!(first.headline, ask(url, "run").headline);
+}
+
+#[test]
+fn both_replays_have_the_hash_of_the_run() {
+    let url = "v=1&seed=5&clients=3&faults=swarm-4&at=1500";
+    let (mut replay, until) = replay(url, "run");
+    advance_to(&mut replay, until.0);
+    let follow = &replay.follow.as_ref().unwrap().sim;
+    assert_eq!(hashes(&replay.survey.sim), hashes(&simulate(url, 1500)));
+    assert_eq!(
+        hashes(follow),
+        hashes(&simulate(url, follow.now().0 as u32))
+    );
+}
+
+#[test]
+fn an_unknown_question_is_refused_and_an_absent_subject_is_the_run() {
+    let url = format!("{FREE_PLAY}&{TRUNCATED}");
+    for question in ["", "I99", "write.x", "outage"] {
+        assert!(
+            WhatHappenedReplay::new(&decode(&url).unwrap(), question, GROUP_PARTITION_0).is_err()
+        );
+    }
+    for question in ["I4", "loss", "write.7", "outage.5"] {
+        assert_eq!(ask(&url, question).subject, "write.0", "{question}");
+    }
+    assert_eq!(ask(&url, "outage.400").request.unwrap().client.0, 1);
+}

@@ -1,0 +1,31 @@
+//! What happened, as plain text for a terminal or a failure message.
+
+use std::fmt;
+
+use super::types::WhatHappened;
+use crate::ids::Tick;
+
+/// The width of a time, and of the gap after it.
+const TIME_WIDTH: usize = 9;
+const INDENT: usize = TIME_WIDTH + 2;
+
+fn seconds(tick: Tick) -> String {
+    format!("{}.{:02} s", tick.0 / 100, tick.0 % 100)
+}
+
+impl fmt::Display for WhatHappened {
+    /// The headline, the setup, and a line for each wait and step. It does not end in a line break.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.\n{}", self.headline, self.setup.join(" "))?;
+        for step in &self.steps {
+            for wait in &step.waits {
+                write!(f, "\n{:INDENT$}{wait}", "")?;
+            }
+            write!(f, "\n{:>TIME_WIDTH$}  {}", seconds(step.tick), step.text)?;
+        }
+        match &self.folded_label {
+            Some(label) => write!(f, "\n{:INDENT$}Not shown: {label}.", ""),
+            None => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,213 @@
+//! What happened in a run, as the page, the CLI and the library show it. Unstable.
+
+use serde::Serialize;
+
+use crate::ids::{ClientId, GroupId, Op, Tick, View};
+use crate::sim::roles::Role;
+
+/// A run, told as the life of one request, op or replica.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct WhatHappened {
+    /// The question that asks for this subject again: `run`, an invariant's code, `loss`, `write.ID` or `outage.TICK`.
+    pub subject: String,
+    /// The group that the steps and cells are about.
+    pub group: GroupId,
+    /// The outcome, without a full stop.
+    pub headline: String,
+    /// Whether the outcome is a violation or lost data.
+    pub is_harm: bool,
+    /// When the outcome came, or `until` if it is still open.
+    pub outcome_at: Tick,
+    /// The last tick that was replayed.
+    pub until: Tick,
+    /// Sentences about the cluster, its random faults and its changed rules.
+    pub setup: Vec<String>,
+    /// What the cells show, such as `“milk” on each replica`.
+    pub caption: String,
+    /// In order, and at most eight. Empty if there has been no fault, write or change of view.
+    pub steps: Vec<NarratedStep>,
+    /// Counts the faults that no step names, such as `12 more faults`.
+    pub folded_label: Option<String>,
+    /// Those faults, in order. Of the random ones, only the first are listed.
+    pub folded: Vec<FoldedFault>,
+    /// The request that the steps follow.
+    pub request: Option<NarratedRequest>,
+    /// A subject that has become more important since this one was chosen.
+    pub offer: Option<OfferedSubject>,
+}
+
+/// Events that came within a moment of each other, and the cluster after them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct NarratedStep {
+    /// The tick at whose end all of its events have happened, and its cells hold.
+    pub tick: Tick,
+    /// What the time before it was spent on, with a line for each part of over a second.
+    pub waits: Vec<String>,
+    /// Its sentences, joined.
+    pub text: String,
+    pub sentences: Vec<NarratedSentence>,
+    /// One for each replica, by id.
+    pub cells: Vec<ReplicaCell>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct NarratedSentence {
+    pub text: String,
+    pub kind: SentenceKind,
+    /// The tick of its first event.
+    pub tick: Tick,
+    /// The numbers of the events that it states. Empty if it states a change that has no event, such as the end of a clog.
+    pub events: Vec<u64>,
+}
+
+/// What a sentence is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum SentenceKind {
+    /// A fault began.
+    Fault,
+    /// A fault ended.
+    FaultEnd,
+    /// The operator changed the members, the primary or a setting.
+    Operation,
+    /// The client sent the request, or gave it up.
+    Request,
+    /// A primary gave the subject, or a rival entry, its op.
+    Prepare,
+    /// The subject was committed or executed.
+    Commit,
+    /// The client got its reply, or read the data.
+    Reply,
+    /// A replica lost a copy of the subject.
+    CopyLost,
+    ViewStart,
+    CatchUp,
+    /// A disabled or written rule decided.
+    Decision,
+    /// A violation, or the loss of an acknowledged write.
+    Harm,
+    /// Totals, and the state at the end.
+    Summary,
+}
+
+/// A replica's role, and what it holds of the subject.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct ReplicaCell {
+    pub role: Role,
+    /// Zero if it is down, recovering or a spare.
+    pub view: View,
+    pub is_paused: bool,
+    /// Absent if it holds neither the subject nor a rival entry, and has lost no copy since the step before.
+    pub entry: Option<CellEntry>,
+    /// The whole cell in words, such as `primary of view 1, has “milk” at op 13, committed`.
+    pub text: String,
+}
+
+/// A log entry in a cell.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct CellEntry {
+    pub holding: Holding,
+    /// Whether it is another entry at the subject's op.
+    pub is_rival: bool,
+    pub op: Op,
+    /// The view in which it was prepared.
+    pub view: View,
+    /// The text of a typed write, or else the op, such as `op 13`.
+    pub label: String,
+}
+
+/// How a replica holds an entry. For a replica that is down, this is what its machine has kept.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Holding {
+    /// It is in the replica's log, and the replica has not executed it.
+    Stored,
+    /// The replica has executed it, or has a snapshot that includes it.
+    Committed,
+    /// The replica had it, and has truncated or lost it.
+    Lost,
+}
+
+/// A fault that is in no step.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct FoldedFault {
+    pub tick: Tick,
+    pub text: String,
+    /// The numbers of its events.
+    pub events: Vec<u64>,
+}
+
+/// A client's wait for the reply to the subject.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct NarratedRequest {
+    pub client: ClientId,
+    pub from: Tick,
+    /// The tick of the reply, or else the end of the replay.
+    pub until: Tick,
+    pub is_answered: bool,
+    /// They cover the wait, in order.
+    pub parts: Vec<WaitPart>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct WaitPart {
+    pub from: Tick,
+    pub until: Tick,
+    pub kind: WaitPartKind,
+    pub text: String,
+}
+
+/// What a part of a wait was spent on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum WaitPartKind {
+    /// The backups waited for a silent primary.
+    HeartbeatTimeout,
+    /// The replicas waited for a view that did not start.
+    ViewChangeTimeout,
+    /// A primary that could not commit had yet to abdicate.
+    AbdicationTimeout,
+    /// The primary waited to resend a Prepare.
+    PrepareTimeout,
+    /// A replica waited to repeat a probe, or a request for a repair or a snapshot.
+    RecoveryTimeout,
+    /// A primary that the client could reach was serving, and the client waited to retry.
+    RetryTimeout,
+    NoQuorum,
+    BlockedLink,
+    /// Messages were in flight, or disks were busy.
+    Work,
+    Unknown,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[non_exhaustive]
+pub struct OfferedSubject {
+    /// The question that asks for it.
+    pub subject: String,
+    /// A few words, such as `C1’s wait of 5.3 s`.
+    pub label: String,
+}

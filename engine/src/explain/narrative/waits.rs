@@ -1,0 +1,390 @@
+//! Divides time into stretches with one obstacle each, by sampling the diagnosis, and names each by what ended it.
+
+use std::ops::Range;
+
+use super::types::{WaitPart, WaitPartKind};
+use crate::diagnosis::{Kind, Obstacle};
+use crate::ids::{ClientId, GroupId, Process, Tick};
+use crate::run::Simulation;
+use crate::scenario::duration::duration_text;
+use crate::scenario::fault::Impact;
+use crate::trace::{Event, EventKind, PacketOutcome};
+use crate::vsr::ReplicaSet;
+use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
+use crate::vsr::io::Timer;
+
+/// A longer part of a wait gets a line, and needs more of an explanation than that work takes time.
+pub(super) const LONG_TICKS: u64 = 100;
+
+/// The diagnosis is also sampled at once after a fault, a vote or the start of a view.
+const SAMPLE_INTERVAL_TICKS: u64 = 5;
+
+/// A timeout has ended a stretch if it expired at most this long before the end.
+const EFFECT_TICKS: u64 = 50;
+
+/// What is being waited for. A stretch lasts while this and the view stay the same.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Stage {
+    Quorum,
+    Heartbeat,
+    Votes,
+    NewView,
+    Recovery,
+    Commit,
+    ClientLink,
+    Retry,
+    Delivery,
+}
+
+impl Stage {
+    fn of(obstacle: &Obstacle) -> Self {
+        use Kind::*;
+        match obstacle.blocker.kind {
+            _ if obstacle.lacks_quorum() => Self::Quorum,
+            Unopened | NoPrimary | OlderView | TooFewEntered => Self::Recovery,
+            CutOff => Self::ClientLink,
+            Retry | AtBackup | Dropped | Evicted => Self::Retry,
+            RequestInFlight | ReplyInFlight => Self::Delivery,
+            _ if !obstacle.has_view_started => Self::NewView,
+            Heartbeat => Self::Heartbeat,
+            Votes | Abdicated => Self::Votes,
+            _ => Self::Commit,
+        }
+    }
+}
+
+pub(super) struct Stretch {
+    pub(super) ticks: Range<Tick>,
+    stage: Stage,
+    /// The subject's client, if it was waiting. Otherwise, the group had no primary that could commit.
+    pub(super) client: Option<ClientId>,
+    /// At the last sample.
+    obstacle: Obstacle,
+    is_open: bool,
+    /// The last timeout that expired.
+    timeout: Option<(Tick, WaitPartKind)>,
+    /// Whether a disk or link was slow or stopped, at any sample after it had grown long.
+    is_slowed: bool,
+    has_lost_packets: bool,
+    /// Where the client sent its retries.
+    retried_at: ReplicaSet,
+    /// The settings of the heartbeat timeout and of the client's.
+    timeouts: (u32, u32),
+    retries_to_all: bool,
+}
+
+impl Stretch {
+    pub(super) fn length(&self) -> u64 {
+        self.ticks.end.0 - self.ticks.start.0
+    }
+
+    pub(super) fn kind(&self) -> WaitPartKind {
+        let is_long = self.length() > LONG_TICKS;
+        let ending = self
+            .timeout
+            .filter(|it| !self.is_open && it.0.0 + EFFECT_TICKS >= self.ticks.end.0);
+        match (self.stage, ending) {
+            (Stage::Quorum, _) => WaitPartKind::NoQuorum,
+            (Stage::Heartbeat, _) => WaitPartKind::HeartbeatTimeout,
+            (Stage::ClientLink, _) => WaitPartKind::BlockedLink,
+            (Stage::Retry, _) => WaitPartKind::RetryTimeout,
+            (Stage::Delivery, _) => WaitPartKind::Work,
+            (Stage::NewView | Stage::Commit, _) if !is_long => WaitPartKind::Work,
+            _ if self.obstacle.blocker.kind == Kind::StartView => WaitPartKind::ViewChangeTimeout,
+            (_, Some((_, kind))) => kind,
+            _ if !is_long => WaitPartKind::Work,
+            _ if self.obstacle.is_link_blocked => WaitPartKind::BlockedLink,
+            _ if self.is_slowed => WaitPartKind::Work,
+            _ if self.is_open && self.obstacle.blocker.kind == Kind::Abdicated => {
+                WaitPartKind::HeartbeatTimeout
+            }
+            _ if self.is_open && self.obstacle.blocker.kind == Kind::Acks => {
+                WaitPartKind::PrepareTimeout
+            }
+            _ => match self.timeout {
+                Some((_, kind)) => kind,
+                None if self.has_lost_packets => WaitPartKind::BlockedLink,
+                None => WaitPartKind::Unknown,
+            },
+        }
+    }
+
+    /// The one process whose faults can bear on it, or `None` for any replica's.
+    pub(super) fn hinges_on(&self) -> Option<Process> {
+        match (self.stage, self.obstacle.blocker.kind) {
+            (Stage::Heartbeat, _) | (_, Kind::StartView) => {
+                Some(Process::Replica(self.obstacle.primary))
+            }
+            (Stage::ClientLink | Stage::Retry | Stage::Delivery, _) => {
+                self.client.map(Process::Client)
+            }
+            _ => None,
+        }
+    }
+
+    /// Completes "For 2 s, ".
+    fn text(&self) -> String {
+        let Obstacle {
+            primary,
+            view,
+            blocker,
+            ..
+        } = self.obstacle;
+        let (client, seen) = (self.client.unwrap_or_default(), blocker.clause());
+        let [heartbeat, retry] =
+            [self.timeouts.0, self.timeouts.1].map(|it| duration_text(it.into()));
+        match (self.kind(), self.stage) {
+            (WaitPartKind::HeartbeatTimeout, _) => {
+                format!(
+                    "the backups waited for a heartbeat from R{primary}, with a timeout of {heartbeat}"
+                )
+            }
+            (WaitPartKind::ViewChangeTimeout, _)
+                if blocker.kind == Kind::StartView || self.stage == Stage::Votes =>
+            {
+                format!(
+                    "the replicas waited for R{primary} to start view {view}, until their view change timeout"
+                )
+            }
+            (WaitPartKind::ViewChangeTimeout, _) => {
+                format!("view {view} did not start before its timeout ({seen})")
+            }
+            (WaitPartKind::AbdicationTimeout, _) => {
+                format!("R{primary} committed nothing, and then abdicated ({seen})")
+            }
+            (WaitPartKind::PrepareTimeout, _) => {
+                format!(
+                    "R{primary} lacked acks, and waited for its backoff timer to resend the Prepare"
+                )
+            }
+            (WaitPartKind::RecoveryTimeout, _) => {
+                format!("replicas retried their probes or repairs ({seen})")
+            }
+            (WaitPartKind::RetryTimeout, _) if blocker.kind == Kind::Evicted => seen,
+            (WaitPartKind::RetryTimeout, _) => {
+                let how = match self.retries_to_all {
+                    true => format!("it retries every {retry}"),
+                    false => format!("it tries one replica every {retry}"),
+                };
+                let tried = match self.retried_at.len() {
+                    0 | 1 => String::new(),
+                    _ => format!(", and tried {}", self.retried_at),
+                };
+                format!(
+                    "R{primary} could have served C{client}, which waited to retry: {how}{tried}"
+                )
+            }
+            (WaitPartKind::NoQuorum, _) => format!("there was no quorum: {seen}"),
+            (WaitPartKind::BlockedLink, Stage::ClientLink) => {
+                format!("the link between C{client} and the primary, R{primary}, was blocked")
+            }
+            (WaitPartKind::BlockedLink, _) => {
+                format!("messages between replicas were blocked or lost ({seen})")
+            }
+            (WaitPartKind::Work, _) if self.is_slowed => {
+                format!("a disk or link was slow or stopped ({seen})")
+            }
+            (WaitPartKind::Work, _) => "messages were in flight, or disks were busy".into(),
+            (WaitPartKind::Unknown, _) => format!("the wait is not explained ({seen})"),
+        }
+    }
+
+    pub(super) fn part(&self) -> WaitPart {
+        WaitPart {
+            from: self.ticks.start,
+            until: self.ticks.end,
+            kind: self.kind(),
+            text: self.text(),
+        }
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Waits {
+    /// In order. There is none while a primary serves and the subject's client is not waiting.
+    pub(super) stretches: Vec<Stretch>,
+    is_sample_due: bool,
+}
+
+impl Waits {
+    fn open(&mut self) -> Option<&mut Stretch> {
+        self.stretches.last_mut().filter(|it| it.is_open)
+    }
+
+    pub(super) fn observe(&mut self, event: &Event) {
+        use ProtocolEvent::{BecameNormal, ViewEntered};
+        self.is_sample_due |= matches!(
+            event.kind,
+            EventKind::Crashed { .. }
+                | EventKind::Stopped { .. }
+                | EventKind::Noted {
+                    note: ViewEntered { .. } | BecameNormal { .. },
+                    ..
+                }
+        ) || matches!(&event.kind, EventKind::Acted(it) if it.by != crate::trace::Actor::Nemesis);
+        let Some(open) = self.open() else {
+            return;
+        };
+        match event.kind {
+            EventKind::Noted { ref note, .. } => {
+                let timeout = timeout_in(note).filter(|&it| {
+                    it != WaitPartKind::PrepareTimeout || open.stage == Stage::Commit
+                });
+                open.timeout = timeout.map(|it| (event.tick, it)).or(open.timeout);
+            }
+            EventKind::Ended { from, to, fate, .. } => {
+                let is_inner = from.replica().and(to.replica()).is_some();
+                open.has_lost_packets |= is_inner
+                    && !matches!(fate, PacketOutcome::Delivered | PacketOutcome::TargetDown);
+            }
+            EventKind::Requested { client, to, .. } if Some(client) == open.client => {
+                open.retried_at.insert(to);
+            }
+            _ => {}
+        }
+    }
+
+    /// Call it at the end of each tick. `client` is the subject's, while it waits.
+    pub(super) fn sample(&mut self, sim: &Simulation, group: GroupId, client: Option<ClientId>) {
+        let now = sim.now();
+        let mut waiting = None;
+        if let Some(open) = self.open() {
+            (open.ticks.end, waiting) = (now, open.client);
+        }
+        let is_due =
+            std::mem::take(&mut self.is_sample_due) || now.0.is_multiple_of(SAMPLE_INTERVAL_TICKS);
+        if !is_due && waiting == client {
+            return;
+        }
+        let obstacle = Obstacle::of(sim.simulator(), group, client);
+        if let Some(open) = self.open() {
+            let is_same = |it: &Obstacle| {
+                (Stage::of(it), it.view, client) == (open.stage, open.obstacle.view, open.client)
+            };
+            match obstacle.filter(is_same) {
+                Some(obstacle) => {
+                    open.obstacle = obstacle;
+                    open.is_slowed =
+                        open.is_slowed || open.length() > LONG_TICKS / 2 && is_slowed(sim);
+                    return;
+                }
+                None => open.is_open = false,
+            }
+        }
+        let settings = sim.current_settings();
+        self.stretches.extend(obstacle.map(|obstacle| Stretch {
+            ticks: now..now,
+            stage: Stage::of(&obstacle),
+            client,
+            obstacle,
+            is_open: true,
+            timeout: None,
+            is_slowed: false,
+            has_lost_packets: false,
+            retried_at: ReplicaSet::NONE,
+            timeouts: (
+                settings.knobs.heartbeat_wait_ticks,
+                settings.workload.retry_ticks,
+            ),
+            retries_to_all: settings.deployment().retries_to_all,
+        }));
+    }
+}
+
+fn is_slowed(sim: &Simulation) -> bool {
+    let faults = sim.simulator().active_faults();
+    faults.iter().any(|it| match it.fault.kind.impact() {
+        Impact::Slows => true,
+        Impact::Prevents(_) => it.fault.kind.is_on_disk(),
+        _ => false,
+    })
+}
+
+/// The timeout whose expiry an event reports.
+fn timeout_in(event: &ProtocolEvent) -> Option<WaitPartKind> {
+    Some(match *event {
+        ProtocolEvent::LeaveVoted { cause, .. } => match cause {
+            LeaveCause::PrimarySilent { .. } => WaitPartKind::HeartbeatTimeout,
+            LeaveCause::ViewChangeTooLong { .. } => WaitPartKind::ViewChangeTimeout,
+            LeaveCause::NothingCommits { .. } => WaitPartKind::AbdicationTimeout,
+            LeaveCause::ProbesUnanswered { .. } => WaitPartKind::RecoveryTimeout,
+            _ => return None,
+        },
+        ProtocolEvent::PrimaryStalled { .. } => WaitPartKind::AbdicationTimeout,
+        ProtocolEvent::TimerFired {
+            timer: Timer::PrepareResend,
+        } => WaitPartKind::PrepareTimeout,
+        ProtocolEvent::TimerFired {
+            timer: Timer::StateRetry,
+        }
+        | ProtocolEvent::Probed { attempts: 1.., .. }
+        | ProtocolEvent::RepairRequested { .. } => WaitPartKind::RecoveryTimeout,
+        _ => return None,
+    })
+}
+
+/// Adjacent stretches of one kind and view, whether or not the subject's client waited in them.
+pub(super) struct Spell<'a> {
+    pub(super) ticks: Range<Tick>,
+    pub(super) has_client: bool,
+    kind: WaitPartKind,
+    longest: &'a Stretch,
+}
+
+impl Spell<'_> {
+    fn length(&self) -> u64 {
+        self.ticks.end.0 - self.ticks.start.0
+    }
+}
+
+pub(super) fn spells(stretches: &[Stretch]) -> Vec<Spell<'_>> {
+    let mut spells: Vec<Spell> = Vec::new();
+    for stretch in stretches {
+        let (kind, has_client) = (stretch.kind(), stretch.client.is_some());
+        let continues = |it: &&mut Spell| {
+            (it.ticks.end, it.kind, it.longest.obstacle.view)
+                == (stretch.ticks.start, kind, stretch.obstacle.view)
+        };
+        match spells.last_mut().filter(continues) {
+            Some(spell) => {
+                spell.ticks.end = stretch.ticks.end;
+                spell.has_client |= has_client;
+                if stretch.length() > spell.longest.length() {
+                    spell.longest = stretch;
+                }
+            }
+            None => spells.push(Spell {
+                ticks: stretch.ticks.clone(),
+                has_client,
+                kind,
+                longest: stretch,
+            }),
+        }
+    }
+    spells
+}
+
+/// One line for each kind of spell that took over a second in all, in the words of its longest.
+pub(super) fn lines(spells: &[&Spell]) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (index, first) in spells.iter().enumerate() {
+        let alike = || spells.iter().filter(|it| it.kind == first.kind);
+        let ticks: u64 = alike().map(|it| it.length()).sum();
+        if ticks <= LONG_TICKS || spells[..index].iter().any(|it| it.kind == first.kind) {
+            continue;
+        }
+        let longest = alike().rev().max_by_key(|it| it.length()).unwrap_or(first);
+        let text = longest.longest.text();
+        let differs = |it: &&&Spell| {
+            it.length() > LONG_TICKS && it.longest.obstacle.view != longest.longest.obstacle.view
+        };
+        lines.push(match alike().any(|it| differs(&it)) {
+            false => format!("For {}, {text}.", duration_text(ticks)),
+            true => {
+                let [own, rest] = [longest.length(), ticks - longest.length()].map(duration_text);
+                format!("For {own}, {text}. Such waits in other views took {rest}.")
+            }
+        });
+    }
+    lines
+}
