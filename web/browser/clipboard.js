@@ -19,6 +19,24 @@ export async function copyText(text, near) {
 }
 
 /**
+ * Copies a text that is still being made. Call it within the click, since Safari refuses a write that starts later.
+ * @param {Promise<string>} text
+ * @param {ParentNode} near as for `copyText`
+ * @returns {Promise<boolean>} whether the clipboard has it now; rejects if the text does
+ */
+export async function copyWhenReady(text, near) {
+  const blob = text.then((ready) => new Blob([ready], { type: "text/plain" }));
+  // A browser that refuses the write does not look at the text.
+  blob.catch(() => {});
+  try {
+    await navigator.clipboard.write([new ClipboardItem({ "text/plain": blob })]);
+    return true;
+  } catch {
+    return copyText(await text, near);
+  }
+}
+
+/**
  * The way before there was an interface: select it, and give the browser the command.
  * @param {string} text
  * @param {ParentNode} near

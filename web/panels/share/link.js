@@ -1,13 +1,15 @@
 /** Share's URL: where it starts, its note, and buttons that copy, send or save it. */
 
 import { css, html, nothing } from "lit";
-import { copyText } from "../../browser/clipboard.js";
+import { copyText, copyWhenReady } from "../../browser/clipboard.js";
 import { save } from "../../browser/picture-files.js";
 import { shareUrl } from "../../browser/share-url.js";
 import { countText } from "../../pure/format.js";
 import { SCREENS } from "../../pure/routes.js";
+import { whatHappenedMarkdown } from "../../pure/share/markdown.js";
 import { isNoteTooLong, withNote } from "../../pure/share/note.js";
 import { startsBefore } from "../../pure/share/starts.js";
+import { messageOf } from "../../state/errors.js";
 import { branchOf } from "../../state/store.js";
 import "../editor/authoring.js";
 import { Panel, shared } from "../panel.js";
@@ -17,6 +19,8 @@ import "./public-address.js";
 /** Chats cut longer links; longer still is better sent as a file. */
 const LONG = 1800;
 const TOO_LONG = 8000;
+
+const DENIED = "Clipboard access was denied. The text is selected: copy it with your keyboard or menu.";
 
 const RELATIVE_PREVIEWS = html`<p class="warn soft small">
   Some apps will show this URL without its preview image, because the site was built without its address.
@@ -73,6 +77,8 @@ export class ShareLink extends Panel {
 
   #url = "";
   #status = "";
+  /** Markdown that the clipboard refused, which is then shown to be copied by hand. */
+  #uncopied = "";
   /** The tick at which the URL opens; null for the one on screen. @type {number | null} */
   #start = null;
 
@@ -103,11 +109,13 @@ export class ShareLink extends Panel {
       <textarea readonly aria-label="URL" .value=${this.#url} @focus=${() => this.#field.select()}></textarea>
       <div class="row">
         <button class="main" ?disabled=${isRefused} @click=${this.#copy}>Copy URL</button>
+        ${this.#hasRun ? button("Copy as Markdown", this.#copyMarkdown) : nothing}
         ${"share" in navigator ? button("Send to an app…", this.#send) : nothing}
         ${route.screen === "library" ? nothing : button("Save as a file", this.#save)}
         <span class="soft num">${countText(this.#url.length)} characters</span>
         <span role="status">${this.#status}</span>
       </div>
+      ${this.#markdownField()}
       ${lengthWarning(this.#url.length)}
       ${hasRelativePreviews() ? RELATIVE_PREVIEWS : nothing}
       <vsr-public-address @change=${() => this.#say("")}></vsr-public-address>
@@ -150,16 +158,38 @@ export class ShareLink extends Panel {
     </label>`;
   }
 
-  /** @param {string} status */
-  #say(status) {
+  /** @param {string} status @param {string} uncopied */
+  #say(status, uncopied = "") {
     this.#status = status;
+    this.#uncopied = uncopied;
     this.requestUpdate();
   }
 
   async #copy() {
     if (await copyText(this.#url, this.renderRoot)) return this.#say("Copied.");
     this.#field.focus();
-    this.#say("Clipboard access was denied. The text is selected: copy it with your keyboard or menu.");
+    this.#say(DENIED);
+  }
+
+  async #copyMarkdown() {
+    const [url, note] = [this.#url, this.#note];
+    const markdown = this.app.whatHappened.current().then((result) => whatHappenedMarkdown(result, url, note));
+    this.#say("Replaying the run…");
+    try {
+      if (await copyWhenReady(markdown, this.renderRoot)) return this.#say("Copied as Markdown.");
+      this.#say(DENIED, await markdown);
+      await this.updateComplete;
+      /** @type {HTMLElement | null} */ (this.renderRoot.querySelector(".markdown"))?.focus();
+    } catch (error) {
+      this.#say(`Nothing was copied: ${messageOf(error)}. Copy the URL instead.`);
+    }
+  }
+
+  #markdownField() {
+    if (this.#uncopied === "") return nothing;
+    const select = (/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select();
+    const text = this.#uncopied;
+    return html`<textarea class="markdown" readonly aria-label="Markdown" .value=${text} @focus=${select}></textarea>`;
   }
 
   /** Opens the system's share sheet. */
