@@ -31,6 +31,7 @@
 //! | Read state | [`Simulation::primary`], [`Simulation::replica`], [`Simulation::totals`] |
 //! | Read events | [`Simulation::events`], [`EventKind`], [`Simulation::event_log`] |
 //! | Check invariants | [`Simulation::check_invariants`], [`Simulation::finish`], [`Invariant`] |
+//! | Explain a failure | [`Simulation::what_happened`] |
 //!
 //! # Faults and events
 //!

@@ -9,6 +9,7 @@ mod decisions;
 mod details;
 pub(crate) mod disk;
 mod event_detail;
+mod failure;
 mod groups;
 mod latency;
 mod links;

@@ -44,7 +44,11 @@ fn {name}() {{
     assert!(!sim.has_failed(), "{{}}", sim.verdict().text);
     let mut violations = sim.violations();
     violations.retain(|violation| violation.property == Invariant::{id});
-    assert!(violations.is_empty(), "{{violations:#?}}");
+    assert!(
+        violations.is_empty(),
+        "{{}}\n{{violations:#?}}",
+        sim.what_happened()
+    );
 }}
 "#
     )

@@ -28,6 +28,7 @@ impl Simulation {
             fault: None,
             violations_seen: 0,
             stuck_quote: String::new(),
+            failure_account: std::cell::OnceCell::new(),
             quorum_log: Default::default(),
             goal_log: Default::default(),
             selected: GROUP_PARTITION_0,

@@ -61,6 +61,8 @@ pub struct Simulation {
     violations_seen: usize,
     /// The diagnosis at the moment when convergence failed.
     stuck_quote: String,
+    /// What happened until the first violation, once it has been asked for.
+    pub(crate) failure_account: std::cell::OnceCell<String>,
     pub(crate) quorum_log: QuorumLog,
     pub(crate) goal_log: goals::GoalLog,
     /// The consensus group that queries describe. It does not affect the run.

@@ -51,28 +51,21 @@ impl VerdictKind {
 
 /// # Checking invariants
 impl Simulation {
-    /// Succeeds if no invariant has been violated so far.
-    ///
-    /// The checkers run continuously. Convergence and the linearizability search also need
-    /// [`finish`](Self::finish).
-    ///
-    /// # Errors
-    /// The first violation. A livelock in the simulator counts as a failed assertion (I0).
-    pub fn check_invariants(&self) -> Result<(), Violation> {
+    /// The error of [`check_invariants`](Self::check_invariants), without what happened, which takes replays. Unstable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn first_violation(&self) -> Option<Violation> {
         if let Some(first) = self.record().oracles.violations().first() {
-            return Err(first.clone());
+            return Some(first.clone());
         }
-        match self.fault {
-            None => Ok(()),
-            Some(livelock) => Err(Violation {
-                property: Invariant::Assertions,
-                tick: self.now(),
-                group: GROUP_METADATA,
-                op: None,
-                replicas: ReplicaSet::NONE,
-                text: livelock.to_string(),
-            }),
-        }
+        self.fault.map(|livelock| Violation {
+            property: Invariant::Assertions,
+            tick: self.now(),
+            group: GROUP_METADATA,
+            op: None,
+            replicas: ReplicaSet::NONE,
+            text: livelock.to_string(),
+        })
     }
 
     /// Ends the run with the [quiesce phase](Self::quiesce) and the final checks, and returns the verdict.

@@ -19,5 +19,9 @@ fn i4_holds_with_seed_211() {
     assert!(!sim.has_failed(), "{}", sim.verdict().text);
     let mut violations = sim.violations();
     violations.retain(|violation| violation.property == Invariant::I4);
-    assert!(violations.is_empty(), "{violations:#?}");
+    assert!(
+        violations.is_empty(),
+        "{}\n{violations:#?}",
+        sim.what_happened()
+    );
 }

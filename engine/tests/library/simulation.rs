@@ -124,3 +124,18 @@ fn events_keep_their_numbers_when_old_ones_are_dropped() {
     assert_eq!(numbers(u64::MAX).count(), 0);
     assert_eq!(sim.event_log(count - 3, 1)[0].number, count - 3);
 }
+
+#[test]
+fn a_failure_message_tells_what_happened() {
+    let mut sim = Simulation::builder()
+        .disable_rule(Mutation::CommitWithoutQuorum)
+        .action_at(Tick(50), Verb::Cut(Links::new([R0], [R1, R2]).unwrap()))
+        .build()
+        .unwrap();
+    assert!(sim.run_until(2_000, |sim| sim.check_invariants().is_err()));
+    let (hash, told) = (sim.hash(), sim.what_happened());
+    assert!(told.contains("0.50 s") && told.contains("M01"), "{told}");
+    let message = format!("{}\n\nWhat happened: {told}", sim.violations()[0]);
+    assert_eq!(sim.check_invariants().unwrap_err().to_string(), message);
+    assert_eq!(sim.hash(), hash);
+}

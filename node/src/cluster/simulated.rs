@@ -79,7 +79,7 @@ pub(crate) fn simulate(plan: &Plan) -> Result<Simulated> {
     });
     player.result.measured.history.phase = Phase::FinalRead;
     plan.partitions().for_each(|group| player.read_back(group));
-    let violation = player.sim.check_invariants().err();
+    let violation = player.sim.first_violation();
     player.result.has_violation = violation.is_some();
     let violation = violation.map(|it| format!("In the simulator: {it}"));
     player.result.notes.extend(violation);

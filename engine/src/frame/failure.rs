@@ -1,0 +1,43 @@
+//! The failure message of a library user's test, which tells what happened.
+
+use crate::explain::narrative::WhatHappenedReplay;
+use crate::ids::{GROUP_PARTITION_0, Tick};
+use crate::oracle::Violation;
+use crate::run::Simulation;
+
+/// # Failure messages
+impl Simulation {
+    /// Succeeds if no invariant has been violated so far.
+    ///
+    /// The checkers run continuously. Convergence and the linearizability search also need
+    /// [`finish`](Self::finish).
+    ///
+    /// # Errors
+    /// The first violation. A livelock in the simulator counts as a failed assertion (I0). After an empty line, its
+    /// text says [what happened](Self::what_happened) until then, for which the first failing call replays the run.
+    pub fn check_invariants(&self) -> Result<(), Violation> {
+        let Some(mut violation) = self.first_violation() else {
+            return Ok(());
+        };
+        let told = (self.failure_account).get_or_init(|| self.what_happened_until(violation.tick));
+        violation.text = format!("{}\n\nWhat happened: {told}", violation.text);
+        Err(violation)
+    }
+
+    /// Tells what has happened so far in a headline and at most eight steps, for the message of an assertion.
+    ///
+    /// It replays a copy of the run. The words may change in any release.
+    #[must_use]
+    pub fn what_happened(&self) -> String {
+        self.what_happened_until(self.now())
+    }
+
+    fn what_happened_until(&self, until: Tick) -> String {
+        let has_failed = self.first_violation().is_some();
+        match WhatHappenedReplay::new(self.run(), "run", GROUP_PARTITION_0) {
+            Ok(replay) if has_failed => replay.with_final_checks().finish(until).to_string(),
+            Ok(replay) => replay.finish(until).to_string(),
+            Err(error) => format!("The run cannot be replayed: {error}."),
+        }
+    }
+}
