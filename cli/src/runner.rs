@@ -7,8 +7,8 @@ use engine::Totals;
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::frame::{
-    AccountLine, History, Outage, ViolationFrame, account, describe_stall, explain_outage,
-    violations,
+    AccountLine, History, Outage, ViolationFrame, WhatHappened, account, describe_stall,
+    explain_outage, violations,
 };
 use engine::fuzz::{FuzzOptions, FuzzRun, ProtocolCoverage};
 use engine::oracle::{Invariant, Suspension};
@@ -21,6 +21,7 @@ use crate::args::Prove;
 use crate::output::coverage::Coverage;
 use crate::output::explanation;
 use crate::output::outage::{WorstOutage, lanes};
+use crate::output::what_happened::{self, Ending};
 use crate::watchdog::MONITOR;
 
 #[derive(Debug)]
@@ -57,6 +58,8 @@ pub(crate) struct Outcome {
     pub(crate) violations: Vec<ViolationFrame>,
     /// What led to the first violation. Only a single run is explained, since that takes several replays.
     pub(crate) history: Option<History>,
+    /// Only for a single run that makes a proof, or that has a violation or a loss.
+    pub(crate) what_happened: Option<WhatHappened>,
     /// The share link that replays the run to its last tick.
     pub(crate) link: String,
     pub(crate) wall: Duration,
@@ -83,6 +86,20 @@ impl Outcome {
         }
         self
     }
+
+    /// `ending` is that of the run unless it has a violation.
+    fn tell(&self, ending: Ending, prove: Prove) -> Option<WhatHappened> {
+        let has_violation = !self.violations.is_empty();
+        if prove == Prove::Off && !has_violation && self.totals.acked_ops_lost == 0 {
+            return None;
+        }
+        let ending = if has_violation {
+            Ending::Failed
+        } else {
+            ending
+        };
+        what_happened::tell(&decode(&self.link).ok()?, ending)
+    }
 }
 
 pub(crate) fn exit_code(verdict: VerdictKind) -> u8 {
@@ -105,8 +122,10 @@ pub(crate) fn simulate(
     is_json: bool,
 ) -> Result<Outcome, InputError> {
     let began = Instant::now();
+    let ending = run.at.map_or(Ending::Finished, |_| Ending::Paused);
     let finish = |sim: &Simulation| {
         let mut outcome = outcome(sim, began).explained();
+        outcome.what_happened = outcome.tell(ending, prove);
         (outcome.lanes, outcome.worst_outage) = (lanes(sim), WorstOutage::prove(sim, prove));
         let reason = outcome.account.iter_mut().find(|it| it.topic == "reason");
         if let Some((reason, worst)) = reason.zip(outcome.worst_outage.as_ref()) {
@@ -255,6 +274,7 @@ fn outcome(sim: &Simulation, began: Instant) -> Outcome {
         explanation: verdict.text,
         violations: violations(sim),
         history: None,
+        what_happened: None,
         link: sim.link(),
         wall,
         account: account(sim),

@@ -2,15 +2,17 @@
 
 use engine::command::replay_command;
 use engine::error::InputError;
+use engine::frame::WhatHappened;
 use engine::fuzz::rule_check::{
     RuleCheck, RuleDecision, RuleFailure, RuleOutcome, RuleStepState, SEEDS_MAX,
 };
 use engine::run::VerdictKind;
-use engine::scenario::{Run, whole_number};
+use engine::scenario::{Run, decode, whole_number};
 use serde_json::json;
 
 use crate::args::rule::RuleArgs;
 use crate::output::out;
+use crate::output::what_happened::{self, Ending};
 use crate::watchdog::MONITOR;
 use crate::{links, runner};
 
@@ -44,8 +46,15 @@ pub(crate) fn run(arguments: &RuleArgs) -> Result<u8, InputError> {
             printed += 1;
         }
     };
+    let told = match &outcome {
+        RuleOutcome::Passed { .. } => None,
+        RuleOutcome::Failed { failure } => {
+            what_happened::tell(&decode(&failure.link)?, Ending::Failed)
+        }
+    };
     if arguments.json {
         out::line(json!({
+            "what_happened": what_happened::json(told.as_ref()),
             "rules": rules.written_rules(),
             "progress": check.progress(),
             "tried": check.tried(),
@@ -59,7 +68,7 @@ pub(crate) fn run(arguments: &RuleArgs) -> Result<u8, InputError> {
             Ok(0)
         }
         RuleOutcome::Failed { failure } => {
-            print(&failure_text(&failure));
+            print(&failure_text(&failure, told.as_ref()));
             Ok(runner::exit_code(VerdictKind::Violation))
         }
     }
@@ -91,13 +100,15 @@ fn read_rules(arguments: &RuleArgs) -> Result<Run, InputError> {
     Ok(run)
 }
 
-fn failure_text(failure: &RuleFailure) -> String {
-    let mut text = format!(
-        "\n{}. {}\n\n{}:\n",
-        failure.headline, failure.harm_text, failure.title
-    );
-    for step in &failure.steps {
-        text += &format!("  {step}\n");
+fn failure_text(failure: &RuleFailure, told: Option<&WhatHappened>) -> String {
+    let lead = what_happened::text(told, 12, failure.tick);
+    let mut text = format!("\n{lead}{}. {}\n", failure.headline, failure.harm_text);
+    // A pipe also gets the script, which programs may read.
+    if told.is_none() || !out::is_terminal() {
+        text += &format!("\n{}:\n", failure.title);
+        for step in &failure.steps {
+            text += &format!("  {step}\n");
+        }
     }
     if let Some(decision) = &failure.decision {
         text += &decision_text(decision);

@@ -8,6 +8,7 @@ use engine::fuzz::{
     EngineFails, FirstFailure, Goal, MonitoredGoal, Progress, Reaches, Reproduction, ShrinkError,
     ShrinkInput, Shrunk, shrink_and_describe,
 };
+use engine::ids::Tick;
 use engine::scenario::{Cluster, GroupCondition, Run, encode};
 use serde_json::{Value, json};
 
@@ -16,6 +17,7 @@ use crate::args::values;
 use crate::output::explanation;
 use crate::output::out;
 use crate::output::summary::counted;
+use crate::output::what_happened::{self, Ending};
 use crate::stop::Stop;
 use crate::target::{Target, goal_not_reached};
 use crate::watchdog::MONITOR;
@@ -123,8 +125,11 @@ fn print(
     let seconds = took.as_secs_f64();
     let actions: Vec<String> = shrunk.run.acts.iter().map(ToString::to_string).collect();
     let history = explanation::history(&shrunk.run, reproduction.failure.as_slice());
+    let ending = (reproduction.failure.as_ref()).map_or(Ending::Finished, |_| Ending::Failed);
+    let told = what_happened::tell(&shrunk.run, ending);
     if as_json {
         out::line(json!({
+            "what_happened": what_happened::json(told.as_ref()),
             "goal": goal,
             "faults": shrunk.faults,
             "acts": actions,
@@ -141,6 +146,7 @@ fn print(
             "link": link,
         }));
     } else {
+        out::text(&what_happened::text(told.as_ref(), 15, Tick(tick)));
         out::line(format_args!("goal           {goal}, met at tick {tick}"));
         let actions_before = original.story.actions().len() + original.acts.len();
         let before = (actions_before as u64, shrunk.faults as u64);
@@ -160,7 +166,8 @@ fn print(
         if let Some(failure) = &reproduction.failure {
             out::line(format_args!("failure        {}", failure.violation));
         }
-        out::text(&explanation::text(history.as_ref(), 15));
+        let repeated = told.as_ref().filter(|_| out::is_terminal());
+        out::text(&explanation::brief_text(history.as_ref(), repeated, 15));
         for note in &reproduction.notes {
             out::line(format_args!("note           {note}"));
         }

@@ -1,6 +1,6 @@
 //! Explains a failing run as the page does: the history that led to its violation or stall.
 
-use engine::frame::{History, HistoryReplay, ViolationFrame};
+use engine::frame::{History, HistoryLine, HistoryReplay, ViolationFrame, WhatHappened};
 use engine::oracle::Invariant;
 use engine::scenario::Run;
 
@@ -42,8 +42,33 @@ pub(crate) fn text(history: Option<&History>, width: usize) -> String {
             counted(history.omitted as u64, "step", "steps")
         );
     }
+    lines_text(&title, history.lines.iter(), width)
+}
+
+/// The same for a terminal. If `told` has the steps to the harm, only the marked ones remain, with their evidence.
+pub(crate) fn brief_text(
+    history: Option<&History>,
+    told: Option<&WhatHappened>,
+    width: usize,
+) -> String {
+    if !told.is_some_and(|told| told.is_harm) {
+        return text(history, width);
+    }
+    let lines = history.iter().flat_map(|history| &history.lines);
+    let mut marked = lines.filter(|line| line.departure.is_some()).peekable();
+    match marked.peek() {
+        Some(_) => lines_text("marked steps of the history, by tick", marked, width),
+        None => String::new(),
+    }
+}
+
+fn lines_text<'a>(
+    title: &str,
+    lines: impl Iterator<Item = &'a HistoryLine>,
+    width: usize,
+) -> String {
     let mut text = format!("{:width$}{title}\n", "cause");
-    for line in &history.lines {
+    for line in lines {
         let mark = if line.departure.is_some() { ">>" } else { "" };
         text += &format!("  {mark:2}{:>1$}  {2}\n", line.tick.0, width - 6, line.text);
         if let Some(departure) = &line.departure {

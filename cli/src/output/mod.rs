@@ -9,3 +9,4 @@ pub(crate) mod outage;
 pub(crate) mod progress;
 pub(crate) mod report;
 pub(crate) mod summary;
+pub(crate) mod what_happened;

@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 use engine::Tick;
 use engine::command::replay_command;
 use engine::frame::{
-    OutageCard, PROOF_EVENTS, Role, Strip, StripRole, prove_worst_within, roles_near, strip,
+    OutageCard, PROOF_EVENTS, Role, Strip, StripRole, WhatHappened, prove_worst_within, roles_near,
+    strip,
 };
 use engine::fuzz::compare::duration_text;
 use engine::run::Simulation;
@@ -63,14 +64,20 @@ impl WorstOutage {
         self.card.text() + &rest.unwrap_or_default()
     }
 
-    /// The same for the summary, with a row for each fact.
-    pub(crate) fn rows(&self) -> String {
+    /// The same for the summary, with a row for each fact, unless `told` follows the same wait.
+    pub(crate) fn rows(&self, told: Option<&WhatHappened>) -> String {
         let digits = self
             .card
             .facts
             .last()
             .map_or(0, |it| it.tick.to_string().len());
-        let facts = self.card.facts.iter();
+        let is_told = told.is_some_and(|told| {
+            let request = told.request.as_ref();
+            // Of the outages, the worst is the one that it chooses.
+            told.subject.starts_with("outage.")
+                || request.is_some_and(|it| it.from == self.card.from)
+        });
+        let facts = self.card.facts.iter().filter(|_| !is_told);
         let mut lines =
             Vec::from_iter(facts.map(|it| format!("tick {:>digits$}  {}", it.tick.0, it.text)));
         for (cause, link) in self.card.causes.iter().zip(&self.links) {

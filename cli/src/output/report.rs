@@ -12,7 +12,7 @@ use engine::vsr::login::LoginRefusal;
 use serde_json::{Map, Value, json};
 
 use crate::output::outage::WorstOutage;
-use crate::output::{explanation, summary};
+use crate::output::{explanation, summary, what_happened};
 use crate::runner::{Outcome, exit_code};
 
 /// Lists every setting of a run, including randomized and default values.
@@ -61,7 +61,8 @@ fn faults_text(run: &Run) -> String {
 
 /// Formats a run's result as the full text report.
 pub(crate) fn outcome_text(seed: u64, outcome: &Outcome) -> String {
-    let mut text = totals_text(&outcome.totals);
+    let mut text = what_happened::text(outcome.what_happened.as_ref(), 18, Tick(outcome.tick));
+    text += &totals_text(&outcome.totals);
     text += &counts_text("delivered by type", &outcome.delivered);
     text += &counts_text("compared", &outcome.checks);
     // `lost` is already the label of the packet counter.
@@ -329,6 +330,7 @@ pub(crate) fn outcome_json(run: &Run, ticks: u32, outcome: &Outcome) -> Value {
         "explanation": outcome.explanation,
         "violations": outcome.violations.iter().map(violation_detail).collect::<Vec<_>>(),
         "violations_in_words": outcome.violations.iter().map(|found| &found.words).collect::<Vec<_>>(),
+        "what_happened": what_happened::json(outcome.what_happened.as_ref()),
         "history": outcome.history,
         "seconds": outcome.wall.as_secs_f64(),
         "ticks_per_second": per_second(outcome.tick, outcome.wall.as_secs_f64()),

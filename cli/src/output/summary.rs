@@ -5,12 +5,13 @@ use engine::StallCounts;
 use engine::Totals;
 use engine::command::replay_command;
 use engine::frame::ViolationFrame;
+use engine::ids::Tick;
 use engine::run::VerdictKind;
 use engine::scenario::{BUILT_IN, BuiltIn, Run, Setting};
 use engine::workload::HISTORY_MAX;
 
-use crate::output::explanation;
 use crate::output::report::{hex, verdict_name};
+use crate::output::{explanation, what_happened};
 use crate::runner::Outcome;
 use crate::seeds::Seeds;
 
@@ -130,11 +131,13 @@ pub(crate) fn outcome(outcome: &Outcome) -> String {
             counted(refused, "action", "actions")
         ),
     };
-    violations(&outcome.violations)
-        + &explanation::text(outcome.history.as_ref(), 12)
+    let told = outcome.what_happened.as_ref();
+    what_happened::text(told, 12, Tick(outcome.tick))
+        + &violations(&outcome.violations)
+        + &explanation::brief_text(outcome.history.as_ref(), told, 12)
         + &outcome.lanes
         + &account(outcome, &|topic, text| match &outcome.worst_outage {
-            Some(worst) if topic == "reason" && text == worst.line() => worst.rows(),
+            Some(worst) if topic == "reason" && text == worst.line() => worst.rows(told),
             _ => row(topic, text),
         })
         + &counts(&outcome.totals)

@@ -30,3 +30,4 @@ mod stories;
 mod sweeping;
 #[cfg(unix)]
 mod terminal;
+mod what_happened;

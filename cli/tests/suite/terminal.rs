@@ -39,6 +39,13 @@ fn run_replay_command(summary: &str) -> (String, i32) {
     on_terminal(line.strip_prefix("workload-fuzz ").unwrap())
 }
 
+/// The lines of a summary, without the paragraph that says what happened.
+fn other_rows(summary: &str) -> impl Iterator<Item = &str> {
+    let paragraphs = summary.split_inclusive("\n\n");
+    let others = paragraphs.filter(|it| !it.starts_with("happened "));
+    others.flat_map(str::lines)
+}
+
 #[test]
 fn the_summary_shows_changed_settings_the_verdict_and_a_working_replay_command() {
     let (text, code) = on_terminal(CLEAN);
@@ -62,7 +69,7 @@ fn the_summary_shows_changed_settings_the_verdict_and_a_working_replay_command()
         report_value(&replayed, "hash"),
         "verified: this replay has the hash in the URL"
     );
-    assert!(replayed.lines().count() <= 12 + strip, "{replayed}");
+    assert!(other_rows(&replayed).count() <= 12 + strip, "{replayed}");
 }
 
 #[test]
@@ -77,7 +84,7 @@ fn each_violated_invariant_is_named_once() {
     assert!(all.len() > distinct.len(), "{full}");
     let (text, code) = on_terminal(flags);
     assert_eq!(code, 101);
-    let lines = text.lines().filter(|line| !line.contains("suspended"));
+    let lines = other_rows(&text).filter(|line| !line.contains("suspended"));
     let text = Vec::from_iter(lines).join("\n");
     for invariant in Invariant::CHECKED {
         let name = format!("{} ({})", invariant.name(), invariant.id());
