@@ -29,6 +29,10 @@ const RUNS: &[(&str, &str)] = &[
     ("swarm", "v=1&seed=12&faults=swarm&at=3000"),
 ];
 
+/// A run without an outage to prove, so that all that `--prove` adds is the replays that tell what happened.
+const NARRATED: &str = "v=1&seed=211&clients=2&load=0.5&own-client=yes\
+    &act=1000.crash.1_1500.send.c0.milk_2000.restart.1&at=6000";
+
 /// Each does its work on one thread, since idle threads spin for a varying time.
 const COMMANDS: &[(&str, &[&str])] = &[
     (
@@ -48,7 +52,7 @@ const CHANGE_INSTRUCTIONS: u64 = 500_000;
 const BLESS: &str = "`cargo xtask bench --count --bless`";
 
 /// Counts the instructions of every case. A run has two: its simulation and, as `CASE-report`, those that `--json` adds
-/// to explain its outages and prove a cause.
+/// to tell what happened, explain its outages and prove a cause.
 pub(crate) fn count(project: &Project) -> Result<Vec<(String, u64)>, Failure> {
     let valgrind = conda::find_or_install(project, "valgrind", VALGRIND_VERSION)?;
     let program = program::build_fastest(project)?;
@@ -60,6 +64,9 @@ pub(crate) fn count(project: &Project) -> Result<Vec<(String, u64)>, Failure> {
         counts.push((case.to_owned(), simulation));
         counts.push((format!("{case}-report"), whole.saturating_sub(simulation)));
     }
+    let simulation = count(&["replay", "--prove=off", "--link", NARRATED])?;
+    let whole = count(&["replay", "--link", NARRATED])?;
+    counts.push(("what-happened".to_owned(), whole.saturating_sub(simulation)));
     for &(case, arguments) in COMMANDS {
         counts.push((case.to_owned(), count(arguments)?));
     }
