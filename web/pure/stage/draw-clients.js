@@ -68,9 +68,11 @@ export function drawOwnClient({ own: [word, stage] = ["", ""], note, hasRead, qu
     label = `“${letters.join("")}…” ${stage}`;
   }
   const detail = (hasRead && note) || (word ? label : "C0");
+  // Sentences call it C0, so the box always has that name.
+  const name = textWidth("Your client C0", size + 1.5) <= title.width ? "Your client C0" : "Client C0";
   return (
     tag("rect", { x: -x, y: -y, width: 2 * x, height: 2 * y, rx: 9, fill: sheet, stroke: colour, "stroke-width": 1.6 }) +
-    at(title, text(0, "Your client", size + 1.5, colour, BOLD)) +
+    at(title, text(0, detail === "C0" ? "Your client" : name, size + 1.5, colour, BOLD)) +
     at(status, fitted(field?.x === 0 ? 0 : -2, detail, size, status.width, word ? colour : soft)) +
     (queued > 0 ? at({ x, y: 4 - y }, pill(0, `+${queued}`, 11, ink, on)) : "")
   );
