@@ -14,7 +14,7 @@ import { listenToGifts } from "./browser/given.js";
 import { followSight, isEmbed, isSmallDevice } from "./browser/host.js";
 import { listenToKeys } from "./browser/keys.js";
 import { guardSliders } from "./browser/slider-swipes.js";
-import { isOnPlayButton, listenToTouches } from "./browser/touches.js";
+import { isOnPlayButton, listenToTouches, pausesByItself } from "./browser/touches.js";
 import { SCREENS } from "./pure/routes.js";
 import { limitCheckpoints } from "./sim/engine.js";
 import { isReturning } from "./state/course/progress-keys.js";
@@ -46,6 +46,7 @@ class App extends HTMLElement {
   connectedCallback() {
     const app = this.#app;
     const { store, commands } = app;
+    if (isEmbed) commands.keepLaterActions();
     const query = new URLSearchParams(location.search);
     const calm = matchMedia("(prefers-reduced-motion: reduce)");
     const pressNextIfAsked = async () => {
@@ -86,6 +87,7 @@ class App extends HTMLElement {
       () => calm.removeEventListener("change", followCalm),
       redraw,
       listenToTouches((event) => isOnPlayButton(event) || app.audience.touch()),
+      listenToTouches((event) => pausesByItself(event) || commands.stopWatching()),
       ...(isEmbed ? [] : [listenToTouches(() => app.course.touch()), app.course.follow()]),
       guardSliders(),
       preventDragSelection(),

@@ -76,7 +76,8 @@ export class Reader {
     const frame = heedActs(sim.frame(), acts);
     const packets = sim.packets(frame.groups);
     const shown = { tick: frame.tick, step: frame.step };
-    this.#player.observe(frame, isMoving && isPlaying ? sim : null);
+    // Watch rests only at its own steps.
+    this.#player.observe(frame, isMoving && isPlaying && !this.#store.state.whatHappened.watch ? sim : null);
     const fresh = this.#recorder.collect(sim, frame, isMoving && isPlaying);
     const marks = this.#recorder.collectMarks(sim, id, frame);
     this.#store.batch(() => {
@@ -89,7 +90,8 @@ export class Reader {
     if (isMoving) this.#recorder.tell(fresh, marks);
     this.#teller.watch(frame, acts, sim);
     // A challenge pauses at its verdict instead. A violation on the way to the goal would look like the end of the attempt.
-    if (this.#store.state.story.caption?.step === "challenge" || this.#store.state.playback.figure) this.#alarm.skip(frame);
+    const { story, playback, whatHappened } = this.#store.state;
+    if (story.caption?.step === "challenge" || playback.figure || whatHappened.watch) this.#alarm.skip(frame);
     else if (!this.#teller.willExplain(frame.tick)) this.#alarm.heed(frame);
   }
 

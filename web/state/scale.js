@@ -2,6 +2,7 @@
 
 import { pathTo } from "./branches.js";
 import { liveOf } from "./store.js";
+import { stepTicks } from "./what-happened/shown.js";
 
 /** @typedef {import("./branches.js").Branch} Branch */
 
@@ -14,10 +15,16 @@ export const RAILS_MAX = 3;
 
 /**
  * @param {import("./store.js").State} state
+ * @returns {number} the last tick that has been played, or the last step of What happened if that is later
+ */
+export const reachOf = (state) => Math.max(liveOf(state).tick, ...stepTicks(state));
+
+/**
+ * @param {import("./store.js").State} state
  * @returns {number} the last tick of the axis, which covers the other visible branches too
  */
 export function endOf(state) {
-  const live = Math.max(TICKS_MIN, liveOf(state).tick);
+  const live = Math.max(TICKS_MIN, reachOf(state));
   const others = railsOf(state.run.branches, state.run.branch).slice(0, RAILS_MAX);
   const longest = Math.max(live, ...others.map(({ other }) => other.live.tick));
   return Math.min(longest, live * LENGTH_RATIO_MAX);

@@ -18,7 +18,7 @@ export function writtenRuleRow({ store, commands, now }, { name, key, text, sent
   // A rule is fixed for its run, so the same actions are replayed without it.
   const remove = () => {
     const link = mergeLink(now.link(), { [key]: null, at: store.state.run.shown.tick, hash: null });
-    return commands.open(link, { isCalm: true, isGiven: true });
+    return commands.open(link, { isCalm: true, isGiven: true, isOwn: true });
   };
   return html`<li class="rule disabled">
     <p><b>Written ${name} rule.</b> ${sentence}</p>

@@ -103,7 +103,8 @@ export class Places {
   async #open(place, bookmark) {
     const { store, commands } = this.#app;
     const onShown = () => this.#show(place, bookmark?.level ?? "overview");
-    const how = { isCalm: store.state.preferences.isCalm, isGiven: true, reusesBranch: true, onShown };
+    const isOwn = bookmark?.isOwn ?? false;
+    const how = { isCalm: store.state.preferences.isCalm, isGiven: true, reusesBranch: true, isOwn, onShown };
     await commands.open(bookmark?.link ?? freePlayLink(FREE_PLAY_SEED), how, async (controls) => {
       if (bookmark?.isOwn) store.run.setActed(true);
       if (bookmark?.card) await goToCard(controls, bookmark.card);

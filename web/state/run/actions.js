@@ -1,6 +1,6 @@
 /** Adds actions to the shown run, and undoes them. An action in the past forks a branch, so that the old future stays. */
 
-import { secondsText } from "../../pure/format.js";
+import { counted, secondsText } from "../../pure/format.js";
 import { actsAfter, actsUpTo, comparePositions, tickOf } from "../../pure/link.js";
 import { EngineTrap } from "../../sim/engine.js";
 import { branchWith, changeBranch, forkBranch, nameAfterActions } from "../branches.js";
@@ -24,6 +24,9 @@ import { branchOf } from "../store.js";
 const sortedByTick = (acts) => acts.toSorted((a, b) => tickOf(a) - tickOf(b));
 
 export class Actions {
+  /** Whether actions that have yet to be played stay, when the visitor acts before them. */
+  keepsLaterActions = false;
+
   #store;
   #seeker;
   #player;
@@ -53,37 +56,39 @@ export class Actions {
     const { sim } = this.#seeker;
     if (trap) return "The engine has crashed. Reload the run first.";
     if (!branch || !sim) return "No run is open.";
-    const isPast = comparePositions(shown, branch.live) < 0;
+    const dropped = this.droppedByActing;
+    const forks = dropped > 0 || comparePositions(shown, branch.live) < 0;
     const all = [...lead, ...acts];
     const refusal = guarded(store, () => {
       /** @type {import("../../pure/types.js").Acted[]} */
       let done;
       try {
-        if (isPast) sim.plan([]);
+        if (forks) sim.plan([]);
         done = keepsTickOpen ? sim.actNow(all) : all.map((act) => sim.act(act));
       } catch (error) {
         if (error instanceof EngineTrap) throw error;
-        if (isPast || all.length > 1) sim.plan(actsAfter(branch.acts, shown.tick));
+        if (forks || all.length > 1) sim.plan(actsAfter(branch.acts, shown.tick));
         return messageOf(error);
       }
       store.notices.dismissWarnings();
       const described = done.slice(lead.length).map((each) => each.words);
       const words = name ?? described.join(", ");
-      const on = isPast ? forkBranch(branch, store.run.nextBranch(), shown, words) : branch;
-      // A URL may have brought actions that are still to come.
+      const on = forks ? forkBranch(branch, store.run.nextBranch(), shown, words) : branch;
+      // A story or an embed may have actions that are still to come.
       const merged = sortedByTick([...on.acts, ...done.map(({ act }) => act)]);
       const applied = actsUpTo(merged, tickOf(done[0].act));
       const title = nameAfterActions(applied, (action) => sim.describeAction(action), { words, count: done.length });
       const before = actsUpTo(on.acts, shown.tick);
       this.#history.add({ branch: on.id, at: shown, from: branch.id, words, acts: before, result: merged });
       this.#seeker.branch = on.id;
-      const branches = isPast ? [...store.state.run.branches, on] : store.state.run.branches;
+      const branches = forks ? [...store.state.run.branches, on] : store.state.run.branches;
       store.run.set({ branches: changeBranch(branches, on.id, { acts: merged, name: title }), branch: on.id });
       // The actions belong to the next tick, so going there at once shows the effect of the click.
       if (!keepsTickOpen) sim.advanceTicks(shown.step > 0 ? 2 : 1);
       this.#player.acted(keepsTickOpen);
       if (resumes) store.playback.play();
       this.#seeker.show(true);
+      if (dropped > 0) store.notices.notify(`Dropped ${counted(dropped, "later action")}. Undo returns to that run.`);
       return "";
     });
     return refusal ?? "";
@@ -121,6 +126,14 @@ export class Actions {
     const { id } = known ?? this.#fork(branchWith(branches, parent), at, name, acts);
     if (id !== branch) this.#history.add({ branch: id, at: shown, from: branch, words: name, result: acts });
     return this.#seeker.go(id, to);
+  }
+
+  /** The number of later actions that acting now would drop. A story has rules of its own. */
+  get droppedByActing() {
+    const { state } = this.#store;
+    const branch = branchOf(state);
+    if (!branch || branch.telling || this.keepsLaterActions) return 0;
+    return actsAfter(branch.acts, state.run.shown.tick).length;
   }
 
   /** What Undo would take back. */

@@ -4,6 +4,8 @@
  */
 
 import { act, actOrAdvance } from "../story/moves.js";
+import { Arrivals } from "../what-happened/arrivals.js";
+import { Watch } from "../what-happened/watch.js";
 import { Actions } from "./actions.js";
 import { loadRun } from "./load.js";
 import { Moves } from "./moves.js";
@@ -37,6 +39,8 @@ export class Commands {
   #controls;
   /** @type {Postponed | null} */
   #postponed = null;
+  #arrivals;
+  #watch;
 
   /**
    * @param {CommandQueue} queue
@@ -48,6 +52,8 @@ export class Commands {
     const { wait } = queue;
     this.#queue = queue;
     this.#player = player;
+    this.#arrivals = new Arrivals(store);
+    this.#watch = new Watch(store, this);
     this.#controls = {
       ...parts,
       wait,
@@ -139,7 +145,9 @@ export class Commands {
         const retryMs = loaded.kind === "earlier" ? loaded.retryMs : 0;
         const isValid = loaded.kind !== "rejected" && loaded.kind !== "failed";
         const shown = await this.send(isValid ? "open" : "edit", async (controls) => {
+          const { branches } = controls.store.state.run;
           if (!(await controls.runs.show(text, loaded, { ...how, isGiven }, screen))) return false;
+          this.#arrivals.opened(!how.isOwn && branches.every(({ id }) => id !== controls.store.state.run.branch));
           if (retryMs === 0) await afterwards?.(controls);
           return true;
         });
@@ -154,7 +162,28 @@ export class Commands {
   /** Plays one animation frame. @param {number} time in ms @param {boolean} hasSlept the time since the last one does not count */
   animate(time, hasSlept = false) {
     const elapsedMs = this.#player.passed(time);
-    if (this.#queue.isEmpty) this.#controls.moves.play(hasSlept ? 0 : elapsedMs);
+    if (!this.#queue.isEmpty) return;
+    this.#controls.moves.play(hasSlept ? 0 : elapsedMs);
+    this.#watch.pass(hasSlept ? 0 : elapsedMs);
+  }
+
+  /** Plays the steps of What happened. @type {Watch["start"]} */
+  watch(steps, link) {
+    return this.#watch.start(steps, link);
+  }
+
+  stopWatching() {
+    this.#watch.stop();
+  }
+
+  /** From now on, an action leaves a URL's later actions in place, as the host page of an embed expects. */
+  keepLaterActions() {
+    this.#controls.actions.keepsLaterActions = true;
+  }
+
+  /** The number of later actions that acting now would drop. */
+  get droppedByActing() {
+    return this.#controls.actions.droppedByActing;
   }
 
   togglePlay() {

@@ -4,6 +4,7 @@ import { comparePositions } from "../../pure/link.js";
 import { stepReport } from "../../pure/stage/step-text.js";
 import { guarded } from "../errors.js";
 import { liveOf } from "../store.js";
+import { WATCH_PACE } from "../what-happened/watch.js";
 
 /** @import { Position } from "../../pure/link.js" */
 
@@ -102,9 +103,11 @@ export class Moves {
     this.#player.pass(elapsedMs);
     if (!state.playback.isPlaying || this.#story.isHolding) return;
     const { tick } = state.run.shown;
-    const left = Math.min(this.#story.ticksLeft(tick), (state.playback.figure?.to ?? Infinity) - tick);
+    const { watch } = state.whatHappened;
+    const end = watch?.steps[watch.index].tick ?? state.playback.figure?.to ?? Infinity;
+    const left = Math.min(this.#story.ticksLeft(tick), end - tick);
     if (left < 1) return;
-    const due = this.#player.due(elapsedMs, this.#story.pace(state));
+    const due = this.#player.due(elapsedMs, watch ? WATCH_PACE : this.#story.pace(state));
     if (due < 1) return;
     guarded(this.#store, () => {
       this.#player.play(sim, due, left);

@@ -22,6 +22,7 @@ import { loadRun } from "./load.js";
  * @typedef {object} Display
  * @property {boolean} isCalm stay paused
  * @property {boolean} [reusesBranch] return to the branch with this run if there is one, as Back and Forward should
+ * @property {boolean} [isOwn] the visitor made this run, so it does not open as a shared one
  * @property {() => void} [onShown] chooses the screen, as part of the same navigation. Without it, a given run is shown
  * @typedef {Source & Display} OpenOptions
  */

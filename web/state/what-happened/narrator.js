@@ -43,9 +43,11 @@ export class Narrator {
   #replay = null;
   /** @type {{ request: Request, answer: Answer } | null} */
   #latest = null;
+  /** The steps of a shared run stay on the timeline when its tab is closed. @type {Answer | null} */
+  #shared = null;
   #choice = 0;
   #isWorking = false;
-  /** The timer that ends a rest. @type {number | null} */
+  /** The timer that ends a rest. @type {ReturnType<typeof setTimeout> | null} */
   #rest = null;
 
   /** @param {Store} store */
@@ -121,7 +123,7 @@ export class Narrator {
       const { earlier, phase } = this.#store.state.run;
       const refused = earlier || phase === "failed" ? this.#callers.splice(0) : [];
       for (const { reject } of refused) reject(new Error("this page is not playing a run"));
-      if (!this.#subject) this.#show(null);
+      if (!this.#subject) this.#show(this.#shared);
       return null;
     }
     const latest = this.#latest;
@@ -193,7 +195,9 @@ export class Narrator {
       else reject(new Error(error));
     }
     const followed = this.#followers.at(-1)?.subject;
-    if (followed && isSameSubject(followed, subject)) this.#show(answer);
+    if (!followed || !isSameSubject(followed, subject)) return;
+    if (isSameSubject(subject, WHOLE_RUN) && isShared(this.#store.state)) this.#shared = answer;
+    this.#show(answer);
   }
 
   /** @param {Answer | null} answer */

@@ -77,6 +77,19 @@ export const SCENES = {
       "add a spare": rerun(({ commands }) => commands.send("rerun", (controls) => addSpares(controls, 1))),
     },
   },
+  "shared run": {
+    link: "v=1&seed=1&load=0&act=101.crash.2_300.restart.2&at=50",
+    async setUp(page) {
+      page.steps = (await page.whatHappened.current()).steps;
+      page.sharedLink = page.store.state.whatHappened.sharedLink;
+    },
+    inputs: {
+      ...COMMON,
+      ...NAVIGATION,
+      "press a step": goTo(({ commands, steps }) => commands.seek(at(steps.at(-1).tick))),
+      watch: goTo(({ commands, steps, sharedLink }) => commands.watch(steps, sharedLink)),
+    },
+  },
   lesson: {
     link: named("view-change-lesson").link,
     inputs: {
