@@ -23,6 +23,8 @@ test("a lost acknowledged op is shown under the cluster and named in the verdict
   await expect(person.page.locator("vsr-narration .line")).toHaveText(/1 acknowledged op lost/, { useInnerText: true });
   await person.button("Data lost").click();
   await person.page.locator("vsr-verdict-card li", { hasText: "Durability" }).getByText("data lost outside the fault model").waitFor();
+  await person.whatHappened.locator("li .harm").waitFor();
+  await person.details();
   await person.page.getByText("Acknowledged but lost: op 5 in g0").waitFor();
   await person.page.getByRole("button", { name: /lost power without having fsynced op 5/ }).waitFor();
   await person.close();

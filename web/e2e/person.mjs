@@ -31,6 +31,8 @@ const idle = new WeakMap();
 export class Person {
   #isShared = false;
   #isCalm = false;
+  /** On a small screen, a shared URL opens with What happened. Unless this is set, the person leaves it. */
+  readsWhatHappened = false;
 
   /**
    * @param {import("./harness.mjs").WatchedPage} watched
@@ -165,6 +167,10 @@ export class Person {
       return Boolean(app?.runHash) && !app.isSeeking;
     });
     await this.loaded();
+    if (this.readsWhatHappened) return;
+    // A real click would move the pointer and the focus, which some tests are about.
+    const leave = this.page.locator("vsr-free-play .leave button");
+    await leave.evaluateAll(([button]) => /** @type {HTMLElement} */ (button)?.click());
   }
 
   /** Waits until every command has run, and the page has rendered the result. Call this before asserting that nothing changed. */
@@ -320,9 +326,20 @@ export class Person {
     for (const name of ["Filter", ...filters, "Filter"]) await events.getByRole("button", { name, exact: true }).click();
   }
 
+  /** @returns {Locator} What happened, once it is about the shown run */
+  get whatHappened() {
+    return this.page.getByRole("region", { name: "What happened" }).and(this.page.locator('[aria-busy="false"]'));
+  }
+
   /** @returns {Locator} the card beside the run */
   get card() {
     return this.page.locator("vsr-details");
+  }
+
+  /** Opens the facts and history behind What happened, in the card. @returns {Promise<Locator>} */
+  async details() {
+    await this.card.getByRole("button", { name: "Details", exact: true }).click();
+    return this.card.getByRole("group", { name: "Details", exact: true });
   }
 
   /** Opens a panel, unless it is open. @param {string} name Events, Settings, Rules, Faults, Invariants or Runs and branches */

@@ -218,6 +218,8 @@ test("a long narration is shown whole, in a box as high as a short one's", async
   };
   await person.open("v=1&replicas=5&act=100.crash.0_100.pause.4_100.fill.1_100.slow.2.20_100.delay.1to2.20_100.mute.3-2&at=420");
   await person.page.getByText(/The next view change begins in/).waitFor();
+  // In a small window, What happened would take the narration's place.
+  await person.page.getByRole("tab", { name: "Try this" }).click();
   const long = await measure();
   await person.timeline.press("Home");
   await person.at(0);

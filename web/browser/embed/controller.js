@@ -249,7 +249,7 @@ export class EmbedController {
     this.#app.store.route.showView(parseView(view) ?? "overview");
     this.#app.store.route.setRange(parseRange(this.options.get("range")));
     this.#app.store.selection.showTable(parseTable(this.options));
-    this.#app.store.selection.showHistory(parseFollow(this.options) ?? cardFollow(this.#app.store.state));
+    this.#app.store.selection.showHistory(parseFollow(this.options) ?? cardFollow(this.#app.store.state), true);
     showExperiment(this.#app.store, this.options);
     showPlanted(this.#app.store, this.options);
     showExercise(this.#app.store, this.options, false);

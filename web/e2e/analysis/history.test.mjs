@@ -95,7 +95,10 @@ test("on a phone, a shrunk failure is one press from the skipped rule, and a wri
   await fuzz.getByRole("button", { name: "Fuzz" }).tap();
   await fuzz.getByRole("button", { name: "Shrink" }).first().tap({ timeout: 120_000 });
   await page.getByRole("region", { name: "Shrink" }).getByRole("button", { name: "Open" }).tap({ timeout: 120_000 });
+  await person.whatHappened.locator(".decision").waitFor();
+  await person.button("Show the controls").tap();
   await page.getByRole("button", { name: /^Violated at / }).tap();
+  await person.details();
   const step = page.getByRole("region", { name: /^History of op \d+/ }).getByRole("button", { name: /R\d skipped rule M25/ });
   await step.waitFor();
   await eventually(async () => {
@@ -119,6 +122,7 @@ test("on a phone, a shrunk failure is one press from the skipped rule, and a wri
   await history(1).waitFor();
   await person.button("Close the card").tap();
   await page.getByRole("list", { name: "Latest writes" }).getByRole("button", { name: "hello" }).tap();
+  await person.details();
   await person.button("Follow op 2").tap();
   await history(2).waitFor();
   await isClean(person, "an entry's card");
@@ -190,6 +194,8 @@ test("an embed follows what its attribute or its story's card names, and its pos
   await step.waitFor();
   await a.getByRole("button", { name: "Close the card" }).click();
   await a.getByRole("button", { name: /^Violated at / }).click();
+  await a.getByRole("list", { name: "Steps" }).locator(".harm").first().waitFor();
+  await a.getByRole("button", { name: "Details" }).click();
   await step.waitFor();
 
   await page.evaluate("b.step(1)");

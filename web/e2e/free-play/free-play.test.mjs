@@ -87,7 +87,7 @@ test("a paused page or embed asks for no frames, and still follows the system's 
     await person.open("v=1&faults=heavy&load=1", query);
     const frames = await framesIn(3000);
     assert.ok(frames > 20, `${frames} frames`);
-    await page.getByRole("heading", { name: /acknowledged/ }).waitFor();
+    await page.getByRole("heading", { name: /acknowledged, \d+ lost/ }).waitFor();
     await person.button("Pause").click();
     for (let tries = 1; (await framesIn(3000)) > 0; tries += 1) {
       assert.ok(tries < 10, "it never sleeps");

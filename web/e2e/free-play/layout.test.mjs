@@ -61,13 +61,13 @@ async function assertInSight(target) {
   await poll(() => target.evaluate(isHit), `${target} is out of sight`).toBe(true);
 }
 
-test("an idle cluster has at most 31 controls around it", async () => {
+test("an idle cluster has at most 33 controls around it", async () => {
   await show(DESKTOP, `${FREE}&at=100`);
   const controls = "button, a[href], input, select, summary, [role=slider], [role=separator], [role=listbox]";
   const count = (within) => page.locator(within).locator(controls).filter({ visible: true }).count();
   await eventually(async () => {
     const around = (await count("vsr-page")) - (await count("vsr-stage")) - (await count("vsr-try-this"));
-    assert.ok(around >= 20 && around <= 31, `${around} controls`);
+    assert.ok(around >= 20 && around <= 33, `${around} controls`);
   });
 });
 
@@ -92,7 +92,7 @@ test("a small screen gives the cluster half of its height, and five replicas tar
 test("the headline is above the picture, and its length does not move it", async () => {
   const headline = page.locator("vsr-headline p");
   for (const viewport of [LAPTOP, PHONE, SHORT]) {
-    await show(viewport, `${FREE}&at=100`);
+    await show(viewport, `${FREE}&act=100.crash.0&at=50`);
     const [stage] = await boxesOf(page.locator("vsr-stage"));
     await show(viewport, `${FREE}&act=100.crash.0_200.hold.2to1.DoViewChange&at=680`);
     await expect(headline).toHaveText("The view is changing, with R1 as the next primary.", { useInnerText: true });

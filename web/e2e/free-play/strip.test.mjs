@@ -37,7 +37,9 @@ test("an outage late in a run opens with its facts and proved cause, survives sh
   const cause = await cardOf(person)
     .getByText(/^Cause: R\d/)
     .innerText();
-  const facts = async () => (await cardOf(person).getByRole("listitem").allInnerTexts()).join();
+  await person.whatHappened.getByText(/^C\d got its reply/).waitFor();
+  const details = await person.details();
+  const facts = async () => (await details.getByRole("listitem").allInnerTexts()).join();
   await poll(facts).toMatch(/\(primary\).*voted.*change to view.*became primary.*got a reply/s);
   await poll(() => person.place()).toMatchObject({ live: 9000 });
   await isClean(person, "an outage's card");
@@ -64,7 +66,8 @@ test("the list has the same spans, removing a fault opens a branch without its o
   );
   await entries.filter({ hasText: "Outage" }).press("Enter");
   await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
-  await poll(async () => (await cardOf(person).innerText()).match(/.{8}R3–R4/gs)).toEqual(["Healed: R3–R4"]);
+  const details = await person.details();
+  await poll(async () => (await details.innerText()).match(/.{8}R3–R4/gs)).toEqual(["Healed: R3–R4"]);
   await person.button("Back to the list").press("Enter");
   await entries.filter({ hasText: "R0 crashed" }).press("Enter");
   await person.button("Remove this fault").press("Enter");

@@ -150,10 +150,10 @@ test("a drag pans, a pinch or a double press changes the level, and the grip cha
     await page.mouse.up();
   };
   await person.open(`${RUN}&at=1000`, "?view=messages&range=700-706");
-  await drag(marks(person), -445, 0);
+  const { width } = await person.timeline.boundingBox();
+  await drag(marks(person), -0.32 * width, 0);
   await hasQuery(person, "range", "702-708");
   await poll(() => person.place(), "panning leaves the playhead alone").toMatchObject({ tick: 1000 });
-  const { width } = await person.timeline.boundingBox();
   await drag(page.locator("vsr-run-bar .window"), width / 100, 0);
   await hasQuery(person, "range", "712-718");
 

@@ -4,6 +4,7 @@
  */
 
 import { isSoak, sweep } from "../../test/soak.mjs";
+import { MILK } from "../../test/what-happened/runs.mjs";
 import { openSite, takesScreenshots } from "../harness.mjs";
 import { Person, QUICK } from "../person.mjs";
 
@@ -93,6 +94,16 @@ for (const [form, viewport] of /** @type {const} */ ([
       await person.openTimeline();
       await page.getByRole("tab", { name: /^topic partition 2/ }).click();
       await picture("23-another-group");
+      person.readsWhatHappened = true;
+      await person.open(`${MILK}&at=790`, "?note=This%20is%20why%20a%20client%20must%20retry");
+      await person.whatHappened.waitFor();
+      await picture("24-what-happened");
+      await person.button("Watch").click();
+      await person.button("Pause").waitFor();
+      await picture("25-watch");
+      await person.open(CROWD);
+      await person.whatHappened.waitFor();
+      await picture("26-what-happened-to-a-crowd");
       await person.close();
     });
   }

@@ -5,12 +5,22 @@ import { isEmbed } from "../../browser/host.js";
 import { challengeOf } from "../../state/store.js";
 import { momentList } from "../details/parts.js";
 import { SubjectCard } from "../details/subject-card.js";
+import { detailsSection, whatHappened } from "../what-happened/in-card.js";
 import { readLine } from "./requests.js";
 import { actInTopic } from "./send.js";
 
 /** @import { Write } from "../../pure/data.js" */
 
 export class WriteCard extends SubjectCard {
+  /** The title of a typed write, whose steps stay while the reader visits those before it. @type {string | null} */
+  #typedTitle = null;
+
+  /** @override */
+  subjectChanged() {
+    super.subjectChanged();
+    this.#typedTitle = null;
+  }
+
   /** Ends the highlight of "Show its messages". @override */
   disconnectedCallback() {
     super.disconnectedCallback();
@@ -24,18 +34,24 @@ export class WriteCard extends SubjectCard {
     const { frame } = state.run;
     if (target.kind !== "write" || !frame) return nothing;
     const details = this.details("write", String(target.id));
-    if (!details) return this.card({ title: "Write", headline: "There is no such write at this point of the run." });
     const { read, writes } = frame.data;
     const write = writes.find(({ id }) => id === target.id);
+    if (details && write) this.#typedTitle = write.text === null ? null : details.title;
+    const told = whatHappened(app, `write.${target.id}`);
+    const typed = (/** @type {unknown} */ readResult) => html`${readResult}${told}`;
+    if (!details && this.#typedTitle !== null) return this.card({ title: this.#typedTitle, body: typed(nothing) });
+    if (!details) return this.card({ title: "Write", headline: "There is no such write at this point of the run." });
     const steps = details.moments.map(({ tick, step, title }) => ({ tick, step, text: title }));
     const isReadSince = read !== null && read.client === write?.client && read.tick >= (steps[0]?.tick ?? write.tick);
     const { op } = details;
     const follow = op && html`<p><button class="link" @click=${() => app.store.selection.followOp(op)}>Follow op ${op}</button></p>`;
-    return this.card({
-      ...details,
-      body: html`${isReadSince ? readLine(read, writes) : nothing}${momentList(app, steps)}${follow}`,
-      actions: write ? this.#actions(write, op, steps.at(-1)?.tick ?? write.tick) : [],
-    });
+    const readResult = isReadSince ? readLine(read, writes) : nothing;
+    const moments = html`${momentList(app, steps)}${follow}`;
+    const actions = write ? this.#actions(write, op, steps.at(-1)?.tick ?? write.tick) : [];
+    if (this.#typedTitle === null) return this.card({ ...details, body: html`${readResult}${moments}`, actions });
+    const { title, subtitle, headline, text, faults } = details;
+    const sections = [detailsSection(() => html`<p><b>${headline}</b> ${text}</p>${moments}`)];
+    return this.card({ title, subtitle, faults, hasFaultsLast: true, body: typed(readResult), sections, actions });
   }
 
   /** @param {Write} write @param {number | null} op @param {number} lastTick of its steps */

@@ -4,6 +4,7 @@ import { html, nothing } from "lit";
 import { classMap } from "lit/directives/class-map.js";
 import { LOGS } from "../../pure/table/choice.js";
 import { openCard, showsGroups } from "../../state/store.js";
+import { isShared } from "../../state/what-happened/shown.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
 import "../data/requests.js";
 import { cardSheet } from "../details/sheet.js";
@@ -18,9 +19,11 @@ import "../stage/fault-tools.js";
 import "../stage/narration.js";
 import "../stage/tool-prompt.js";
 import "./headline.js";
+import { Side, sideStyles } from "./side.js";
 import { freePlayStyles } from "./styles.js";
 import { TimeSection, timeSectionStyles } from "./time-section.js";
 import "./undo.js";
+import { watchCaption, watchCaptionStyles } from "./watch-caption.js";
 
 /** @import { State } from "../panel.js" */
 
@@ -39,14 +42,18 @@ function pictureOf({ selection: { table } }) {
 
 export class FreePlay extends Screen {
   /** @override */
-  static styles = [shared, segmentStyles, freePlayStyles, timeSectionStyles];
+  static styles = [shared, segmentStyles, freePlayStyles, timeSectionStyles, sideStyles, watchCaptionStyles];
 
   #time = new TimeSection(this);
+  #side = new Side(this);
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
     const { route, run, jobs } = state;
-    return [openCard(state), pictureOf(state), showsGroups(state), this.#hasLogs, this.#time.hasLanes, route, run.beside, jobs.estimate === null];
+    const { isOpen, sharedLink, watch } = state.whatHappened;
+    const side = [isOpen, sharedLink, watch, isShared(state), this.#side.isReading];
+    const picture = [pictureOf(state), showsGroups(state), this.#hasLogs, run.beside];
+    return [openCard(state), ...picture, ...side, this.#time.hasLanes, route, jobs.estimate === null];
   }
 
   /** Logs and Disks give way to the cluster while a tool asks for its target. */
@@ -63,17 +70,20 @@ export class FreePlay extends Screen {
       "with-card": hasCard,
       "with-pair": state.run.beside !== null,
       "with-lanes": this.#time.hasLanes,
+      "with-steps": state.whatHappened.sharedLink !== null,
+      reading: this.#side.isReading,
+      watching: state.whatHappened.watch !== null,
       detailed: this.#time.hasLanes && state.route.level !== "overview",
     };
     return html`<div class=${classMap(classes)}>
-      ${this.#picture()} ${this.#tryThis()} ${hasCard ? this.#card() : nothing} ${this.#time.render()}
+      ${this.#side.page()} ${watchCaption(state)}
+      ${this.#picture()} ${this.#side.tabs()} ${hasCard ? this.#card() : nothing} ${this.#time.render()}
     </div>`;
   }
 
-  #tryThis() {
-    const isCompact = this.size !== "wide";
-    const goals = html`<vsr-try-this ?compact=${isCompact} .app=${this.app}></vsr-try-this>`;
-    return html`<div class="goals">${freePlay(goals)}</div>`;
+  /** @override */
+  updated() {
+    this.#side.keepFocus();
   }
 
   #card() {

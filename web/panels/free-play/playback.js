@@ -1,7 +1,7 @@
 /** Free play's playback row, with the clock, the menu, and slots for the totals and the timeline's levels. */
 
 import { css, html, nothing } from "lit";
-import { secondsText } from "../../pure/format.js";
+import { counted, secondsText } from "../../pure/format.js";
 import { comparePositions, positionText } from "../../pure/link.js";
 import { liveOf } from "../../state/store.js";
 import { TimelineMenu, timelineMenuStyles } from "../timeline/menu.js";
@@ -112,7 +112,7 @@ export class Playback extends Transport {
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
-    return [...super.watched(state), state.route];
+    return [...super.watched(state), state.route, this.app.commands.droppedByActing];
   }
 
   /** @override */
@@ -127,13 +127,19 @@ export class Playback extends Transport {
         ${isFolded ? nothing : this.speedMenu()}
         <div class="where num">
           <span class="clock" title="Tick ${positionText(shown)}">${secondsText(shown.tick)}</span>
-          ${isPast ? past : this.proofTag()}
+          ${isPast ? past : html`${this.proofTag()}${this.#laterActions()}`}
         </div>
         ${isFolded ? html`<slot name="line"></slot>` : html`<slot name="title"></slot><slot name="levels"></slot>`}
         ${isFolded ? nothing : this.#menu.render()}
         <slot name="toggle"></slot>
       </div>
       <slot></slot>`;
+  }
+
+  /** A URL can have actions after its position. */
+  #laterActions() {
+    const count = this.app.commands.droppedByActing;
+    return count > 0 ? html`<span class="past">Acting drops ${counted(count, "later action")}.</span>` : nothing;
   }
 }
 

@@ -3,6 +3,19 @@
 import { css } from "lit";
 import { short, upright, wide } from "../controls/sizes.js";
 
+/** The column of the tabs and cards stands beside the timeline too. */
+const tallColumn = css`
+  & > :is(.goals, vsr-details) {
+    grid-row-end: time;
+  }
+  .time {
+    grid-column-end: pictures;
+    margin-right: 12px;
+    border-right: 1px solid var(--rule);
+    border-top-right-radius: 12px;
+  }
+`;
+
 export const freePlayStyles = css`
   :host {
     --control-height: 36px;
@@ -146,8 +159,7 @@ export const freePlayStyles = css`
     .goals {
       grid-area: card;
       margin: 10px 16px 10px 0;
-      padding: 14px 18px;
-      overflow: auto;
+      overflow: hidden;
       border: 1px solid var(--rule);
       border-radius: 12px;
       background: var(--sheet);
@@ -204,15 +216,14 @@ export const freePlayStyles = css`
     /* Above the timeline, a card would have no room for a replica's disk. */
     @media (width >= 1200px) and (height < 800px) {
       .screen:not(.with-pair) {
-        & > :is(.goals, vsr-details) {
-          grid-row-end: time;
-        }
-        .time {
-          grid-column-end: pictures;
-          margin-right: 12px;
-          border-right: 1px solid var(--rule);
-          border-top-right-radius: 12px;
-        }
+        ${tallColumn}
+      }
+    }
+    /* A shared run has room for all its steps. The column keeps that size, so that no tab or card moves a replica. */
+    @media (width >= 1200px) {
+      .screen.with-steps:not(.with-pair) {
+        --columns: minmax(0, 1fr) auto clamp(340px, 100vw - 870px, max(560px, 34vw));
+        ${tallColumn}
       }
     }
     .screen.with-pair {

@@ -142,8 +142,8 @@ export class TryThis extends Panel {
     const cards = html`<p class="cards soft">Press a replica, a link or a message, and its card opens here.</p>`;
     return html`<section aria-label="Try this">
       <header>
-        <h2>Try this</h2>
-        <span class="soft num">${frame.goals.length} of ${GOALS.length}</span>
+        <h2 class=${this.compact ? "" : "unseen"}>Try this</h2>
+        <span class="soft num">${frame.goals.length} of ${GOALS.length}${this.compact ? "" : " goals reached"}</span>
         ${this.compact ? close : nothing}
       </header>
       <ul>${GOALS.map((goal) => this.#goal(goal, frame))}</ul>

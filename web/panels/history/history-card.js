@@ -91,7 +91,7 @@ export class HistoryCard extends DetailsCard {
   updated() {
     const { follow, history } = this.state.selection;
     const content = this.renderRoot.querySelector(".content");
-    if (!history || !content || this.#revealed === follow) return;
+    if (!history || !content?.querySelector(".history") || this.#revealed === follow) return;
     this.#revealed = follow;
     const latest = cardFollow(this.state) === follow ? content.querySelector(".history li:last-child") : null;
     const step = content.querySelector("li:has(.departure) > button") ?? latest;

@@ -12,6 +12,7 @@ import { DetailsCard } from "../details/card.js";
 import { momentList, subjectList } from "../details/parts.js";
 import { toneOf } from "./history-card.js";
 import { showMessages } from "../details/zoom.js";
+import { detailsSection, whatHappened } from "../what-happened/in-card.js";
 
 /** @import { Entry, Inspected, ViewChange } from "../../pure/strip/spans.js" */
 /** @import { Actor, OutageCard, Removal, Strip, StripFault } from "../../pure/types.js" */
@@ -119,9 +120,10 @@ export class SpanCard extends DetailsCard {
       name,
       title: outage.title,
       subtitle: `outage, from ${secondsText(outage.since)}`,
-      headline: html`<span role="status" aria-busy=${outage.trial !== null}>${headline}</span>`,
-      text: cause?.proof,
-      body: html`${otherCauses} ${momentList(this.app, facts)}`,
+      body: html`${whatHappened(this.app, `outage.${from}`, outage.group)}
+        <p><b role="status" aria-busy=${outage.trial !== null}>${headline}</b> ${cause?.proof}</p>
+        ${otherCauses}`,
+      sections: [detailsSection(() => momentList(this.app, facts))],
       actions: [zoom, cause && this.#watchBoth(cause.removal)],
     };
   }

@@ -5,9 +5,12 @@ import { isEmbed } from "../../browser/host.js";
 import { countText, secondsText } from "../../pure/format.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { Examiner } from "../../state/analysis/examiner.js";
+import { isCued } from "../../state/story/cued-history.js";
+import { runLink } from "../../state/what-happened/shown.js";
 import "../details/account.js";
 import { goToButton } from "../details/zoom.js";
 import { shownVerdict, verdictStyles } from "../shell/verdict.js";
+import { detailsSection, whatHappened } from "../what-happened/in-card.js";
 import { HistoryCard } from "./history-card.js";
 import { invariantList, invariantStyles } from "./invariants.js";
 
@@ -68,6 +71,8 @@ export class VerdictCard extends HistoryCard {
   #query = "";
   /** @type {InvariantEntry[] | undefined} */
   #catalog;
+  /** The harm that was last seen, whose steps stay while the reader visits those before it. */
+  #harm = { key: "", question: "" };
 
   /** @override */
   get restMs() {
@@ -100,18 +105,36 @@ export class VerdictCard extends HistoryCard {
     const later = target.at ? ` One is violated at ${secondsText(target.at.tick)}.` : "";
     const holds = isHarmed ? "" : `No invariant has been violated so far.${later}`;
     const headline = chosen?.first.words ?? ahead ?? (verdict.detail || holds);
+    const question = target.isHistory || isCued(this.state) ? null : this.#question(frame, target.invariant);
+    const explanation = html`<span class=${isHarmed ? "harm" : ""}>${headline}</span>`;
+    const text = violated.length === 0 ? frame.verdict.text : "";
+    const details = () => html`<div><p class="headline">${explanation}</p><p>${text}</p></div>${this.history()}`;
     return this.card({
       name: "Verdict",
       title: (verdict.state === "holds" && OUTCOMES[frame.verdict.kind]) || verdict.label,
       subtitle: check ? `${check.name} (${check.id})` : `${frame.checks.length} invariants, checked as the run plays`,
-      headline: html`<span class=${isHarmed ? "harm" : ""}>${headline}</span>`,
-      text: violated.length === 0 ? frame.verdict.text : "",
-      body: html`${this.history()} ${this.#violations(frame, violated)}
+      headline: question ? null : explanation,
+      text: question ? null : text,
+      sections: question ? [detailsSection(details)] : [],
+      body: html`${question ? whatHappened(this.app, question) : this.history()} ${this.#violations(frame, violated)}
         <input type="search" aria-label="Filter invariants" placeholder="Filter invariants" @input=${this.#filter} />
         ${invariantList(this.#catalog ?? [], frame, this.#query)}
         ${this.#query === "" ? html`<vsr-account .app=${this.app}></vsr-account>` : nothing}`,
       actions: violated.length > 0 && !isEmbed ? this.#actions() : [goToButton(this.app)],
     });
+  }
+
+  /**
+   * @param {Frame} frame
+   * @param {string | null} invariant
+   * @returns {string | null} what to ask What happened; null if nothing was harmed
+   */
+  #question({ violations, lost_ops: lostOps }, invariant) {
+    if (invariant === null) return null;
+    const key = `${invariant} ${runLink(this.state)}`;
+    if (violations.some(({ property }) => property === invariant)) this.#harm = { key, question: invariant };
+    else if (invariant === "I4" && lostOps > 0) this.#harm = { key, question: "loss" };
+    return this.#harm.key === key ? this.#harm.question : null;
   }
 
   /** @param {Event} event */

@@ -1,7 +1,6 @@
 /** The timeline's Overview: it gathers what `drawOverview` needs, and draws again only when some of that changes. */
 
 import { html, nothing } from "lit";
-import { shownHistory } from "../../pure/analysis/history.js";
 import { gutterOf } from "../../pure/strip/bar.js";
 import { drawOverview, lanesHeight, overviewHeight } from "../../pure/strip/draw.js";
 import { KEY_HEIGHT } from "../../pure/strip/key.js";
@@ -11,7 +10,7 @@ import { CloseUp, wholeSeries } from "../../state/analysis/overview.js";
 import { endOf } from "../../state/scale.js";
 import { liveOf, openCard } from "../../state/store.js";
 import { wholeStrip, windowStrip } from "../../state/strip.js";
-import { violationTicks } from "./slider.js";
+import { followedTicks, violationTicks } from "./slider.js";
 
 /** @import { Run } from "../../pure/strip/draw.js" */
 /** @import { Drawing, Form, Range } from "../../pure/timeline/types.js" */
@@ -52,13 +51,13 @@ export class Level {
     if (!runs) return this.#drawing;
     if (form.range) runs[0].strip = this.#closeUp.strip(range, columns) ?? runs[0].strip;
     const live = liveOf(state).tick;
-    const history = shownHistory(state);
+    const followed = followedTicks(state);
     const selected = openCard(state) === null ? undefined : state.selection.target;
     const ofRuns = [runs.length, ...runs.flatMap(Object.values)];
-    const inputs = [width, height, range.from, range.to, live, branches, history, selected, ...ofRuns];
+    const inputs = [width, height, range.from, range.to, live, branches, followed.join(), selected, ...ofRuns];
     if (inputs.every((value, index) => value === this.#inputs[index])) return this.#drawing;
     const violations = violationTicks(state);
-    runs[0] = { ...runs[0], live, branch, violations, followed: history?.lines.map(({ tick }) => tick) ?? [] };
+    runs[0] = { ...runs[0], live, branch, violations, followed };
     this.#inputs = inputs;
     this.#drawing = drawOverview({ runs, range }, { width, height, colours, selected });
     return this.#drawing;

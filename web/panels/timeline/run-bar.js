@@ -2,7 +2,6 @@
 
 import { css, html, nothing, svg } from "lit";
 import { guard } from "lit/directives/guard.js";
-import { shownHistory } from "../../pure/analysis/history.js";
 import { BAR_HEIGHT, drawRunBar, PAGE_COLOURS } from "../../pure/strip/bar.js";
 import { hasPlayhead, shifted } from "../../pure/timeline/range.js";
 import { endOf } from "../../state/scale.js";
@@ -10,7 +9,7 @@ import { liveOf } from "../../state/store.js";
 import { wholeStrip } from "../../state/strip.js";
 import { Panel, shared } from "../panel.js";
 import { Gestures } from "./gestures.js";
-import { scrubTo, slider, violationTicks } from "./slider.js";
+import { followedTicks, scrubTo, slider, violationTicks } from "./slider.js";
 
 /** @import { Range } from "../../pure/timeline/types.js" */
 /** @import { State } from "../panel.js" */
@@ -100,8 +99,9 @@ export class RunBar extends Panel {
   }
 
   /** @override @param {Readonly<State>} state */
-  watched({ run, selection, playback }) {
-    return [run.shown, run.branches, run.branch, run.frame?.group, run.seeking, selection.history, playback.isPlaying];
+  watched({ run, selection, playback, whatHappened }) {
+    const steps = [selection.history, whatHappened.answer];
+    return [run.shown, run.branches, run.branch, run.frame?.group, run.seeking, ...steps, playback.isPlaying];
   }
 
   get #ticksPerPixel() {
@@ -121,11 +121,11 @@ export class RunBar extends Panel {
     const form = { width: this.#width, until: endOf(state), live: liveOf(state).tick, colours: PAGE_COLOURS };
     const markup = guard([strip, ...Object.values(form)], () => (strip ? drawRunBar(strip, form) : ""));
     const violations = new Set(violationTicks(state).map((tick) => Math.round(this.#x(tick))));
-    const steps = shownHistory(state)?.lines ?? [];
+    const steps = followedTicks(state);
     const picture = html`<svg aria-hidden="true">
       <g transform="translate(0 ${(HEIGHT - BAR_HEIGHT) / 2})" .innerHTML=${markup}></g>
       ${[...violations].map((x) => svg`<path class="bad" d="M${x - MARKER} 1h12l-4 8v18h-4V9Z" />`)}
-      ${steps.map(({ tick }) => svg`<circle class="followed" cx=${this.#x(tick)} cy="15" r="4" />`)}
+      ${steps.map((tick) => svg`<circle class="followed" cx=${this.#x(tick)} cy="15" r="4" />`)}
       <rect class="hand" x=${this.#x(state.run.shown.tick, 1) - 1} y="4" width="2" height="22" />
       ${this.#window()}
     </svg>`;

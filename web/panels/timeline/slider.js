@@ -1,10 +1,13 @@
 /** The slider named "Timeline", which is the whole-run bar or Overview's lanes. */
 
 import { html } from "lit";
+import { shownHistory } from "../../pure/analysis/history.js";
 import { secondsText } from "../../pure/format.js";
 import { comparePositions } from "../../pure/link.js";
 import { historyOf } from "../../state/branches.js";
+import { reachOf } from "../../state/scale.js";
 import { liveOf } from "../../state/store.js";
+import { stepTicks } from "../../state/what-happened/shown.js";
 
 /** @import { App, State } from "../panel.js" */
 
@@ -18,14 +21,21 @@ export function slider(app, content) {
     @keydown=${(/** @type {KeyboardEvent} */ event) => seekByKey(app, event)}>${content}</div>`;
 }
 
-/** Never goes beyond what has been played. @param {App} app @param {number} tick */
+/** Never goes beyond what has been played or told. @param {App} app @param {number} tick */
 export function scrubTo({ store, commands }, tick) {
-  return commands.seek({ tick: Math.min(liveOf(store.state).tick, Math.max(0, Math.round(tick))), step: 0 });
+  return commands.seek({ tick: Math.min(reachOf(store.state), Math.max(0, Math.round(tick))), step: 0 });
 }
 
 /** @param {Readonly<State>} state @returns {number[]} */
 export function violationTicks({ run: { branches, branch, frame } }) {
   return historyOf(branches, branch, frame?.group).marks.flatMap(({ kind, tick }) => (kind === "violation" ? tick : []));
+}
+
+/** @param {Readonly<State>} state @returns {number[]} the steps of the open card, or else of What happened */
+export function followedTicks(state) {
+  const isInCard = (state.whatHappened.answer?.subject.question ?? "run") !== "run";
+  const history = isInCard ? null : shownHistory(state);
+  return history ? history.lines.map(({ tick }) => tick) : stepTicks(state);
 }
 
 /** @param {App} app @param {KeyboardEvent} event */

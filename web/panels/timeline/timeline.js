@@ -109,9 +109,9 @@ export class Timeline extends Panel {
   }
 
   /** @override @param {Readonly<State>} state */
-  watched({ run, route, selection, playback, story }) {
+  watched({ run, route, selection, whatHappened, playback, story }) {
     const ofRun = [run.shown, run.frame, run.branches, run.branch, run.beside, run.seeking === null];
-    return [...ofRun, route, selection, playback.isPlaying, playback.figure, story.caption];
+    return [...ofRun, route, selection, whatHappened.answer, playback.isPlaying, playback.figure, story.caption];
   }
 
   /** @override */

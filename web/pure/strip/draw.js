@@ -31,7 +31,7 @@ import { distinctTimeouts, drawTimeouts } from "./timeouts.js";
  * @property {number} [rows] for outages; by default, as many as the strip needs
  * @property {Strip} [whole] the whole run, which decides the lanes that have room for the tags of faults
  * @property {number[]} [violations] their ticks
- * @property {number[]} [followed] the ticks in the history of the followed op
+ * @property {number[]} [followed] the ticks of the steps of What happened, or of the followed op's history
  * @property {number} [branch] only a run with a branch can be pressed
  * @typedef {{ runs: Run[], range: Range }} Overview
  * @typedef {object} Form
@@ -114,7 +114,7 @@ export function drawOverview({ runs, range }, form) {
     return { x, from: range.from, until: range.to, live, colours, branch };
   });
   const strips = runs.map(({ strip }, index) => shownPart(strip, axes[index]));
-  const key = keyRows(strips, width, colours);
+  const key = keyRows(strips, width, colours, Boolean(runs[0].followed?.length));
   // Lanes that can be pressed must not move when the key grows.
   const heights = fitHeights(runs, form, runs[0].branch === undefined ? key.length : 1);
   const scale = chartScale(runs, range);

@@ -1,6 +1,6 @@
 /** The key under Overview. It names only the marks that are drawn. */
 
-import { at, line, textWidth } from "../draw/svg.js";
+import { at, line, tag, textWidth } from "../draw/svg.js";
 import { BRIEF_FAULTS, crown, faultBox, faultIcon, faultName, label, roleMark } from "./marks.js";
 
 /** @import { LaneRole, Strip } from "../types.js" */
@@ -43,10 +43,13 @@ function entriesOf(strips, colours) {
 }
 
 /** @param {Strip[]} strips @param {number} width @param {Colours} colours @returns {string[]} the markup of each row */
-export function keyRows(strips, width, colours) {
+export function keyRows(strips, width, colours, hasSteps = false) {
   const rows = [""];
   let x = 0;
-  for (const [name, mark] of entriesOf(strips, colours)) {
+  const entries = entriesOf(strips, colours);
+  const dot = { cx: 8, r: 4, fill: colours.sheet, stroke: colours.ink, "stroke-width": 1.8 };
+  if (hasSteps) entries.set("step", tag("circle", dot));
+  for (const [name, mark] of entries) {
     const length = 21 + textWidth(name, SIZE);
     if (length > width) continue;
     if (x + length > width) {

@@ -9,6 +9,7 @@ import { Slice } from "./slice.js";
 
 /**
  * What the open card is about. A replica's `event` is a decision to explain, and a span belongs to one branch.
+ * A verdict with `isHistory` shows its history in place of What happened.
  * A mark of the timeline says `at` which position it happened, since the playhead may be elsewhere.
  * @typedef {{ kind: "none" }
  *   | { kind: "cluster" }
@@ -21,7 +22,7 @@ import { Slice } from "./slice.js";
  *   | { kind: "write", id: number }
  *   | { kind: "wait", wait: import("../../pure/types.js").LaneWait }
  *   | { kind: "latency" }
- *   | { kind: "verdict", invariant: string | null, at?: Position }
+ *   | { kind: "verdict", invariant: string | null, at?: Position, isHistory?: boolean }
  *   | (Inspected & { branch: number })} Selection
  */
 
@@ -134,11 +135,14 @@ export class SelectionSlice extends Slice {
     if (poll !== this.value.poll) this.set({ poll });
   }
 
-  /** @param {SelectionState["follow"]} follow opens that op's or violation's card; null closes only such a card */
-  showHistory(follow) {
+  /**
+   * @param {SelectionState["follow"]} follow opens that op's or violation's card; null closes only such a card
+   * @param {boolean} isHistory an author has asked for the history itself, with an embed's `follow`
+   */
+  showHistory(follow, isHistory = false) {
     if (follow === this.value.follow) return;
     if (follow === null) this.clear();
-    else if (follow.startsWith("I")) this.selectVerdict(follow);
+    else if (follow.startsWith("I")) this.select({ kind: "verdict", invariant: follow, isHistory });
     else this.selectEntry(null, Number(follow));
   }
 

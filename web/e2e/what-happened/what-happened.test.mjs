@@ -1,0 +1,137 @@
+/** What happened in the browser: a recipient's first screen, its steps, Watch, and the cards that answer “Why?”. */
+
+import assert from "node:assert/strict";
+import { after } from "node:test";
+import { test } from "../../test/soak.mjs";
+import { MILK, OWN_CLIENT, VIOLATED } from "../../test/what-happened/runs.mjs";
+import { isClean } from "../axe.mjs";
+import { expect } from "../expect.mjs";
+import { openSite } from "../harness.mjs";
+import { Person } from "../person.mjs";
+
+const site = await openSite();
+after(() => site.close());
+
+const WIDE = { viewport: { width: 1440, height: 900 } };
+const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
+const NOTE = "<b>מדוע</b> https://example.com";
+
+async function receive(options, fragment, query) {
+  const person = await Person.calm(site, options);
+  person.readsWhatHappened = true;
+  await person.open(fragment, query);
+  await person.whatHappened.waitFor();
+  return person;
+}
+
+const stepsOf = (person) => person.whatHappened.getByRole("list", { name: "Steps" }).getByRole("listitem");
+const tickOf = async (step) => Math.round(100 * Number.parseFloat(await step.getByRole("button").innerText()));
+
+test("a shared URL opens with its note and every step in view, and a step moves the playhead", async () => {
+  const person = await receive(WIDE, `${MILK}&at=300`, `?note=${encodeURIComponent(NOTE)}`);
+  const { whatHappened: told } = person;
+  const [first, last] = [stepsOf(person).first(), stepsOf(person).last()];
+  await expect(told.getByRole("figure").locator('[dir="auto"]')).toHaveText(NOTE);
+  await expect(told.getByRole("link")).toHaveCount(0);
+  await expect(last).toBeInViewport({ ratio: 1 });
+  await expect(last.getByRole("button")).toHaveAccessibleName(/later in the run$/);
+  await expect(first.getByRole("button")).toHaveAttribute("aria-current", "step");
+  await expect(first.getByRole("img", { name: /^R0: primary/ })).toBeVisible();
+  await expect(person.page.locator("vsr-timeline .followed")).toHaveCount(await stepsOf(person).count());
+  await isClean(person, "a shared run");
+  await person.at(300);
+
+  await last.getByRole("button").press("Enter");
+  await person.at(await tickOf(last));
+  await expect(last.getByRole("button")).toBeFocused();
+  await first.getByRole("img").first().click();
+  await person.at(await tickOf(first));
+
+  const before = await person.replica(0).boundingBox();
+  await person.page.getByRole("tab", { name: "Try this" }).click();
+  await person.button("Goal: replace the primary").waitFor();
+  assert.deepEqual(await person.replica(0).boundingBox(), before, "a tab moves no replica");
+  await person.close();
+});
+
+test("on a phone it is the first screen, and Watch leads to the cluster", async () => {
+  const person = await receive({ ...PHONE, colorScheme: "dark" }, `${MILK}&at=300`);
+  const { page } = person;
+  await expect(page.getByText("VSR Playground simulates")).toBeInViewport();
+  await expect(stepsOf(person).last()).toBeInViewport({ ratio: 1 });
+  await isClean(person, "a shared run on a phone");
+  const sentences = (await stepsOf(person).first().locator("[id]").innerText()).trim();
+  await person.button("Watch").tap();
+  const caption = page.locator("vsr-free-play .caption");
+  await expect(caption).toContainText(sentences);
+  await expect(person.replica(0)).toBeInViewport({ ratio: 1 });
+  await person.button("Pause").tap();
+  await expect(caption).toBeHidden();
+  await expect(person.button("Play")).toBeVisible();
+
+  await person.button("What happened").tap();
+  await expect(stepsOf(person).last()).toBeVisible();
+  await person.button("Show the controls").press("Enter");
+  await expect(person.button("What happened")).toBeFocused();
+  await person.close();
+});
+
+test("Stop, Pause, Space and any other key each end Watch, and leave the run paused", async () => {
+  const person = await receive(WIDE, `${MILK}&at=923`);
+  const { page } = person;
+  const inputs = [
+    () => person.button("Stop").click(),
+    () => page.keyboard.press("Enter"),
+    () => person.button("Pause").click(),
+    () => page.keyboard.press("Escape"),
+    async () => {
+      await person.button("Stop").blur();
+      await page.keyboard.press(" ");
+    },
+  ];
+  for (const input of inputs) {
+    await person.button("Watch").click();
+    await person.button("Stop").waitFor();
+    await input();
+    await person.idle();
+    await expect(person.button("Play")).toBeVisible();
+    await expect(page.locator("vsr-free-play .caption")).toBeHidden();
+  }
+  await person.close();
+});
+
+test("a plain seed opens with Try this, and the tab grows with the visitor's own run", async () => {
+  const person = await Person.calm(site, WIDE);
+  const { page } = person;
+  await person.open(`${OWN_CLIENT}&at=200`, "?speed=10");
+  await expect(page.getByRole("tab", { name: "Try this" })).toHaveAttribute("aria-selected", "true");
+  await page.getByRole("tab", { name: "What happened" }).click();
+  await person.button("Crash").click();
+  await person.replica(0).click();
+  await expect(person.whatHappened.locator(".fault")).toHaveCount(1);
+  await expect(person.whatHappened.locator(".view-start")).toHaveCount(0);
+  await person.button("Play").click();
+  await expect(person.whatHappened.locator(".view-start").first()).toBeVisible();
+  await person.close();
+});
+
+test("the cards of an outage, a write and a violation keep their steps while the reader visits them", async () => {
+  const person = await Person.calm(site, WIDE);
+  const cards = [
+    [`${MILK}&at=923`, () => person.timeline.getByText(/Why\?$/).click({ force: true })],
+    [`${MILK}&at=923`, () => person.page.getByTitle("Show what happened to this write").first().click()],
+    [`${VIOLATED}&at=1500`, () => person.panel("Invariants")],
+  ];
+  for (const [link, ask] of cards) {
+    await person.visit(link);
+    await ask();
+    const steps = person.card.getByRole("list", { name: "Steps" }).getByRole("listitem");
+    await expect((await person.details()).getByRole("listitem").first()).toBeVisible();
+    await steps.first().getByRole("button").click();
+    await person.at(await tickOf(steps.first()));
+    await expect(steps.last().getByRole("button")).toHaveAccessibleName(/later in the run$/);
+    await isClean(person, link, { part: "vsr-details" });
+    await person.button("Close the card").click();
+  }
+  await person.close();
+});

@@ -1,0 +1,52 @@
+/** The table of What happened: a row for each step, with its time, its sentences and a cell for each replica. */
+
+import { html, nothing } from "lit";
+import { classMap } from "lit/directives/class-map.js";
+import { secondsText } from "../../pure/format.js";
+import { cellKey, cellRow, hasEntries } from "./cells.js";
+
+/** @import { NarratedStep, WhatHappened } from "../../pure/types.js" */
+
+/** With more replicas, a cell has marks without words. */
+const WORDED_CELLS_MAX = 5;
+
+/** @param {NarratedStep["sentences"][number]} sentence */
+const sentence = ({ text, kind }) => html`<span class=${kind}>${text}</span> `;
+
+/**
+ * @param {WhatHappened} result with at least one step
+ * @param {{ reached: number, current: number }} playhead how many steps it has reached, and the step to highlight
+ * @param {(tick: number) => void} goTo
+ */
+export function stepTable({ steps, caption }, { reached, current }, goTo) {
+  const hasTiles = hasEntries(steps);
+  const { cells } = steps[0];
+  const row = (/** @type {NarratedStep} */ step, /** @type {number} */ index) => {
+    const isLater = index >= reached;
+    const time = secondsText(step.tick);
+    // The whole row is the button's target, but its text can still be selected.
+    const press = (/** @type {MouseEvent} */ { detail }) => {
+      if (detail === 0 || getSelection()?.type !== "Range") goTo(step.tick);
+    };
+    return html`<li class=${classMap({ later: isLater, current: index === current })}>
+      ${step.waits.map((wait) => html`<p class="wait">${wait}</p>`)}
+      <div class="step" @click=${press}>
+        <button class="when num" aria-label="Go to ${time}${isLater ? ", later in the run" : ""}"
+          aria-describedby="step-${index}" aria-current=${index === current ? "step" : nothing}>${time}</button>
+        <span id="step-${index}">${step.sentences.map(sentence)}</span>
+        ${cellRow(step.cells, hasTiles)}
+      </div>
+    </li>`;
+  };
+  const classes = { table: true, tiled: hasTiles, marks: cells.length > WORDED_CELLS_MAX };
+  return html`<div class=${classMap(classes)}>
+    <div class="columns">
+      <p>${caption}</p>
+      <div class="cells" aria-hidden="true">${cells.map((_, id) => html`<span class="cell">R${id}</span>`)}</div>
+    </div>
+    <ol aria-label="Steps">${steps.map(row)}</ol>
+    <p class="key" aria-hidden="true">
+      ${cellKey(steps)}${reached < steps.length ? html`<span>Grey steps are still to come</span>` : nothing}
+    </p>
+  </div>`;
+}

@@ -1,0 +1,209 @@
+/** What happened: a run or one subject of it, as a headline and a few steps, in free play's tab or in a card. */
+
+import { html, nothing } from "lit";
+import { secondsText } from "../../pure/format.js";
+import { comparePositions } from "../../pure/link.js";
+import { showOutageGroup } from "../../state/analysis/inquiry.js";
+import { isSameSubject } from "../../state/what-happened/narrator.js";
+import { runLink } from "../../state/what-happened/shown.js";
+import { Panel, shared } from "../panel.js";
+import { stepTable } from "./steps.js";
+import { whatHappenedStyles } from "./styles.js";
+
+/** @import { WhatHappened } from "../../pure/types.js" */
+/** @import { Answer, Subject } from "../../state/slices/what-happened.js" */
+/** @import { State } from "../panel.js" */
+
+/** From so many characters on, the type is smaller, so that more steps are on the first screen. */
+const LENGTHS = { long: 650, longer: 1000 };
+
+/** @param {WhatHappened} result @param {string} note */
+function lengthClass({ setup, steps }, note) {
+  const { length } = [note, ...setup, ...steps.flatMap(({ text, waits }) => [text, ...waits])].join("");
+  return Object.entries(LENGTHS).findLast(([, least]) => length >= least)?.[0] ?? "";
+}
+
+/** @param {string} note */
+function senderNote(note) {
+  return html`<figure><figcaption>The sender’s note</figcaption><p dir="auto">${note}</p></figure>`;
+}
+
+/** Fires `watch` when Watch is pressed. */
+export class WhatHappenedPanel extends Panel {
+  /** @override */
+  static styles = [shared, whatHappenedStyles];
+
+  /** @override */
+  static properties = {
+    ...Panel.properties,
+    question: { attribute: false },
+    group: { attribute: false },
+    isCovered: { attribute: false },
+  };
+
+  /** It stays until the next one comes, so that a change of the run does not flicker. @type {Answer | null} */
+  #answer = null;
+  /** @type {{ subject: Subject, stop: () => void } | null} */
+  #following = null;
+
+  constructor() {
+    super();
+    this.question = "run";
+    this.group = 0;
+    /** While something hides it, nothing is replayed for it. */
+    this.isCovered = false;
+  }
+
+  get #subject() {
+    return { question: this.question, group: this.group };
+  }
+
+  /** Only a story's cards may lead its playback. */
+  get #canWatch() {
+    return this.state.story.caption === null && this.state.playback.figure === null;
+  }
+
+  /** @returns {number} how many steps the playhead has reached */
+  get #reached() {
+    const { shown, isTickOpen } = this.state.run;
+    // An action that was just taken is not in the future, although its tick has not ended.
+    const playhead = isTickOpen ? { tick: shown.tick, step: 0 } : shown;
+    const steps = this.#answer?.result?.steps ?? [];
+    return steps.filter(({ tick }) => comparePositions({ tick, step: 0 }, playhead) <= 0).length;
+  }
+
+  get #isOutcomeLater() {
+    const result = this.#answer?.result;
+    return Boolean(result && result.outcome_at < result.until && result.outcome_at > this.state.run.shown.tick);
+  }
+
+  /** @override @param {Readonly<State>} state */
+  watched(state) {
+    const { answer, watch } = state.whatHappened;
+    return [answer, watch, runLink(state), state.senderNote, this.#reached, this.#isOutcomeLater, this.#canWatch];
+  }
+
+  /** @override */
+  connectedCallback() {
+    super.connectedCallback();
+    this.requestUpdate();
+  }
+
+  /** @override */
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    this.#follow(null);
+  }
+
+  /** @override */
+  willUpdate() {
+    const subject = this.#subject;
+    this.#follow(this.isConnected && !this.isCovered ? subject : null);
+    const answers = [this.state.whatHappened.answer, this.#answer];
+    this.#answer = answers.find((answer) => answer && isSameSubject(answer.subject, subject)) ?? null;
+  }
+
+  /** @param {Subject | null} subject */
+  #follow(subject) {
+    if (subject && this.#following && isSameSubject(subject, this.#following.subject)) return;
+    this.#following?.stop();
+    this.#following = subject && { subject, stop: this.app.whatHappened.follow(subject) };
+  }
+
+  /** @override */
+  updated() {
+    this.style.setProperty("--cells", String(this.#answer?.result?.steps[0]?.cells.length ?? 0));
+  }
+
+  /** @override */
+  render() {
+    const answer = this.#answer;
+    const isBusy = answer?.link !== runLink(this.state);
+    const note = this.question === "run" ? this.state.senderNote : "";
+    const size = answer?.result ? lengthClass(answer.result, note) : "";
+    return html`<section class=${size} aria-label="What happened" aria-busy=${isBusy}>
+      ${note === "" ? nothing : senderNote(note)}
+      <div class="answer">
+        ${isBusy ? html`<p class="replaying soft">Replaying the run…</p>` : nothing}
+        ${answer?.result ? this.#result(answer.result) : nothing}
+        ${answer?.error ? html`<p role="alert">What happened cannot be shown: ${answer.error}.</p>` : nothing}
+      </div>
+    </section>`;
+  }
+
+  /** @param {WhatHappened} result */
+  #result(result) {
+    const { headline, is_harm: isHarm, setup, steps } = result;
+    const reached = this.#reached;
+    const playhead = { reached, current: this.state.whatHappened.watch?.index ?? reached - 1 };
+    const hint = html`<p class="soft">Inject a fault or send a write, and its steps appear here.</p>`;
+    return html`<div class="result">
+      <header>
+        <div>
+          <p class="eyebrow num">${this.#outcomeLabel(result)}</p>
+          <h2 class=${isHarm ? "harm" : ""}>${headline}</h2>
+        </div>
+        ${steps.length > 0 && this.#canWatch ? this.#watchButton(result) : nothing}
+      </header>
+      <p class="setup">${setup.join(" ")}</p>
+      ${steps.length > 0 ? stepTable(result, playhead, (tick) => this.#goTo(result, tick)) : hint}
+      ${this.#folded(result)} ${this.#offer(result)}
+    </div>`;
+  }
+
+  /** @param {WhatHappened} result */
+  #outcomeLabel({ outcome_at: tick, until }) {
+    if (tick >= until) return `Outcome up to ${secondsText(tick)}`;
+    return `Outcome at ${secondsText(tick)}${this.#isOutcomeLater ? ", later in the run" : ""}`;
+  }
+
+  /** @param {WhatHappened} result */
+  #watchButton(result) {
+    const { commands } = this.app;
+    const isWatching = this.state.whatHappened.watch !== null;
+    const press = () => {
+      if (isWatching) return commands.stopWatching();
+      showOutageGroup(this.app, result.group);
+      void commands.watch(result.steps, this.#answer?.link ?? "");
+      this.dispatchEvent(new Event("watch", { bubbles: true }));
+    };
+    const [label, icon] = isWatching ? ["Stop", "M1 1h8v8H1Z"] : ["Watch", "M1 0l9 5-9 5Z"];
+    return html`<button class="watch" title="Plays the steps, and skips the waits between them" @click=${press}>
+      <svg viewBox="0 0 10 10" aria-hidden="true"><path d=${icon} /></svg>${label}
+    </button>`;
+  }
+
+  /** @param {WhatHappened} result @param {number} tick */
+  #goTo({ group }, tick) {
+    showOutageGroup(this.app, group);
+    void this.app.commands.seek({ tick, step: 0 });
+  }
+
+  /** @param {WhatHappened} result */
+  #folded(result) {
+    if (!result.folded_label) return nothing;
+    const fault = (/** @type {WhatHappened["folded"][number]} */ { tick, text }) =>
+      html`<li>
+        <button class="quiet" @click=${() => this.#goTo(result, tick)}>
+          <span class="when num">${secondsText(tick)}</span> ${text}
+        </button>
+      </li>`;
+    return html`<details>
+      <summary>${result.folded_label}</summary>
+      <ol>${result.folded.map(fault)}</ol>
+    </details>`;
+  }
+
+  /** @param {WhatHappened} result */
+  #offer({ offer }) {
+    if (!offer) return nothing;
+    const accept = () => {
+      // The pressed button is about to disappear.
+      /** @type {HTMLElement | null} */ (this.renderRoot.querySelector(".watch"))?.focus({ preventScroll: true });
+      this.app.whatHappened.chooseAgain();
+    };
+    return html`<p class="offer"><button @click=${accept}>Show instead: ${offer.label}</button></p>`;
+  }
+}
+
+customElements.define("vsr-what-happened", WhatHappenedPanel);
