@@ -23,6 +23,7 @@ import { dist } from "./server.mjs";
 import { readLines } from "./table.mjs";
 import { measureTimeline, printTimeline } from "./timeline/bench.mjs";
 import { measureVisit } from "./visit.mjs";
+import { measureWhatHappened, printWhatHappened } from "./what-happened/bench.mjs";
 
 /** @typedef {{case: string, link: string, ticks: number, seconds: number, delivered: number}} Case */
 
@@ -55,6 +56,7 @@ const frames = await measureFrames(site);
 const threads = await measureMainThread(site);
 const seeks = await measureSeeks(site);
 const causes = await measureCauses(site);
+const told = await measureWhatHappened(site);
 const cards = await measureCards(site);
 const timeline = await measureTimeline(site);
 const searches = await measureSearch(site);
@@ -66,7 +68,7 @@ const loading = await measureLoading();
 const sizes = await weigh(dist);
 
 if (isJson) {
-  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...cards, ...Object.values(timeline).flat(), ...searches, ...rules, ...visits, ...articles, ...loading, ...sizes]) console.log(JSON.stringify(entry));
+  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...told, ...cards, ...Object.values(timeline).flat(), ...searches, ...rules, ...visits, ...articles, ...loading, ...sizes]) console.log(JSON.stringify(entry));
 } else {
   console.log(`${"case".padEnd(24)} ${"where".padEnd(9)} ${"ticks/s".padStart(12)} ${"messages/s".padStart(12)}`);
   for (const entry of speeds) {
@@ -87,6 +89,7 @@ if (isJson) {
   for (const { strip, causeMs, frameMs, stepMs, bytes } of causes) {
     console.log(`${strip.padEnd(28)} ${causeMs.toFixed(0).padStart(12)} ${frameMs.toFixed(1).padStart(10)} ${stepMs.toFixed(1).padStart(10)} ${grouped(bytes).padStart(10)}`);
   }
+  printWhatHappened(told);
   printCards(cards);
   printTimeline(timeline);
   printRules(rules);
