@@ -200,7 +200,7 @@ impl Blocker {
     }
 
     /// Whether it is a step of every write.
-    pub(super) fn is_routine(&self) -> bool {
+    pub(crate) fn is_routine(&self) -> bool {
         matches!(
             self.kind,
             Kind::Acks | Kind::Fsync | Kind::AckAfterFsync | Kind::Commit

@@ -73,7 +73,7 @@ invariants! {
         "Replicas that have executed up to the same op have the same state.";
     I10 NoGaps "No gaps" "a replica skipped or repeated an op"
         "A replica executes every op once and in order, and keeps it.";
-    I11 DurableAcks "Durable acks" "a replica lost an entry that it had acked"
+    I11 DurableAcks "Durable acks" "a replica acked an entry that was not safe on its disk"
         "An entry that a replica acked stays on its disk until a later view replaces it.";
     I12 Convergence "Convergence" "the replicas did not converge after the faults stopped"
         "After faults stop, the running replicas converge on one view and one log.";
@@ -83,7 +83,7 @@ invariants! {
         "Every queued message has a wakeup pending, and every wait has a timeout.";
     I15 BoundedQueues "Bounded queues" "a queue exceeded its limit"
         "Links, inboxes, pipelines and session tables stay within their limits.";
-    I16 Availability "Availability" "a client got no reply, although a quorum was healthy"
+    I16 Availability "Availability" "the cluster became unavailable, although a quorum was healthy"
         "A healthy quorum replies to every client within a time limit.";
     I17 SafeTruncation "Safe truncation" "a view change misjudged an op that may have been committed"
         "A view change never truncates an op that may have been committed, and stalls only when it cannot \

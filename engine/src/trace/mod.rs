@@ -37,7 +37,7 @@ pub(crate) use text::describe_with;
 pub(crate) use text::labels;
 pub(crate) use text::labels::group as group_label;
 pub(crate) use text::loss_reason;
-pub(crate) use text::reasons::{drop_reason, leave_cause};
+pub(crate) use text::reasons::{drop_reason, leave_cause, leave_cause_in};
 pub use text::rules::rule_summary;
 pub use text::script::{action_summary, describe_story_action as story_step};
 pub(crate) use text::script::{

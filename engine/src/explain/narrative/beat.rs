@@ -1,23 +1,25 @@
 //! A sentence that could be told, and how it is ranked against the others.
 
 use super::cells::Lane;
-use super::faults::Words;
 use super::follow::Follow;
 use super::requests::Stamp;
-use super::subject::Subject;
-use super::survey::Survey;
+use super::subject::{FollowedEntry, Subject};
+use super::survey::{Survey, ViewStart};
 use super::types::SentenceKind;
+use super::words::Words;
+use crate::collections::sort_by_key;
 use crate::ids::{ReplicaId, Tick};
 use crate::sim::roles::Role;
 
 /// Events that come within this many ticks share a step.
 pub(super) const MOMENT_TICKS: u64 = 15;
 
+/// What happens this often is told once, with a count.
+const REPEATS_MIN: usize = 3;
+
 /// From the least important to the most.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Rank {
-    /// Told only if it adds no step.
-    Detail,
     /// Told only if the steps are still few.
     Background,
     Useful,
@@ -35,8 +37,8 @@ pub(super) enum Rank {
 pub(super) struct Beat {
     pub(super) kind: SentenceKind,
     pub(super) words: Words,
-    /// A clause that follows the words.
-    pub(super) suffix: String,
+    /// A sentence that follows the words, after a space.
+    pub(super) remark: String,
     pub(super) rank: Rank,
     /// Orders the beats of one rank. The higher one wins.
     pub(super) weight: u64,
@@ -55,7 +57,7 @@ impl Beat {
         Self {
             kind,
             words,
-            suffix: String::new(),
+            remark: String::new(),
             rank,
             weight: 0,
             tick,
@@ -77,8 +79,8 @@ impl Beat {
         Self { weight, ..self }
     }
 
-    /// Adds it to a list in time order, in which beats of a moment that differ only in their replicas share a sentence.
-    pub(super) fn merge_into(self, beats: &mut Vec<Self>) {
+    /// `beats` must be in time order.
+    fn merge_into(self, beats: &mut Vec<Self>) {
         let recent = beats.iter_mut().rev();
         for known in recent.take_while(|it| it.tick.0 + MOMENT_TICKS >= self.tick.0) {
             if known.kind == self.kind && known.words.merge(&self.words) {
@@ -97,6 +99,40 @@ impl Beat {
     }
 }
 
+/// Sorts beats by time, and lets those of a moment share a sentence if they differ only in their replicas.
+pub(super) fn merged(mut beats: Vec<Beat>) -> Vec<Beat> {
+    sort_by_key(&mut beats, |it| it.tick);
+    let mut merged = Vec::new();
+    for beat in beats {
+        beat.merge_into(&mut merged);
+    }
+    merged
+}
+
+/// Of the frequent beats with the same words, keeps the one that matters most, with a count, and any that bear on the subject.
+pub(super) fn count_repeats(beats: Vec<Beat>) -> Vec<Beat> {
+    let mut kept = Vec::new();
+    for (index, beat) in beats.iter().enumerate() {
+        let alike = || {
+            beats
+                .iter()
+                .enumerate()
+                .filter(|it| it.1.words == beat.words)
+        };
+        let times = alike().count();
+        let best = alike().rev().max_by_key(|it| (it.1.rank, it.1.weight));
+        if times >= REPEATS_MIN && best.is_some_and(|it| it.0 == index) {
+            kept.push(Beat {
+                remark: format!(" This happened {times} times in the run."),
+                ..beat.clone()
+            });
+        } else if times < REPEATS_MIN || beat.rank > Rank::Scripted {
+            kept.push(beat.clone());
+        }
+    }
+    kept
+}
+
 /// What both replays have found.
 pub(super) struct Findings<'a> {
     pub(super) survey: &'a Survey,
@@ -109,6 +145,43 @@ pub(super) struct Findings<'a> {
 impl Findings<'_> {
     pub(super) fn lanes(&self) -> impl Iterator<Item = (ReplicaId, &Lane)> {
         (0..).map(ReplicaId).zip(&self.follow.lanes)
+    }
+
+    pub(super) fn replica_count(&self) -> u8 {
+        self.survey.sim.run().cluster.replicas
+    }
+
+    pub(super) fn outcome_at(&self) -> Tick {
+        self.subject.outcome_at(self.survey)
+    }
+
+    pub(super) fn name(&self) -> String {
+        self.subject.name(self.survey).unwrap_or_default()
+    }
+
+    pub(super) fn own_entries(&self) -> impl Iterator<Item = &FollowedEntry> {
+        self.follow
+            .followed
+            .entries
+            .iter()
+            .filter(|it| !it.is_rival)
+    }
+
+    /// The views of the subject's group that have started by the horizon.
+    pub(super) fn views(&self) -> impl DoubleEndedIterator<Item = &ViewStart> {
+        self.survey
+            .views
+            .iter()
+            .filter(|it| it.group == self.subject.group && it.tick <= self.horizon)
+    }
+
+    /// The first rank if the subject was harmed.
+    pub(super) fn rank(&self, if_harmed: Rank, otherwise: Rank) -> Rank {
+        if self.subject.harm.is_some() {
+            if_harmed
+        } else {
+            otherwise
+        }
     }
 
     /// The primary at the end of the tick before.

@@ -1,10 +1,11 @@
 //! Ranks the faults of a run by how they bear on the subject. That is an overlap in time and place, and no proof.
 
-use super::beat::{Beat, Findings, Rank};
-use super::faults::{beginning_words, ending_words, is_scripted};
+use super::beat::{Beat, Findings, Rank, count_repeats, merged};
+use super::fault_words::{beginning_words, duration_clause, ending_words};
+use super::faults::is_scripted;
 use super::types::{SentenceKind, WaitPartKind};
 use super::waits::LONG_TICKS;
-use crate::collections::sort_by_key;
+
 use crate::explain::footprint::Footprint;
 use crate::ids::{Process, Tick};
 use crate::scenario::fault::Impact;
@@ -13,19 +14,16 @@ use crate::sim::faults::incidents::Incident;
 use crate::sim::roles::Role;
 use crate::vsr::ReplicaSet;
 
-/// A fault that happens this often is told once, with a count.
-const REPEATS_MIN: usize = 3;
-
-/// Without a request, the faults of this long before a violation bear on it.
-const LEAD_UP_TICKS: u64 = 1_500;
-
 /// A fault that overlaps a stretch of waiting for less is a coincidence.
 const OVERLAP_TICKS_MIN: u64 = 10;
+
+/// A fault is decisive if it overlaps this fraction of the wait.
+const DECISIVE_DIVISOR: u64 = 4;
 
 pub(super) fn fault_beats(findings: &Findings) -> Vec<Beat> {
     let (history, horizon) = (&findings.survey.faults, findings.horizon);
     let outcome = findings.subject.outcome_at(findings.survey);
-    let (mut beginnings, mut endings) = (Vec::new(), Vec::new());
+    let (mut scripted, mut random, mut endings) = (Vec::new(), Vec::new(), Vec::new());
     for incident in history.incidents.iter().take_while(|it| it.from <= horizon) {
         let Some((rank, weight)) = rank(findings, incident) else {
             continue;
@@ -40,15 +38,31 @@ pub(super) fn fault_beats(findings: &Findings) -> Vec<Beat> {
         let beat = Beat {
             events: history.beginning(incident),
             faults: vec![incident.id],
-            ..Beat::new(kind, rank, incident.from, beginning_words(incident))
+            ..Beat::new(
+                kind,
+                rank,
+                incident.from,
+                beginning_words(incident, findings.replica_count()),
+            )
         };
-        beat.weighing(weight).merge_into(&mut beginnings);
+        let beginnings = if is_scripted(incident) {
+            &mut scripted
+        } else {
+            &mut random
+        };
+        beginnings.push(beat.weighing(weight));
         for ending in history.endings(incident, horizon) {
             let rank = match rank {
-                Rank::Relevant | Rank::Decisive if ending.tick <= outcome => Rank::Scripted,
-                _ if is_scripted(incident) || findings.subject.target.is_none() => {
-                    rank.min(Rank::Useful)
+                Rank::Relevant | Rank::Decisive
+                    if ending.tick <= outcome && is_scripted(incident) =>
+                {
+                    match incident.fault.is_some_and(|it| it.kind.is_on_link()) {
+                        true => Rank::Scripted,
+                        false => Rank::Relevant,
+                    }
                 }
+                Rank::Decisive if ending.tick <= outcome => Rank::Background,
+                _ if is_scripted(incident) => Rank::Useful,
                 _ => continue,
             };
             let words = ending_words(incident, &ending, !history.has_link_fault(ending.tick));
@@ -59,44 +73,36 @@ pub(super) fn fault_beats(findings: &Findings) -> Vec<Beat> {
             });
         }
     }
-    let mut beats = count_repeats(beginnings);
-    sort_by_key(&mut endings, |it| it.tick);
-    let mut merged = Vec::new();
-    for ending in endings {
-        ending.merge_into(&mut merged);
-    }
-    beats.extend(merged);
-    beats
+    [
+        count_repeats(merged(scripted)),
+        merged(random),
+        merged(endings),
+    ]
+    .concat()
 }
 
-/// Of the scripted faults with the same words, keeps the one that matters most. Those that decided something all stay.
-fn count_repeats(beats: Vec<Beat>) -> Vec<Beat> {
-    let mut kept = Vec::new();
-    for (index, beat) in beats.iter().enumerate() {
-        let alike = || {
-            beats
-                .iter()
-                .enumerate()
-                .filter(|it| it.1.words == beat.words)
-        };
-        let times = alike().count();
-        if times < REPEATS_MIN || alike().all(|it| it.1.rank != Rank::Scripted) {
-            kept.push(beat.clone());
-        } else if alike()
-            .rev()
-            .max_by_key(|it| (it.1.rank, it.1.weight))
-            .map(|it| it.0)
-            == Some(index)
+impl Findings<'_> {
+    /// How long the faults that a beat begins lasted, if they have ended and no chosen beat says so.
+    pub(super) fn duration_of(&self, beat: &Beat, chosen: &[Beat]) -> Option<String> {
+        let history = &self.survey.faults;
+        let (mut lengths, mut kind) = (Vec::new(), None);
+        for incident in beat
+            .faults
+            .iter()
+            .map(|&id| &history.incidents[id as usize])
         {
-            kept.push(Beat {
-                suffix: format!(". This happened {times} times in the run"),
-                ..beat.clone()
-            });
-        } else if beat.rank > Rank::Scripted {
-            kept.push(beat.clone());
+            let endings = history.endings(incident, self.survey.now());
+            let is_over =
+                endings.iter().map(|it| it.targets.len()).sum::<usize>() == incident.targets.len();
+            if !is_over || chosen.iter().any(|it| it.ended.contains(&incident.id)) {
+                return None;
+            }
+            lengths.extend(endings.iter().map(|it| it.tick.0 - incident.from.0));
+            kind = incident.fault.map(|it| it.kind);
         }
+        let longest = *lengths.iter().max()?;
+        duration_clause(kind?, longest, lengths.iter().any(|&it| it < longest))
     }
-    kept
 }
 
 /// `None` for a fault that is only counted.
@@ -115,19 +121,22 @@ fn rank(findings: &Findings, incident: &Incident) -> Option<(Rank, u64)> {
         // A later fault is closer to the harm.
         let rank = if takes_out || incident.fault.is_none() {
             Rank::Relevant
-        } else {
+        } else if is_scripted(incident) {
             Rank::Scripted
+        } else {
+            Rank::Background
         };
         Some((rank, severity << 32 | incident.from.0))
     } else if overlap > 0 && subject.harm.is_none() {
-        Some((
-            if overlap > LONG_TICKS {
-                Rank::Decisive
-            } else {
-                Rank::Relevant
-            },
-            overlap,
-        ))
+        let waited = subject
+            .wait(findings.survey)
+            .map_or(0, |it| it.0.end.0 - it.0.start.0);
+        let rank = match overlap {
+            _ if overlap * DECISIVE_DIVISOR >= waited => Rank::Decisive,
+            _ if overlap > LONG_TICKS || is_scripted(incident) => Rank::Relevant,
+            _ => Rank::Background,
+        };
+        Some((rank, overlap))
     } else if is_scripted(incident) {
         Some((Rank::Scripted, severity))
     } else {
@@ -205,8 +214,7 @@ fn destroys_copy(findings: &Findings, incident: &Incident, replicas: ReplicaSet)
 /// Whether a fault was active between the subject's beginning and the harm.
 fn leads_up_to_harm(findings: &Findings, incident: &Incident) -> bool {
     let harmed = findings.subject.outcome_at(findings.survey);
-    let began = findings.subject.wait(findings.survey).map(|it| it.0.start);
-    let from = began.unwrap_or(Tick(harmed.0.saturating_sub(LEAD_UP_TICKS)));
+    let from = findings.subject.began_at(findings.survey);
     let is_harmless = incident
         .fault
         .is_some_and(|it| it.kind.impact() == Impact::Harmless);

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::cells::{Followed, Lane};
+use super::cells::{Followed, Lane, ReplicaState};
 use super::harm::Target;
 use super::requests::Stamp;
 use super::subject::{FollowedEntry, Subject};
@@ -14,7 +14,7 @@ use crate::run::Simulation;
 use crate::trace::moment::checksum_in;
 use crate::trace::{Event, EventKind, PacketOutcome, Recorder, Recording};
 use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::view_change::dvc_merge::written_winner;
 use crate::vsr::written::{RuleName, log_values};
@@ -48,11 +48,15 @@ pub(super) struct Follow {
     pub(super) lanes: Vec<Lane>,
     pub(super) waits: Waits,
     pub(super) commits: Vec<Commit>,
+    /// When a backup got an entry.
+    pub(super) copies: Vec<(usize, Tick)>,
     /// The events in which a replica truncated an entry.
     pub(super) truncations: Vec<(usize, ReplicaId, Stamp)>,
     /// The packets of the request and of its reply that ended during the wait.
     pub(super) packets: Vec<(Stamp, MessageKind, ReplicaId, PacketOutcome)>,
     pub(super) log_choices: Vec<LogChoice>,
+    /// Each vote to leave a view.
+    pub(super) votes: Vec<(ReplicaId, View, LeaveCause)>,
     pub(super) hits: Hits,
     /// The last count of acks at a followed op, by primary.
     acks: Vec<(ReplicaId, Op, u8)>,
@@ -82,9 +86,11 @@ impl Follow {
             },
             waits: Waits::default(),
             commits: Vec::new(),
+            copies: Vec::new(),
             truncations: Vec::new(),
             packets: Vec::new(),
             log_choices: Vec::new(),
+            votes: Vec::new(),
             hits: Hits::default(),
             acks: Vec::new(),
         };
@@ -196,6 +202,18 @@ impl Follow {
                 self.acks.retain(|it| it.0 != by)
             }
             (&ProtocolEvent::Executed { effect, .. }, Some(entry)) => {
+                // It may halt in this very tick, and its state is then not read again.
+                if let Some((_, state)) = self.lanes[usize::from(by.0)]
+                    .0
+                    .last()
+                    .filter(|it| it.1.held == Some((entry, false)))
+                {
+                    let executed = ReplicaState {
+                        held: Some((entry, true)),
+                        ..*state
+                    };
+                    self.lanes[usize::from(by.0)].0.push((at.tick, executed));
+                }
                 let executed = &mut self.followed.executed;
                 if let Some(known) = executed.iter_mut().find(|it| it.0 == entry) {
                     known.1.insert(by);
@@ -215,9 +233,13 @@ impl Follow {
                     has_effect: effect,
                 });
             }
+            (ProtocolEvent::Appended { .. } | ProtocolEvent::Filled { .. }, Some(entry)) => {
+                self.copies.push((entry, at.tick))
+            }
             (ProtocolEvent::EntryDropped { .. }, Some(entry)) => {
                 self.truncations.push((entry, by, at))
             }
+            (&ProtocolEvent::LeaveVoted { view, cause }, _) => self.votes.push((by, view, cause)),
             (&ProtocolEvent::ViewStarted { view, .. }, _) => {
                 self.log_choices.extend(self.log_choice(view))
             }

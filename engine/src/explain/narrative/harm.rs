@@ -1,10 +1,10 @@
 //! Finds the request or entry that each violation or permitted loss is about, at the tick in which it shows.
 
-use super::requests::{Request, Requests};
+use super::requests::{Purpose, Request, Requests};
 use super::survey::ViewStart;
 use crate::explain::history::subject_op;
 use crate::ids::{GroupId, Op, Tick};
-use crate::oracle::{Invariant, Loss, Violation};
+use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
 use crate::trace::{Event, EventKind};
 
@@ -27,8 +27,16 @@ pub(super) struct Harm {
     /// What the checker found, or which ops are lost.
     pub(super) clause: String,
     pub(super) target: Option<Target>,
-    /// Whether the target was acknowledged, and a view has dropped it or no machine has it.
-    pub(super) is_target_lost: bool,
+    pub(super) fate: Option<Fate>,
+}
+
+/// What became of an acknowledged target.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Fate {
+    /// A view has dropped it, or no machine has it.
+    Lost,
+    /// A later read did not see it. That is this request, or else a local read.
+    Missed(Option<usize>),
 }
 
 impl Harm {
@@ -44,10 +52,11 @@ type Past<'a> = (&'a Requests, &'a [ViewStart]);
 pub(super) struct Harms {
     /// In the order in which they were found.
     pub(super) violations: Vec<Harm>,
+    /// The first that the fault model permits.
     pub(super) loss: Option<Harm>,
+    /// Every typed write that is lost, as a loss of its own, whether or not that is permitted.
+    pub(super) lost_writes: Vec<Harm>,
     violations_seen: usize,
-    /// What `loss` was last chosen from.
-    lost: Option<(GroupId, Loss)>,
 }
 
 impl Harms {
@@ -70,9 +79,13 @@ impl Harms {
             }
             let is_its_event = |it: &&Event| matches!(&it.kind, EventKind::Violated(it) if it.property == invariant.id());
             let op = subject_op(sim, violation);
-            let lost = match invariant.reports_lost_op() {
-                true => lost_request(sim, past, violation.group, op.unwrap_or_default()),
-                false => None,
+            let harmed = match invariant {
+                Invariant::Linearizability => missed_write(past.0, violation),
+                _ if invariant.reports_lost_op() => {
+                    lost_request(sim, past, violation.group, op.unwrap_or_default())
+                        .zip(Some(Fate::Lost))
+                }
+                _ => None,
             };
             self.violations.push(Harm {
                 violation: Some(violation.clone()),
@@ -80,39 +93,54 @@ impl Harms {
                 tick: violation.tick,
                 event: events.iter().find(is_its_event).map(|it| it.number),
                 clause: log.clause(index).to_owned(),
-                target: lost.or_else(|| named_target(sim, past.0, violation, op)),
-                is_target_lost: lost.is_some(),
+                target: harmed
+                    .map(|it| it.0)
+                    .or_else(|| named_target(sim, past.0, violation, op)),
+                fate: harmed.map(|it| it.1),
             });
         }
         self.violations_seen = log.violations().len();
     }
 
-    pub(super) fn find_loss(&mut self, sim: &Simulation, past: Past) {
-        let lost = sim.simulator().losses().into_iter().next();
-        // The checkers stop looking for destroyed copies at the first violation.
-        if lost == self.lost || lost.is_none() && !self.violations.is_empty() {
-            return;
-        }
-        self.lost = lost;
-        let Some((group, loss)) = lost else {
-            self.loss = None;
-            return;
+    pub(super) fn find_losses(&mut self, sim: &Simulation, past: Past) {
+        let loss = |group, clause, target: Option<Target>| Harm {
+            violation: None,
+            group,
+            tick: sim.now(),
+            event: None,
+            clause,
+            target,
+            fate: target.and(Some(Fate::Lost)),
         };
-        let target = lost_request(sim, past, group, loss.first().unwrap_or_default());
-        let is_typed =
-            |target| matches!(target, Some(Target::Request(it)) if past.0.all[it].text().is_some());
-        let is_better = |known: &Harm| !is_typed(known.target) && is_typed(target);
-        if self.loss.as_ref().is_none_or(is_better) {
-            self.loss = Some(Harm {
-                violation: None,
-                group,
-                tick: sim.now(),
-                event: None,
-                clause: loss.to_string(),
-                target,
-                is_target_lost: target.is_some(),
-            });
+        for &index in &past.0.typed {
+            let (request, target) = (&past.0.all[index], Some(Target::Request(index)));
+            match (
+                is_lost(sim, past.1, request),
+                self.lost_writes.iter().position(|it| it.target == target),
+            ) {
+                (true, None) => self
+                    .lost_writes
+                    .push(loss(request.group, String::new(), target)),
+                (false, Some(known)) => _ = self.lost_writes.remove(known),
+                _ => {}
+            }
         }
+        match sim.simulator().losses().first() {
+            // The checkers stop looking for destroyed copies at the first violation.
+            None if self.violations.is_empty() => self.loss = None,
+            Some(&(group, ops)) if self.loss.is_none() => {
+                let target = lost_request(sim, past, group, ops.first().unwrap_or_default());
+                self.loss = Some(loss(group, ops.to_string(), target));
+            }
+            _ => {}
+        }
+    }
+
+    /// The permitted loss to tell: that of a typed write, or else the first.
+    pub(super) fn main_loss(&self) -> Option<&Harm> {
+        self.loss
+            .as_ref()
+            .map(|first| self.lost_writes.first().unwrap_or(first))
     }
 }
 
@@ -127,37 +155,64 @@ fn most_telling(requests: &Requests, is_candidate: &dyn Fn(&Request) -> bool) ->
     best.map(|it| Target::Request(it.0))
 }
 
-/// An acknowledged request, from op `first` on, that a view has dropped or that no machine has.
+/// Whether a request was acknowledged, and a view has dropped it or no machine has it.
+fn is_lost(sim: &Simulation, views: &[ViewStart], request: &Request) -> bool {
+    let group = request.group;
+    let Some(answer) = request.answer.filter(|_| sim.groups().contains(&group)) else {
+        return false;
+    };
+    let later = views
+        .iter()
+        .filter(|it| it.group == group && it.view > answer.view);
+    let verdicts = later.filter_map(|it| Some((it.view, it.contains(answer.op, answer.checksum)?)));
+    let has_copy = |id| {
+        sim.simulator()
+            .has_write(id, group, (answer.op, answer.checksum))
+    };
+    verdicts.max().is_some_and(|it| !it.1) || !sim.replica_ids().any(has_copy)
+}
+
+/// A lost request of a group, from op `first` on.
 fn lost_request(
     sim: &Simulation,
     (requests, views): Past,
     group: GroupId,
     first: Op,
 ) -> Option<Target> {
-    let is_lost = |request: &Request| {
-        let Some(answer) = request
-            .answer
-            .filter(|it| request.group == group && it.op >= first)
-        else {
-            return false;
-        };
-        let later = views
-            .iter()
-            .filter(|it| it.group == group && it.view > answer.view);
-        let verdicts =
-            later.filter_map(|it| Some((it.view, it.contains(answer.op, answer.checksum)?)));
-        let has_copy = |id| {
-            sim.simulator()
-                .has_write(id, group, (answer.op, answer.checksum))
-        };
-        verdicts.max().is_some_and(|it| !it.1) || !sim.replica_ids().any(has_copy)
-    };
-    sim.groups()
-        .contains(&group)
-        .then(|| most_telling(requests, &is_lost))?
+    most_telling(requests, &|it| {
+        it.group == group && it.answer.is_some_and(|it| it.op >= first) && is_lost(sim, views, it)
+    })
 }
 
-/// The write that a read missed, the request that stalled, or else the entry at the violation's op.
+fn answered_wrongly(requests: &Requests, violation: &Violation) -> Option<usize> {
+    requests.all.iter().rposition(|it| {
+        let answer = it.answer.filter(|_| it.group == violation.group);
+        answer.is_some_and(|it| it.at.tick == violation.tick && Some(it.op) == violation.op)
+    })
+}
+
+/// A write that was acknowledged before a read began, at a later op than the state that answered the read.
+fn missed_write(requests: &Requests, violation: &Violation) -> Option<(Target, Fate)> {
+    let local = requests
+        .local_reads
+        .last()
+        .filter(|it| it.at.tick == violation.tick);
+    let read = answered_wrongly(requests, violation)
+        .filter(|&it| local.is_none() && requests.all[it].purpose == Purpose::Read);
+    let (began, executed) = match (local, read) {
+        (Some(local), _) => (local.at, local.executed),
+        (None, read) => (requests.all[read?].began, violation.op?),
+    };
+    let is_missed = |it: &Request| {
+        let answer = it
+            .answer
+            .filter(|_| (it.group, it.purpose) == (violation.group, Purpose::Write));
+        answer.is_some_and(|it| it.op > executed && it.at.event < began.event)
+    };
+    Some((most_telling(requests, &is_missed)?, Fate::Missed(read)))
+}
+
+/// The request that got a wrong reply or none, or else the entry at the violation's op.
 fn named_target(
     sim: &Simulation,
     requests: &Requests,
@@ -166,19 +221,7 @@ fn named_target(
 ) -> Option<Target> {
     let group = violation.group;
     match violation.property {
-        Invariant::Linearizability => {
-            let read = requests
-                .local_reads
-                .last()
-                .filter(|it| it.at.tick == violation.tick);
-            most_telling(requests, &|it| {
-                let answer = it.answer.filter(|_| it.group == group);
-                answer.is_some_and(|answer| match read {
-                    Some(read) => answer.op > read.executed,
-                    None => answer.at.tick == violation.tick && Some(answer.op) == violation.op,
-                })
-            })
-        }
+        Invariant::Linearizability => answered_wrongly(requests, violation).map(Target::Request),
         Invariant::Availability => {
             let client = *sim.record().oracles.stalled_clients(group).first()?;
             requests.in_flight(client, group).map(Target::Request)

@@ -5,21 +5,26 @@
 
 mod beat;
 mod cells;
+mod cluster_beats;
+mod entry_beats;
 mod fault_beats;
+mod fault_words;
 mod faults;
 mod follow;
 mod harm;
+mod request_beats;
 mod requests;
 mod steps;
 mod subject;
-mod subject_beats;
 mod summary;
 mod survey;
 #[cfg(test)]
 mod tests;
 mod text;
 mod types;
+mod wait_lines;
 mod waits;
+mod words;
 
 pub use types::{
     CellEntry, FoldedFault, Holding, NarratedRequest, NarratedSentence, NarratedStep,
@@ -34,10 +39,10 @@ use crate::oracle::Invariant;
 use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use beat::{Beat, Findings, Rank};
-use faults::Words;
 use follow::Follow;
 use subject::{Question, Subject};
 use survey::Survey;
+use words::Words;
 
 /// The ticks that one call simulates.
 const SLICE_TICKS: u32 = 32;
@@ -219,11 +224,22 @@ impl WhatHappenedReplay {
             follow,
             horizon,
         };
-        let mut beats = findings.subject_beats();
-        beats.extend(fault_beats::fault_beats(&findings));
-        beats.extend(self.decisions(&findings));
+        let mut beats = [
+            findings.request_beats(),
+            findings.entry_beats(),
+            findings.cluster_beats(),
+            fault_beats::fault_beats(&findings),
+            self.decisions(&findings),
+        ]
+        .concat();
+        beats.retain(|it| it.last_tick <= horizon);
         let closing = findings.closing();
-        let chosen = steps::choose(beats, usize::from(!closing.is_empty()));
+        // The closing sentences join an outcome that ends the run.
+        let needs_step = !closing.is_empty()
+            && !beats
+                .iter()
+                .any(|it| it.rank == Rank::Essential && it.tick == survey.now());
+        let chosen = steps::choose(beats, usize::from(needs_step));
         let (folded, folded_label) = findings.folded(&chosen);
         let best = (self.question == Question::Run).then(|| Subject::most_important(survey));
         Some(WhatHappened {

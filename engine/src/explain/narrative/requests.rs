@@ -106,6 +106,11 @@ impl Request {
         self.text().map_or_else(described, quoted)
     }
 
+    /// Zero for a registration, and before it is sent.
+    pub(super) fn number(&self) -> RequestNumber {
+        self.sent.map_or(RequestNumber(0), |it| it.number)
+    }
+
     pub(super) fn ended(&self) -> Option<Tick> {
         self.answer
             .map(|it| it.at)
@@ -140,6 +145,8 @@ pub(super) struct LocalRead {
 #[derive(Default)]
 pub(super) struct Requests {
     pub(super) all: Vec<Request>,
+    /// The indices of the typed writes.
+    pub(super) typed: Vec<usize>,
     pub(super) entries: Vec<Entry>,
     pub(super) local_reads: Vec<LocalRead>,
     /// The indices of those that have not ended.
@@ -159,6 +166,7 @@ impl Requests {
                 to,
                 session,
                 request: number,
+                attempts,
                 body_checksum,
                 ..
             } => {
@@ -168,7 +176,8 @@ impl Requests {
                     session,
                     number,
                 };
-                self.on_sent(sim, (client, group), sending, body_checksum);
+                let index = self.on_sent(sim, (client, group), sending, body_checksum);
+                self.all[index].attempts = attempts + 1;
             }
             EventKind::Replied {
                 client,
@@ -258,22 +267,23 @@ impl Requests {
                     text: pinned_text(&tracked.body).map(str::to_owned),
                     result: None,
                 }));
+                self.typed.extend(self.all[index].text().map(|_| index));
             }
         }
     }
 
+    /// Returns the request's index.
     fn on_sent(
         &mut self,
         sim: &Simulation,
         (client, group): (ClientId, GroupId),
         sending: Sending,
         body: Checksum,
-    ) {
+    ) -> usize {
         let identity = |it: Sending| (it.session, it.number);
         if let Some(index) = self.in_flight(client, group) {
             if self.all[index].sent.map(identity) == Some(identity(sending)) {
-                self.all[index].attempts += 1;
-                return;
+                return index;
             }
             // A client that restarts, or has to log in again, forgets its request without an event.
             self.end(client, group);
@@ -296,7 +306,8 @@ impl Requests {
             };
             self.begin((client, group), purpose, sending.at)
         });
-        (self.all[index].sent, self.all[index].attempts) = (Some(sending), 1);
+        self.all[index].sent = Some(sending);
+        index
     }
 
     fn on_decision(

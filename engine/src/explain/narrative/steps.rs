@@ -3,11 +3,13 @@
 use std::cmp::Reverse;
 
 use super::beat::{Beat, Findings, MOMENT_TICKS, Rank};
-use super::faults::{beginning_words, is_scripted};
+use super::fault_words::beginning_words;
+use super::faults::is_scripted;
 use super::types::{
     FoldedFault, NarratedRequest, NarratedSentence, NarratedStep, ReplicaCell, SentenceKind,
 };
-use super::waits::{self, Spell, Stretch};
+use super::wait_lines;
+use super::waits::Stretch;
 use crate::collections::sort_by_key;
 use crate::ids::Tick;
 use crate::trace::labels::count;
@@ -19,11 +21,11 @@ const STEPS_USUAL: usize = 6;
 
 const SENTENCES_MAX: usize = 3;
 
+/// Cells rarely change in less time.
+const SPLIT_TICKS_MIN: u64 = 3;
+
 /// The random faults that are listed among the folded ones.
 const FOLDED_RANDOM_MAX: usize = 50;
-
-/// Stretches without a primary are one wait if they are at most this far apart, or from the step that ends them.
-const GAP_TICKS_MAX: u64 = 60;
 
 /// Returns the chosen beats in time order. `closing` is the number of steps to leave room for.
 pub(super) fn choose(mut beats: Vec<Beat>, closing: usize) -> Vec<Beat> {
@@ -43,16 +45,16 @@ pub(super) fn choose(mut beats: Vec<Beat>, closing: usize) -> Vec<Beat> {
             continue;
         }
         let steps = group(&chosen);
-        let (rank, before, was_crowded) = (beat.rank, steps.len(), crowding(&steps));
+        let room = SENTENCES_MAX + usize::from(beat.rank >= Rank::Relevant);
+        let (rank, before, was_crowded) = (beat.rank, steps.len(), crowding(&steps, room));
         let place = chosen.partition_point(|it| order(it) <= order(&beat));
         chosen.insert(place, beat);
         let steps = group(&chosen);
         let limit = match rank {
-            Rank::Detail => before,
             Rank::Background => before.max(STEPS_USUAL - closing),
             _ => STEPS_MAX - closing,
         };
-        let is_crowded = rank < Rank::Decisive && crowding(&steps) > was_crowded;
+        let is_crowded = rank < Rank::Decisive && crowding(&steps, room) > was_crowded;
         if steps.len() > limit || is_crowded {
             chosen.remove(place);
         }
@@ -60,12 +62,46 @@ pub(super) fn choose(mut beats: Vec<Beat>, closing: usize) -> Vec<Beat> {
     chosen
 }
 
-/// The number of sentences beyond a step's limit.
-fn crowding(steps: &[&[Beat]]) -> usize {
+/// Faults come first in a tick, and a harm last. What has no event follows the rest of its kind.
+fn order(beat: &Beat) -> (Tick, u8, u64) {
+    let phase = match beat.kind {
+        _ if is_fault(beat) => 0,
+        SentenceKind::Harm => 2,
+        _ => 1,
+    };
+    (
+        beat.tick,
+        phase,
+        beat.events.first().copied().unwrap_or(u64::MAX),
+    )
+}
+
+/// The beats of a moment share a step, unless those of its next tick do not fit in.
+fn group(beats: &[Beat]) -> Vec<&[Beat]> {
+    let (mut steps, mut first) = (Vec::new(), 0);
+    for index in 1..=beats.len() {
+        let step = &beats[first..index];
+        let ends = beats.get(index).is_none_or(|next| {
+            let is_later = step.iter().all(|it| it.last_tick < next.tick);
+            let batch = beats[index..]
+                .iter()
+                .take_while(|it| it.tick == next.tick)
+                .count();
+            is_later
+                && (next.tick.0 > step[0].tick.0 + MOMENT_TICKS
+                    || step.len() + batch > SENTENCES_MAX)
+        });
+        if ends {
+            steps.push(step);
+            first = index;
+        }
+    }
     steps
-        .iter()
-        .map(|it| it.len().saturating_sub(SENTENCES_MAX))
-        .sum()
+}
+
+/// The number of sentences beyond a step's limit.
+fn crowding(steps: &[&[Beat]], limit: usize) -> usize {
+    steps.iter().map(|it| it.len().saturating_sub(limit)).sum()
 }
 
 /// Uses spare steps to show the cells before a fault, and to split long steps.
@@ -78,7 +114,8 @@ fn spread(mut steps: Vec<&[Beat]>, limit: usize) -> Vec<&[Beat]> {
                     .0
                     .checked_sub(step[..at].iter().map(|it| it.last_tick.0).max()?)?;
                 let is_before_fault = is_fault(&step[at]) && !is_fault(&step[at - 1]);
-                let is_worth_it = gap > 0 && (is_before_fault || step.len() >= SENTENCES_MAX);
+                let is_worth_it = gap > 0 && is_before_fault
+                    || gap >= SPLIT_TICKS_MIN && step.len() >= SENTENCES_MAX;
                 is_worth_it.then_some(((is_before_fault, step.len(), gap), index, at))
             })
         });
@@ -98,102 +135,54 @@ fn is_fault(beat: &Beat) -> bool {
     )
 }
 
-/// The spells that ended since the previous step: those of the subject's wait, and those that led up to this step.
-fn spells_before<'a>(
-    spells: &'a [Spell<'a>],
-    previous: Option<Tick>,
-    tick: Tick,
-) -> Vec<&'a Spell<'a>> {
-    let ended = spells
-        .iter()
-        .filter(|it| Some(it.ticks.end) > previous && it.ticks.end <= tick);
-    let (mut found, mut reaches) = (Vec::new(), previous.and(Some(tick)));
-    for spell in ended.rev() {
-        reaches = reaches
-            .filter(|it| spell.ticks.end.0 + GAP_TICKS_MAX >= it.0)
-            .and(Some(spell.ticks.start));
-        if spell.has_client || reaches.is_some() {
-            found.insert(0, spell);
-        }
-    }
-    found
-}
-
-/// Faults come first in a tick, and a harm last. What has no event follows the rest of its kind.
-fn order(beat: &Beat) -> (Tick, u8, u64) {
-    let phase = match beat.kind {
-        _ if is_fault(beat) => 0,
-        SentenceKind::Harm => 2,
-        _ => 1,
-    };
-    (
-        beat.tick,
-        phase,
-        beat.events.first().copied().unwrap_or(u64::MAX),
-    )
-}
-
-/// The beats of a moment share a step, unless it is full and the next comes in a later tick.
-fn group(beats: &[Beat]) -> Vec<&[Beat]> {
-    let (mut steps, mut first) = (Vec::new(), 0);
-    for index in 1..=beats.len() {
-        let step = &beats[first..index];
-        let ends = beats.get(index).is_none_or(|next| {
-            let is_later = step.iter().all(|it| it.last_tick < next.tick);
-            is_later && (next.tick.0 > step[0].tick.0 + MOMENT_TICKS || step.len() >= SENTENCES_MAX)
-        });
-        if ends {
-            steps.push(step);
-            first = index;
-        }
-    }
-    steps
-}
-
 impl Findings<'_> {
     pub(super) fn steps(&self, chosen: &[Beat], closing: Vec<String>) -> Vec<NarratedStep> {
-        let mut steps: Vec<NarratedStep> = Vec::new();
-        let spells = waits::spells(&self.follow.waits.stretches);
-        let mut add = |tick: Tick, sentences: Vec<NarratedSentence>| {
-            let previous = steps.last().map(|it| it.tick);
-            steps.push(NarratedStep {
+        let sentence = |beat: &Beat| {
+            let primary = self
+                .primary_before(beat.tick)
+                .filter(|_| beat.kind == SentenceKind::Fault);
+            let duration = self.duration_of(beat, chosen).unwrap_or_default();
+            NarratedSentence {
+                text: format!("{}{duration}.{}", beat.words.text(primary), beat.remark),
+                kind: beat.kind,
+                tick: beat.tick,
+                events: beat.events.clone(),
+            }
+        };
+        let mut told =
+            Vec::from_iter(spread(group(chosen), STEPS_USUAL).into_iter().map(|beats| {
+                let tick = beats
+                    .iter()
+                    .map(|it| it.last_tick)
+                    .max()
+                    .unwrap_or_default();
+                (tick, Vec::from_iter(beats.iter().map(sentence)))
+            }));
+        let now = self.survey.now();
+        for text in closing {
+            let sentence = NarratedSentence {
+                text,
+                kind: SentenceKind::Summary,
+                tick: now,
+                events: Vec::new(),
+            };
+            match told.last_mut().filter(|it| it.0 == now) {
+                Some(last) => last.1.push(sentence),
+                None => told.push((now, vec![sentence])),
+            }
+        }
+        let (spells, mut previous) = (wait_lines::spells(&self.follow.waits.stretches), None);
+        let steps = told.into_iter().map(|(tick, sentences)| {
+            let previous = previous.replace(tick);
+            NarratedStep {
                 tick,
-                waits: waits::lines(&spells_before(&spells, previous, tick)),
+                waits: wait_lines::between(&spells, previous, tick),
                 text: Vec::from_iter(sentences.iter().map(|it| it.text.as_str())).join(" "),
                 sentences,
                 cells: self.cells(previous.unwrap_or(tick), tick),
-            });
-        };
-        for beats in spread(group(chosen), STEPS_USUAL) {
-            let tick = beats
-                .iter()
-                .map(|it| it.last_tick)
-                .max()
-                .unwrap_or_default();
-            let sentences = beats.iter().map(|beat| {
-                let primary = self
-                    .primary_before(beat.tick)
-                    .filter(|_| beat.kind == SentenceKind::Fault);
-                NarratedSentence {
-                    text: format!("{}{}.", beat.words.text(primary), beat.suffix),
-                    kind: beat.kind,
-                    tick: beat.tick,
-                    events: beat.events.clone(),
-                }
-            });
-            add(tick, sentences.collect());
-        }
-        if !closing.is_empty() {
-            let tick = self.survey.now();
-            let sentences = closing.into_iter().map(|text| NarratedSentence {
-                text,
-                kind: SentenceKind::Summary,
-                tick,
-                events: Vec::new(),
-            });
-            add(tick, sentences.collect());
-        }
-        steps
+            }
+        });
+        steps.collect()
     }
 
     fn cells(&self, previous: Tick, tick: Tick) -> Vec<ReplicaCell> {
@@ -240,7 +229,7 @@ impl Findings<'_> {
             if is_scripted(incident) || random <= FOLDED_RANDOM_MAX {
                 folded.push(FoldedFault {
                     tick: incident.from,
-                    text: beginning_words(incident).text(None) + ".",
+                    text: beginning_words(incident, self.replica_count()).text(None) + ".",
                     events: history.beginning(incident),
                 });
             }

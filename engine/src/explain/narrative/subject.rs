@@ -11,6 +11,8 @@ use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
 use crate::trace::outage::Wait;
 
+const LEAD_UP_TICKS: u64 = 1_500;
+
 /// What the reader asks about.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Question {
@@ -78,12 +80,11 @@ impl Subject {
                     .iter()
                     .find(|it| it.invariant() == Some(invariant));
                 let loss = harms
-                    .loss
-                    .as_ref()
+                    .main_loss()
                     .filter(|_| invariant == Invariant::Durability);
                 violation.or(loss).map(Self::of_harm)
             }
-            Question::Loss => harms.loss.as_ref().map(Self::of_harm),
+            Question::Loss => harms.main_loss().map(Self::of_harm),
             Question::Write(id) => {
                 let is_it = |it: &Request| it.scripted.as_ref().is_some_and(|it| it.id == id);
                 let index = survey.requests.all.iter().position(is_it);
@@ -100,14 +101,11 @@ impl Subject {
         let (violations, requests) = (&survey.harms.violations, &survey.requests.all);
         let is_visible = |it: &&Harm| it.invariant().is_some_and(Invariant::is_client_visible);
         let harm = violations.iter().find(is_visible);
-        let harm = harm.or(violations.first()).or(survey.harms.loss.as_ref());
+        let harm = harm.or(violations.first()).or(survey.harms.main_loss());
         let typed = || {
             let waited = |it: &Request| it.ended().unwrap_or(survey.now()).0 - it.began.tick.0;
-            let typed = requests
-                .iter()
-                .enumerate()
-                .filter(|it| it.1.text().is_some());
-            Self::of_scripted(survey, typed.rev().max_by_key(|it| waited(it.1))?.0)
+            let typed = survey.requests.typed.iter().rev();
+            Self::of_scripted(survey, *typed.max_by_key(|&&it| waited(&requests[it]))?)
         };
         (harm.map(Self::of_harm))
             .or_else(typed)
@@ -141,10 +139,14 @@ impl Subject {
 
     fn of_scripted(survey: &Survey, index: usize) -> Option<Self> {
         let (request, target) = (&survey.requests.all[index], Some(Target::Request(index)));
-        let harms = survey.harms.violations.iter().chain(&survey.harms.loss);
+        let harms = survey
+            .harms
+            .violations
+            .iter()
+            .chain(&survey.harms.lost_writes);
         let harm = harms
             .filter(|it| it.target == target)
-            .min_by_key(|it| !it.is_target_lost);
+            .min_by_key(|it| it.fate.is_none());
         Some(Self {
             question: Question::Write(request.scripted.as_ref()?.id),
             group: request.group,
@@ -198,6 +200,16 @@ impl Subject {
         Some((request.began.tick..until, request.answer.is_some()))
     }
 
+    /// When its life began. A violation without a request or an entry has a fixed time before it.
+    pub(super) fn began_at(&self, survey: &Survey) -> Tick {
+        match (self.wait(survey), self.target, &self.harm) {
+            (Some((ticks, _)), ..) => ticks.start,
+            (_, Some(Target::Entry(index)), _) => survey.requests.entries[index].at.tick,
+            (.., Some(harm)) => Tick(harm.tick.0.saturating_sub(LEAD_UP_TICKS)),
+            _ => Tick(0),
+        }
+    }
+
     /// When the harm showed, or else when the wait ended.
     pub(super) fn outcome_at(&self, survey: &Survey) -> Tick {
         let of_wait = || Some(self.wait(survey)?.0.end);
@@ -214,20 +226,43 @@ impl Subject {
         let all = || requests.entries.iter().enumerate();
         let ops = Vec::from_iter(all().filter(|it| is_own(it.0, it.1)).map(|it| it.1.op));
         let at_ops = all().filter(|it| it.1.group == self.group && ops.contains(&it.1.op));
-        let followed = at_ops.filter_map(|(index, &entry)| {
-            let request = entry.request.map(|it| &requests.all[it]);
-            let (is_rival, text) = (!is_own(index, &entry), request.and_then(Request::text));
-            // Without harm, another client's op is no part of the story.
-            let is_told = match &self.harm {
-                Some(harm) => entry.at.tick <= harm.tick,
-                None => text.is_some(),
+        // Without harm, another client's op is no part of the story.
+        let is_told = |entry: &Entry| match &self.harm {
+            Some(harm) => entry.at.tick <= harm.tick,
+            None => entry
+                .request
+                .is_some_and(|it| requests.all[it].text().is_some()),
+        };
+        let told = Vec::from_iter(at_ops.filter(|it| is_own(it.0, it.1) || is_told(it.1)));
+        let has_rival = told.iter().any(|it| !is_own(it.0, it.1));
+        let followed = told.into_iter().map(|(index, &entry)| {
+            let (request, is_rival) = (
+                entry.request.map(|it| &requests.all[it]),
+                !is_own(index, &entry),
+            );
+            let (name, label) = match request.map(|it| (it, it.text())) {
+                Some((request, Some(text))) => (request.name(), text.to_owned()),
+                // Rivals have the same op, and can have the same client.
+                Some((request, None)) if has_rival => {
+                    let number = request.number();
+                    let name = if is_rival && number.0 > 0 {
+                        format!("{} #{number}", request.name())
+                    } else {
+                        request.name()
+                    };
+                    (name, format!("C{} #{number}", request.client))
+                }
+                _ => (
+                    request.map_or("a handover".into(), Request::name),
+                    format!("op {}", entry.op),
+                ),
             };
-            (!is_rival || is_told).then(|| FollowedEntry {
+            FollowedEntry {
                 entry,
                 is_rival,
-                name: request.map_or("a handover".into(), Request::name),
-                label: text.map_or(format!("op {}", entry.op), str::to_owned),
-            })
+                name,
+                label,
+            }
         });
         followed.collect()
     }

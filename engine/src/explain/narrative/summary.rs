@@ -1,8 +1,9 @@
 //! What is said of the run as a whole: the headline, the setup and the closing step.
 
-use super::beat::Findings;
-use super::harm::Harm;
+use super::beat::{Findings, MOMENT_TICKS};
+use super::harm::{Fate, Harm};
 use super::requests::Request;
+use super::text::seconds;
 use crate::collections::sort_by_key;
 use crate::diagnosis::membership::{group_name, inspect_running};
 use crate::diagnosis::{Blocker, Obstacle};
@@ -23,6 +24,9 @@ const RULES_MAX: usize = 3;
 /// The lagging replicas whose waits the closing step quotes.
 const BLOCKERS_MAX: usize = 2;
 
+/// The other violations that the closing step names.
+const HARMS_MAX: usize = 2;
+
 impl Findings<'_> {
     pub(super) fn headline(&self) -> String {
         let request = self.subject.request(self.survey);
@@ -31,6 +35,9 @@ impl Findings<'_> {
             (None, Some(request)) => self.request_headline(request),
             (None, None) => match self.survey.faults.incidents.len() {
                 0 => "nothing has gone wrong".into(),
+                _ if self.obstacle().is_some() => {
+                    "no primary can commit, but no client has noticed yet".into()
+                }
                 1 => "no client noticed the fault".into(),
                 _ => "no client noticed the faults".into(),
             },
@@ -45,21 +52,15 @@ impl Findings<'_> {
             .commits
             .iter()
             .filter(|it| it.has_effect && !entries[it.entry].is_rival);
-        let has_local_read = self
-            .survey
-            .requests
-            .local_reads
-            .iter()
-            .any(|it| it.at.tick == harm.tick);
         match (harm.invariant(), name) {
-            (_, Some(name)) if harm.is_target_lost => {
+            (_, Some(name)) if harm.fate == Some(Fate::Lost) => {
                 format!("{name} was acknowledged, and then lost")
             }
             (None, _) => "acknowledged data was lost".into(),
             (Some(Invariant::ExactlyOnce), Some(name)) if executions.count() > 1 => {
                 format!("{name} was executed twice")
             }
-            (Some(Invariant::Linearizability), Some(name)) if has_local_read => {
+            (_, Some(name)) if matches!(harm.fate, Some(Fate::Missed(_))) => {
                 format!("{name} was acknowledged, but a later read missed it")
             }
             (Some(invariant), _) => invariant.breach().into(),
@@ -94,7 +95,11 @@ impl Findings<'_> {
             1 => ", across a view change".into(),
             changes => format!(", across {}", count(changes, "view change")),
         };
-        match (request.text(), is_answered) {
+        // An outage can outlast the request that began it.
+        let text = request
+            .text()
+            .filter(|_| request.ended().is_none_or(|it| it == ticks.end));
+        match (text, is_answered) {
             (None, true) => format!("client C{client} waited {waited} for a reply{during}"),
             (None, false) => format!("client C{client} has had no reply for {waited}"),
             (Some(_), false) if request.abandoned.is_some() => {
@@ -177,21 +182,56 @@ impl Findings<'_> {
 
     /// The sentences of the closing step. There are none if the steps leave nothing out.
     pub(super) fn closing(&self) -> Vec<String> {
-        let mut sentences = Vec::from_iter(self.other_outages());
+        let harm = self.subject.harm.as_ref();
+        // The clients' waits say little beside a safety violation that ends the run.
+        let is_safety = harm
+            .and_then(Harm::invariant)
+            .is_some_and(|it| !it.is_liveness());
+        let is_cut_short = is_safety && self.survey.now().0 <= self.outcome_at().0 + MOMENT_TICKS;
+        let waits = self.open_wait().into_iter().chain(self.other_outages());
+        let mut sentences = Vec::from_iter(waits.filter(|_| !is_cut_short));
         let has_views = self
             .survey
             .views
             .iter()
             .any(|it| it.group == self.subject.group);
         let has_faults = !self.survey.faults.incidents.is_empty();
-        if has_faults && !has_views && (self.subject.target.is_none() || !sentences.is_empty()) {
-            sentences.push("There was no view change.".into());
+        if has_faults
+            && !has_views
+            && harm.is_none()
+            && (self.subject.target.is_none() || !sentences.is_empty())
+        {
+            let has_begun = self
+                .survey
+                .sim
+                .record()
+                .progress(self.subject.group)
+                .entered
+                .0
+                > Tick(0);
+            sentences.push(
+                if has_begun {
+                    "No new view started."
+                } else {
+                    "There was no view change."
+                }
+                .into(),
+            );
         }
-        sentences.extend(self.later_violations());
-        if self.survey.now() > self.subject.outcome_at(self.survey) || self.subject.harm.is_none() {
-            sentences.extend(self.final_state());
-        }
+        sentences.extend(self.other_harms());
+        // With random faults, the end is any moment.
+        let is_end_telling =
+            harm.is_some() || self.open_wait().is_some() || !self.survey.has_random_faults();
+        sentences.extend(self.final_state().filter(|_| is_end_telling && !is_safety));
         sentences
+    }
+
+    fn open_wait(&self) -> Option<String> {
+        let (ticks, is_answered) = self.subject.wait(self.survey)?;
+        let client = self.subject.request(self.survey)?.client;
+        let waited = duration_text(ticks.end.0 - ticks.start.0);
+        (!is_answered && ticks.end == self.survey.now())
+            .then(|| format!("C{client} is still waiting, after {waited}."))
     }
 
     fn other_outages(&self) -> Option<String> {
@@ -234,29 +274,47 @@ impl Findings<'_> {
             .reduce(|total, longest| format!("{total} {longest}"))
     }
 
-    fn later_violations(&self) -> Option<String> {
-        let own = self.subject.harm.as_ref().and_then(Harm::invariant);
-        let others = self
-            .survey
-            .harms
+    fn other_harms(&self) -> Option<String> {
+        let (harms, own) = (&self.survey.harms, self.subject.harm.as_ref());
+        let others = harms
             .violations
             .iter()
-            .filter_map(Harm::invariant);
-        let names = Vec::from_iter(
-            others
-                .filter(|&it| Some(it) != own)
-                .map(|it| format!("{} ({})", it.name(), it.id())),
-        );
+            .chain(harms.loss.as_ref().filter(|_| harms.violations.is_empty()));
+        let others = others.filter(|it| own.is_none_or(|own| own.invariant() != it.invariant()));
+        let names = Vec::from_iter(others.map(|harm| {
+            let name = harm
+                .invariant()
+                .map_or("a loss of acknowledged data".into(), |it| {
+                    format!("a violation of {} ({})", it.name(), it.id())
+                });
+            let is_apart = own.is_none_or(|own| own.tick.0.abs_diff(harm.tick.0) > MOMENT_TICKS);
+            if is_apart {
+                format!("{name} at {}", seconds(harm.tick))
+            } else {
+                name
+            }
+        }));
         let also = if own.is_some() { " also" } else { "" };
-        (!names.is_empty()).then(|| format!("The run{also} violated {}.", join_with_and(&names)))
+        match names.len() {
+            0 => None,
+            1..=HARMS_MAX => Some(format!("There was{also} {}.", join_with_and(&names))),
+            total => Some(format!(
+                "There was{also} {}, and {} more.",
+                names[0],
+                total - 1
+            )),
+        }
+    }
+
+    fn obstacle(&self) -> Option<Obstacle> {
+        Obstacle::of(self.survey.sim.simulator(), self.subject.group, None)
     }
 
     /// What blocks the group at the end, and what the replicas that are behind are waiting for.
     fn final_state(&self) -> Option<String> {
         let (sim, group) = (&self.survey.sim, self.subject.group);
-        let mut clauses = Vec::from_iter(
-            Obstacle::of(sim.simulator(), group, None).map(|it| it.blocker.clause()),
-        );
+        let blocker = self.obstacle().map(|it| it.blocker);
+        let mut clauses = Vec::from_iter(blocker.map(|it| it.clause()));
         let (progress, mut behind, mut blockers) =
             (sim.record().progress(group), ReplicaSet::NONE, Vec::new());
         inspect_running(
@@ -268,6 +326,9 @@ impl Findings<'_> {
                     behind.insert(id);
                     Blocker::of_replica(replica)
                         .into_iter()
+                        .filter(|it| {
+                            !it.is_routine() && blocker.is_none_or(|known| known.kind != it.kind)
+                        })
                         .for_each(|it| it.add_to(&mut blockers));
                 }
             },

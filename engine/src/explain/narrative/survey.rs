@@ -118,7 +118,7 @@ impl Survey {
         let past = (&self.requests, &self.views[..]);
         self.harms.find_violations(&self.sim, past, &events);
         if have_faults_changed || self.views.len() > views_before {
-            self.harms.find_loss(&self.sim, past);
+            self.harms.find_losses(&self.sim, past);
         }
         self.check_settled();
     }

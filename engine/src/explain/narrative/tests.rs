@@ -120,7 +120,7 @@ fn a_written_rule_that_revives_an_old_op_is_told_with_both_logs() {
             "R2, the primary, crashed",
             "R1 restarted",
             "chose R1’s log: it gave (1, 7) for R1 and (0, 7) for R0",
-            "Durability (I4) was violated",
+            "Violation of Durability (I4)",
         ],
     );
     let held = cells(&told, SentenceKind::Harm)
@@ -333,4 +333,33 @@ fn an_unknown_question_is_refused_and_an_absent_subject_is_the_run() {
         assert_eq!(ask(&url, question).subject, "write.0", "{question}");
     }
     assert_eq!(ask(&url, "outage.400").request.unwrap().client.0, 1);
+}
+
+#[test]
+fn every_lost_write_is_told_as_lost() {
+    let url = "v=1&seed=144&load=0.02&retry=50&durability=replicated&act=75.send.c0.eggs_174.send.c0.tea_211.crash.2\
+        _212.crash.1_216.crash.0_231.corrupt.0.op2.both_231.corrupt.1.op2.both_231.corrupt.2.op2.both_272.restart.2\
+        _310.restart.1_375.restart.0&at=1500";
+    for (question, name) in [("write.0", "“eggs”"), ("write.1", "“tea”")] {
+        let told = ask(url, question);
+        assert_eq!(
+            told.headline,
+            format!("{name} was acknowledged, and then lost")
+        );
+        assert!(told.is_harm);
+    }
+}
+
+#[test]
+fn a_write_that_a_read_missed_is_the_subject() {
+    assert_tells(
+        &ask("v=1&story=a42&mutations=M26&at=1", "run"),
+        &[
+            "but a later read missed it",
+            "view 1",
+            "was acknowledged",
+            "C1 read from R0",
+            "Linearizability (I6)",
+        ],
+    );
 }

@@ -9,7 +9,7 @@ use crate::ids::Tick;
 const TIME_WIDTH: usize = 9;
 const INDENT: usize = TIME_WIDTH + 2;
 
-fn seconds(tick: Tick) -> String {
+pub(super) fn seconds(tick: Tick) -> String {
     format!("{}.{:02} s", tick.0 / 100, tick.0 % 100)
 }
 

@@ -124,7 +124,7 @@ pub struct CellEntry {
     pub op: Op,
     /// The view in which it was prepared.
     pub view: View,
-    /// The text of a typed write, or else the op, such as `op 13`.
+    /// The text of a typed write. Otherwise `op 13`, or if there are rivals, the client and request, such as `C0 #2`.
     pub label: String,
 }
 

@@ -8,8 +8,8 @@ use crate::ids::{ClientId, GroupId, Process, Tick};
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
 use crate::scenario::fault::Impact;
-use crate::trace::{Event, EventKind, PacketOutcome};
-use crate::vsr::ReplicaSet;
+use crate::trace::{Actor, Event, EventKind, PacketOutcome};
+
 use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
 use crate::vsr::io::Timer;
 
@@ -59,15 +59,15 @@ pub(super) struct Stretch {
     /// The subject's client, if it was waiting. Otherwise, the group had no primary that could commit.
     pub(super) client: Option<ClientId>,
     /// At the last sample.
-    obstacle: Obstacle,
+    pub(super) obstacle: Obstacle,
     is_open: bool,
     /// The last timeout that expired.
     timeout: Option<(Tick, WaitPartKind)>,
-    /// Whether a disk or link was slow or stopped, at any sample after it had grown long.
-    is_slowed: bool,
+    /// What was slow or stopped, at any sample after it had grown long.
+    slowed: Option<&'static str>,
     has_lost_packets: bool,
-    /// Where the client sent its retries.
-    retried_at: ReplicaSet,
+    /// The requests and replies of that client that a link dropped.
+    pub(super) client_drops: u64,
     /// The settings of the heartbeat timeout and of the client's.
     timeouts: (u32, u32),
     retries_to_all: bool,
@@ -91,10 +91,11 @@ impl Stretch {
             (Stage::Delivery, _) => WaitPartKind::Work,
             (Stage::NewView | Stage::Commit, _) if !is_long => WaitPartKind::Work,
             _ if self.obstacle.blocker.kind == Kind::StartView => WaitPartKind::ViewChangeTimeout,
-            (_, Some((_, kind))) => kind,
+            (_, Some((_, kind))) if kind != WaitPartKind::RecoveryTimeout => kind,
             _ if !is_long => WaitPartKind::Work,
             _ if self.obstacle.is_link_blocked => WaitPartKind::BlockedLink,
-            _ if self.is_slowed => WaitPartKind::Work,
+            _ if self.slowed.is_some() => WaitPartKind::Work,
+            (Stage::NewView, _) if self.is_open => WaitPartKind::ViewChangeTimeout,
             _ if self.is_open && self.obstacle.blocker.kind == Kind::Abdicated => {
                 WaitPartKind::HeartbeatTimeout
             }
@@ -123,7 +124,7 @@ impl Stretch {
     }
 
     /// Completes "For 2 s, ".
-    fn text(&self) -> String {
+    pub(super) fn text(&self) -> String {
         let Obstacle {
             primary,
             view,
@@ -147,7 +148,7 @@ impl Stretch {
                 )
             }
             (WaitPartKind::ViewChangeTimeout, _) => {
-                format!("view {view} did not start before its timeout ({seen})")
+                format!("view {view} did not start ({seen})")
             }
             (WaitPartKind::AbdicationTimeout, _) => {
                 format!("R{primary} committed nothing, and then abdicated ({seen})")
@@ -166,13 +167,7 @@ impl Stretch {
                     true => format!("it retries every {retry}"),
                     false => format!("it tries one replica every {retry}"),
                 };
-                let tried = match self.retried_at.len() {
-                    0 | 1 => String::new(),
-                    _ => format!(", and tried {}", self.retried_at),
-                };
-                format!(
-                    "R{primary} could have served C{client}, which waited to retry: {how}{tried}"
-                )
+                format!("R{primary} was ready to serve, but C{client} was waiting to retry: {how}")
             }
             (WaitPartKind::NoQuorum, _) => format!("there was no quorum: {seen}"),
             (WaitPartKind::BlockedLink, Stage::ClientLink) => {
@@ -181,10 +176,10 @@ impl Stretch {
             (WaitPartKind::BlockedLink, _) => {
                 format!("messages between replicas were blocked or lost ({seen})")
             }
-            (WaitPartKind::Work, _) if self.is_slowed => {
-                format!("a disk or link was slow or stopped ({seen})")
-            }
-            (WaitPartKind::Work, _) => "messages were in flight, or disks were busy".into(),
+            (WaitPartKind::Work, _) => match self.slowed {
+                Some(what) => format!("{what} ({seen})"),
+                None => "messages were in flight, or disks were busy".into(),
+            },
             (WaitPartKind::Unknown, _) => format!("the wait is not explained ({seen})"),
         }
     }
@@ -212,16 +207,20 @@ impl Waits {
     }
 
     pub(super) fn observe(&mut self, event: &Event) {
-        use ProtocolEvent::{BecameNormal, ViewEntered};
-        self.is_sample_due |= matches!(
-            event.kind,
-            EventKind::Crashed { .. }
-                | EventKind::Stopped { .. }
-                | EventKind::Noted {
-                    note: ViewEntered { .. } | BecameNormal { .. },
-                    ..
-                }
-        ) || matches!(&event.kind, EventKind::Acted(it) if it.by != crate::trace::Actor::Nemesis);
+        use ProtocolEvent::{BecameNormal, Prepared, ViewEntered};
+        let waiting = self.open().and_then(|it| it.client);
+        self.is_sample_due |= match event.kind {
+            EventKind::Crashed { .. } | EventKind::Stopped { .. } => true,
+            EventKind::Acted(ref act) => act.by != Actor::Nemesis,
+            EventKind::Noted {
+                note: Prepared { client, .. },
+                ..
+            } => Some(client) == waiting,
+            EventKind::Noted { ref note, .. } => {
+                matches!(note, ViewEntered { .. } | BecameNormal { .. })
+            }
+            _ => false,
+        };
         let Some(open) = self.open() else {
             return;
         };
@@ -232,13 +231,16 @@ impl Waits {
                 });
                 open.timeout = timeout.map(|it| (event.tick, it)).or(open.timeout);
             }
-            EventKind::Ended { from, to, fate, .. } => {
-                let is_inner = from.replica().and(to.replica()).is_some();
-                open.has_lost_packets |= is_inner
-                    && !matches!(fate, PacketOutcome::Delivered | PacketOutcome::TargetDown);
-            }
-            EventKind::Requested { client, to, .. } if Some(client) == open.client => {
-                open.retried_at.insert(to);
+            EventKind::Ended {
+                fate: PacketOutcome::Delivered | PacketOutcome::TargetDown,
+                ..
+            } => {}
+            EventKind::Ended { from, to, .. } => {
+                open.has_lost_packets |= from.replica().and(to.replica()).is_some();
+                let client = waiting.map(Process::Client);
+                open.client_drops += u64::from(
+                    open.stage != Stage::ClientLink && [Some(from), Some(to)].contains(&client),
+                );
             }
             _ => {}
         }
@@ -264,8 +266,9 @@ impl Waits {
             match obstacle.filter(is_same) {
                 Some(obstacle) => {
                     open.obstacle = obstacle;
-                    open.is_slowed =
-                        open.is_slowed || open.length() > LONG_TICKS / 2 && is_slowed(sim);
+                    if open.slowed.is_none() && open.length() > LONG_TICKS / 2 {
+                        open.slowed = slowed(sim);
+                    }
                     return;
                 }
                 None => open.is_open = false,
@@ -279,9 +282,9 @@ impl Waits {
             obstacle,
             is_open: true,
             timeout: None,
-            is_slowed: false,
+            slowed: None,
             has_lost_packets: false,
-            retried_at: ReplicaSet::NONE,
+            client_drops: 0,
             timeouts: (
                 settings.knobs.heartbeat_wait_ticks,
                 settings.workload.retry_ticks,
@@ -291,12 +294,22 @@ impl Waits {
     }
 }
 
-fn is_slowed(sim: &Simulation) -> bool {
-    let faults = sim.simulator().active_faults();
-    faults.iter().any(|it| match it.fault.kind.impact() {
-        Impact::Slows => true,
-        Impact::Prevents(_) => it.fault.kind.is_on_disk(),
-        _ => false,
+fn slowed(sim: &Simulation) -> Option<&'static str> {
+    let kinds = sim
+        .simulator()
+        .active_faults()
+        .into_iter()
+        .map(|it| it.fault.kind);
+    let slowing = kinds.filter(|it| matches!(it.impact(), Impact::Slows | Impact::Prevents(_)));
+    let found = slowing
+        .filter(|it| it.is_on_disk() || it.is_on_link())
+        .max_by_key(|it| it.is_on_disk());
+    found.map(|it| {
+        if it.is_on_disk() {
+            "a disk was slow, hung or full"
+        } else {
+            "links were slow"
+        }
     })
 }
 
@@ -321,70 +334,4 @@ fn timeout_in(event: &ProtocolEvent) -> Option<WaitPartKind> {
         | ProtocolEvent::RepairRequested { .. } => WaitPartKind::RecoveryTimeout,
         _ => return None,
     })
-}
-
-/// Adjacent stretches of one kind and view, whether or not the subject's client waited in them.
-pub(super) struct Spell<'a> {
-    pub(super) ticks: Range<Tick>,
-    pub(super) has_client: bool,
-    kind: WaitPartKind,
-    longest: &'a Stretch,
-}
-
-impl Spell<'_> {
-    fn length(&self) -> u64 {
-        self.ticks.end.0 - self.ticks.start.0
-    }
-}
-
-pub(super) fn spells(stretches: &[Stretch]) -> Vec<Spell<'_>> {
-    let mut spells: Vec<Spell> = Vec::new();
-    for stretch in stretches {
-        let (kind, has_client) = (stretch.kind(), stretch.client.is_some());
-        let continues = |it: &&mut Spell| {
-            (it.ticks.end, it.kind, it.longest.obstacle.view)
-                == (stretch.ticks.start, kind, stretch.obstacle.view)
-        };
-        match spells.last_mut().filter(continues) {
-            Some(spell) => {
-                spell.ticks.end = stretch.ticks.end;
-                spell.has_client |= has_client;
-                if stretch.length() > spell.longest.length() {
-                    spell.longest = stretch;
-                }
-            }
-            None => spells.push(Spell {
-                ticks: stretch.ticks.clone(),
-                has_client,
-                kind,
-                longest: stretch,
-            }),
-        }
-    }
-    spells
-}
-
-/// One line for each kind of spell that took over a second in all, in the words of its longest.
-pub(super) fn lines(spells: &[&Spell]) -> Vec<String> {
-    let mut lines = Vec::new();
-    for (index, first) in spells.iter().enumerate() {
-        let alike = || spells.iter().filter(|it| it.kind == first.kind);
-        let ticks: u64 = alike().map(|it| it.length()).sum();
-        if ticks <= LONG_TICKS || spells[..index].iter().any(|it| it.kind == first.kind) {
-            continue;
-        }
-        let longest = alike().rev().max_by_key(|it| it.length()).unwrap_or(first);
-        let text = longest.longest.text();
-        let differs = |it: &&&Spell| {
-            it.length() > LONG_TICKS && it.longest.obstacle.view != longest.longest.obstacle.view
-        };
-        lines.push(match alike().any(|it| differs(&it)) {
-            false => format!("For {}, {text}.", duration_text(ticks)),
-            true => {
-                let [own, rest] = [longest.length(), ticks - longest.length()].map(duration_text);
-                format!("For {own}, {text}. Such waits in other views took {rest}.")
-            }
-        });
-    }
-    lines
 }

@@ -1,0 +1,213 @@
+//! What happened around the subject: changes of view, replicas that caught up, and violations.
+
+use super::beat::{Beat, Findings, MOMENT_TICKS, Rank, count_repeats, merged};
+use super::harm::Harm;
+use super::requests::Stamp;
+use super::survey::ViewStart;
+use super::types::SentenceKind;
+use super::waits::LONG_TICKS;
+use super::words::Words;
+use crate::ids::{Tick, View};
+use crate::scenario::duration::duration_text;
+use crate::scenario::words::join_with_and;
+use crate::sim::roles::Role;
+use crate::trace::leave_cause_in;
+use crate::vsr::ReplicaSet;
+use crate::vsr::events::protocol::LeaveCause;
+
+impl Findings<'_> {
+    pub(super) fn cluster_beats(&self) -> Vec<Beat> {
+        let mut beats = self.catch_ups();
+        self.tell_views(&mut beats);
+        beats.extend(self.subject.harm.as_ref().map(|it| self.harm_beat(it)));
+        beats
+    }
+
+    /// Whether a view starts with an entry of the subject. `None` if there is none yet, or that cannot be told.
+    fn keeps_subject(&self, start: &ViewStart) -> Option<bool> {
+        let entries = &self.follow.followed.entries;
+        let held = self.follow.lanes[usize::from(start.primary.0)]
+            .at(start.tick)
+            .held;
+        let earlier = self
+            .own_entries()
+            .filter(|it| it.entry.at.event < start.event);
+        let verdicts = earlier.map(|it| start.contains(it.entry.op, it.entry.checksum));
+        verdicts
+            .filter_map(|it| it.or(held.map(|it| !entries[it.0].is_rival)))
+            .max()
+    }
+
+    fn tell_views(&self, beats: &mut Vec<Beat>) {
+        let outcome = self.outcome_at();
+        let began = self.subject.began_at(self.survey);
+        let has_subject = self.subject.target.is_some() || self.subject.harm.is_some();
+        let has_random_faults = self.survey.has_random_faults();
+        let is_typed = self
+            .subject
+            .request(self.survey)
+            .is_some_and(|it| it.text().is_some());
+        let mut was_kept = None;
+        for start in self.views() {
+            let (is_kept, view) = (self.keeps_subject(start), start.view);
+            let is_news = is_kept.is_some() && is_kept != was_kept;
+            let is_during = began <= start.tick && start.tick <= outcome;
+            let rank = match (is_during, is_news) {
+                (true, true) => Rank::Decisive,
+                (true, false) if has_subject => Rank::Relevant,
+                (false, true) if is_typed => Rank::Relevant,
+                _ if has_random_faults && has_subject => continue,
+                _ => Rank::Useful,
+            };
+            let is_dropped = was_kept != Some(false) && is_kept == Some(false);
+            let was_committed = self.follow.commits.iter().any(|it| it.at.tick < start.tick);
+            was_kept = is_kept.or(was_kept);
+            let log = match is_kept {
+                Some(true) => format!(", with {} in its log", self.name()),
+                Some(false) => format!(", without {}", self.name()),
+                None => String::new(),
+            };
+            let at = Stamp {
+                tick: start.tick,
+                event: start.event,
+            };
+            let decision = self
+                .written_choice(view)
+                .filter(|_| is_during && is_dropped && was_committed);
+            beats.extend(decision.map(|it| {
+                Beat::of_event(SentenceKind::Decision, rank, at, it).weighing(start.tick.0)
+            }));
+            let text = format!(
+                "R{} became primary in view {view}{}{log}",
+                start.primary,
+                self.new_members(view)
+            );
+            beats.push(Beat {
+                remark: self.unusual_vote(view) + &self.stale_primaries(start.tick),
+                ..Beat::of_event(SentenceKind::ViewStart, rank, at, text).weighing(start.tick.0)
+            });
+        }
+    }
+
+    fn written_choice(&self, view: View) -> Option<String> {
+        let choice = self.follow.log_choices.iter().find(|it| it.view == view)?;
+        let ranks = Vec::from_iter(
+            choice
+                .ranks
+                .iter()
+                .map(|(id, rank)| format!("{rank} for R{id}")),
+        );
+        Some(format!(
+            "The written rule chose R{}’s log: it gave {}",
+            choice.ranks[0].0,
+            join_with_and(&ranks)
+        ))
+    }
+
+    fn new_members(&self, view: View) -> String {
+        let previous = self.views().rfind(|it| it.view < view);
+        let previous = previous.map_or(self.survey.sim.run().first_view(), |it| it.view);
+        match view.configuration() > previous.configuration() {
+            true => format!(", whose members are {}", view.members(self.replica_count())),
+            false => String::new(),
+        }
+    }
+
+    /// The reason of the last vote for a view, unless a vote came from a timeout that the lines between the steps name.
+    fn unusual_vote(&self, view: View) -> String {
+        use LeaveCause::{PrimarySilent, ViewChangeTooLong};
+        let mut votes = self.follow.votes.iter().filter(|it| it.1.next() == view);
+        let is_usual = votes
+            .clone()
+            .any(|it| matches!(it.2, PrimarySilent { .. } | ViewChangeTooLong { .. }));
+        votes
+            .next_back()
+            .filter(|_| !is_usual)
+            .map_or(String::new(), |&(by, left, cause)| {
+                let reason = leave_cause_in(duration_text, left, cause, self.replica_count());
+                format!(" R{by} had voted for a view change: {reason}.")
+            })
+    }
+
+    /// Those that do not learn of a view within a moment of its start.
+    fn stale_primaries(&self, started: Tick) -> String {
+        let later = Tick(started.0 + MOMENT_TICKS).min(self.horizon);
+        let lanes = self.lanes().filter(|it| {
+            it.1.between(started, later)
+                .all(|it| it.role == Role::StalePrimary)
+        });
+        let stale: ReplicaSet = lanes.map(|it| it.0).collect();
+        if stale.is_empty() {
+            String::new()
+        } else {
+            format!(" {stale} still acted as primary.")
+        }
+    }
+
+    /// When a replica that was down, stale or behind for a while became a backup with the whole log.
+    fn catch_ups(&self) -> Vec<Beat> {
+        if self.subject.target.is_some() && self.survey.has_random_faults() {
+            return Vec::new();
+        }
+        let mut beats = Vec::new();
+        for (id, lane) in self.lanes() {
+            let mut lagging_since = None;
+            for (tick, _, state) in lane.changes() {
+                if state.is_behind
+                    || matches!(
+                        state.role,
+                        Role::Down | Role::Recovering | Role::StalePrimary
+                    )
+                {
+                    lagging_since = lagging_since.or(Some(tick));
+                } else if state.role != Role::ViewChange
+                    && lagging_since
+                        .take()
+                        .is_some_and(|it| it.0 + LONG_TICKS < tick.0)
+                    && state.role == Role::Backup
+                    && (self.subject.target.is_none()
+                        || tick.0 > self.outcome_at().0 + MOMENT_TICKS)
+                {
+                    beats.push(Beat::new(
+                        SentenceKind::CatchUp,
+                        Rank::Background,
+                        tick,
+                        Words::about(ReplicaSet::one(id), "caught up with the primary"),
+                    ));
+                }
+            }
+        }
+        count_repeats(merged(beats))
+    }
+
+    fn harm_beat(&self, harm: &Harm) -> Beat {
+        let mut remark = String::new();
+        let text = match (harm.invariant(), self.subject.name(self.survey)) {
+            (Some(invariant), _) => format!(
+                "violation of {} ({}): {}",
+                invariant.name(),
+                invariant.id(),
+                harm.clause
+            ),
+            (None, name) => {
+                if self.survey.harms.violations.is_empty() {
+                    remark = " Such faults are beyond what the protocol tolerates, so this is no violation.".into();
+                }
+                name.map_or(
+                    format!("acknowledged data was lost: {}", harm.clause),
+                    |it| format!("{it} was lost"),
+                )
+            }
+        };
+        Beat {
+            events: Vec::from_iter(harm.event),
+            remark,
+            ..Beat::new(
+                SentenceKind::Harm,
+                Rank::Essential,
+                harm.tick,
+                Words::Plain(text),
+            )
+        }
+    }
+}

@@ -1,0 +1,180 @@
+//! What became of the subject's log entries, and of their rivals.
+
+use super::beat::{Beat, Findings, MOMENT_TICKS, Rank, merged};
+use super::subject::FollowedEntry;
+use super::types::SentenceKind;
+use super::waits::LONG_TICKS;
+use super::words::Words;
+use crate::sim::roles::Role;
+use crate::trace::labels::count;
+use crate::vsr::ReplicaSet;
+
+impl Findings<'_> {
+    pub(super) fn entry_beats(&self) -> Vec<Beat> {
+        let mut beats = self.lost_copies();
+        self.tell_entries(&mut beats);
+        self.tell_commits(&mut beats);
+        beats
+    }
+
+    fn tell_entries(&self, beats: &mut Vec<Beat>) {
+        let mut is_first = true;
+        for (index, followed) in self.follow.followed.entries.iter().enumerate() {
+            let (entry, name) = (followed.entry, &followed.name);
+            let (primary, op) = (entry.primary, entry.op);
+            let sent = self.subject.request(self.survey).and_then(|it| it.sent);
+            let is_prompt = sent.is_some_and(|it| entry.at.tick.0 <= it.at.tick.0 + MOMENT_TICKS);
+            let (rank, what) = match followed.is_rival {
+                true if is_first => (self.rank(Rank::Relevant, Rank::Background), name.clone()),
+                true => (
+                    self.rank(Rank::Relevant, Rank::Background),
+                    format!("another entry, {name},"),
+                ),
+                false if sent.is_none() => (Rank::Background, name.clone()),
+                false if !is_first => (Rank::Decisive, format!("a retry of {name}")),
+                false if is_prompt => (self.rank(Rank::Decisive, Rank::Relevant), "it".into()),
+                false => (self.rank(Rank::Decisive, Rank::Relevant), name.clone()),
+            };
+            is_first &= followed.is_rival;
+            let next_view = self
+                .views()
+                .find(|it| it.tick > entry.at.tick && it.view > entry.view);
+            let end = next_view
+                .map_or(self.horizon, |it| it.tick)
+                .min(self.horizon);
+            let has_spread = self
+                .follow
+                .copies
+                .iter()
+                .any(|it| it.0 == index && it.1 <= end);
+            let is_alone =
+                !has_spread && end.0 > entry.at.tick.0 + LONG_TICKS && self.follow.lanes.len() > 1;
+            let alone = if is_alone {
+                format!(", and no backup got it in view {}", entry.view)
+            } else {
+                String::new()
+            };
+            let text = format!("R{primary} stored {what} as op {op}{alone}");
+            beats.push(Beat::of_event(SentenceKind::Prepare, rank, entry.at, text));
+        }
+    }
+
+    fn tell_commits(&self, beats: &mut Vec<Beat>) {
+        let answer = self.subject.request(self.survey).and_then(|it| it.answer);
+        let mut executions = 0;
+        for commit in &self.follow.commits {
+            let FollowedEntry {
+                entry,
+                name,
+                is_rival,
+                ..
+            } = &self.follow.followed.entries[commit.entry];
+            executions += u32::from(!is_rival && commit.has_effect);
+            let is_answered =
+                answer.is_some_and(|it| it.at.tick.0 <= commit.at.tick.0 + LONG_TICKS);
+            let (by, op) = (commit.by, entry.op);
+            // Only a disabled rule lets a backup be the first.
+            let is_backup =
+                self.follow.lanes[usize::from(by.0)].at(commit.at.tick).role == Role::Backup;
+            let acks = commit
+                .acks
+                .filter(|_| self.subject.harm.is_some() && !is_backup);
+            let acks = acks
+                .map(|it| format!(", with {}", count(it.into(), "ack")))
+                .unwrap_or_default();
+            let (rank, text) = if is_backup && commit.has_effect {
+                (
+                    self.rank(Rank::Decisive, Rank::Useful),
+                    format!("R{by}, a backup, executed {name} as op {op}"),
+                )
+            } else if *is_rival {
+                (
+                    self.rank(Rank::Relevant, Rank::Background),
+                    format!("R{by} committed {name} as op {op}{acks}"),
+                )
+            } else if executions > 1 && commit.has_effect {
+                (
+                    Rank::Essential,
+                    format!("R{by} executed {name} a second time, as op {op}"),
+                )
+            } else if !commit.has_effect {
+                (
+                    Rank::Useful,
+                    format!(
+                        "R{by} committed op {op}, and skipped it as a duplicate or for its ended session"
+                    ),
+                )
+            } else if by != entry.primary {
+                let is_first = self
+                    .own_entries()
+                    .next()
+                    .is_some_and(|it| it.entry.checksum == entry.checksum);
+                let which = if is_first {
+                    "the first attempt"
+                } else {
+                    "the retry"
+                };
+                (
+                    Rank::Decisive,
+                    format!(
+                        "R{by} committed op {op}{acks}: {which} that R{} had stored",
+                        entry.primary
+                    ),
+                )
+            } else if is_answered && self.subject.harm.is_none() {
+                continue;
+            } else {
+                let rank = if is_answered || answer.is_none() {
+                    Rank::Useful
+                } else {
+                    Rank::Relevant
+                };
+                (rank, format!("R{by} committed op {op}{acks}"))
+            };
+            beats.push(Beat::of_event(SentenceKind::Commit, rank, commit.at, text));
+        }
+    }
+
+    fn lost_copies(&self) -> Vec<Beat> {
+        let (entries, outcome) = (&self.follow.followed.entries, self.outcome_at());
+        let mut losses = Vec::new();
+        for (id, lane) in self.lanes() {
+            for (tick, before, after) in lane.changes() {
+                let lost = before
+                    .held
+                    .map(|it| it.0)
+                    .filter(|&it| !entries[it].is_rival);
+                let Some(index) = lost.filter(|&it| after.held.is_none_or(|held| held.0 != it))
+                else {
+                    continue;
+                };
+                let truncation = self
+                    .follow
+                    .truncations
+                    .iter()
+                    .find(|it| (it.0, it.1, it.2.tick) == (index, id, tick));
+                let verb = match (truncation, after.role) {
+                    (Some(_), _) => "truncated {its copy}",
+                    (None, _) if after.held.is_some_and(|it| !entries[it.0].is_rival) => continue,
+                    (None, Role::Down) if before.role != Role::Down => {
+                        "lost {its copy}, which {was} not on disk"
+                    }
+                    (None, _) => "no longer had {its copy}",
+                };
+                let rank = match tick <= outcome {
+                    true => self.rank(Rank::Relevant, Rank::Scripted),
+                    false => Rank::Useful,
+                };
+                let mut beat = Beat::new(
+                    SentenceKind::CopyLost,
+                    rank,
+                    tick,
+                    Words::about(ReplicaSet::one(id), verb),
+                );
+                beat.events.extend(truncation.map(|it| it.2.event));
+                losses.push(beat.weighing(tick.0));
+            }
+        }
+        merged(losses)
+    }
+}

@@ -1,0 +1,208 @@
+//! What the clients sent and got back.
+
+use super::beat::{Beat, Findings, MOMENT_TICKS, Rank};
+use super::harm::Fate;
+use super::requests::{Purpose, Request, Stamp};
+use super::types::SentenceKind;
+use crate::ids::Process;
+use crate::scenario::duration::duration_text;
+use crate::trace::loss_reason;
+use crate::vsr::kind::MessageKind;
+
+impl Findings<'_> {
+    pub(super) fn request_beats(&self) -> Vec<Beat> {
+        let mut beats = Vec::new();
+        if let Some(request) = self.subject.request(self.survey) {
+            self.tell_sending(request, &mut beats);
+            self.tell_ending(request, &mut beats);
+        }
+        self.tell_reads(&mut beats);
+        beats
+    }
+
+    fn tell_sending(&self, request: &Request, beats: &mut Vec<Beat>) {
+        let client = request.client;
+        let what = match request.text() {
+            Some(_) => request.name(),
+            None => format!("a {}", request.purpose.noun()),
+        };
+        let mut add =
+            |rank, at, text| beats.push(Beat::of_event(SentenceKind::Request, rank, at, text));
+        let was_queued = request
+            .sent
+            .is_none_or(|it| it.at.tick.0 > request.began.tick.0 + MOMENT_TICKS);
+        if was_queued {
+            let text = format!(
+                "Client C{client} queued {what}, and waited for an earlier reply or a session"
+            );
+            add(Rank::Essential, request.began, text);
+        }
+        let Some(sent) = request.sent else {
+            return;
+        };
+        let rank = if was_queued {
+            Rank::Relevant
+        } else {
+            Rank::Essential
+        };
+        let who = if was_queued { "" } else { "Client " };
+        add(
+            rank,
+            sent.at,
+            format!("{who}C{client} sent {what} to R{}", sent.to),
+        );
+        let packets = || {
+            self.follow
+                .packets
+                .iter()
+                .filter(|it| it.0.event > sent.at.event)
+        };
+        let first = packets().find(|it| (it.1, it.2) == (MessageKind::Request, sent.to));
+        let was_stored = |tick| self.own_entries().any(|it| it.entry.at.tick <= tick);
+        if let Some(&(at, _, to, fate)) = first.filter(|it| !was_stored(it.0.tick))
+            && let Some(reason) = loss_reason(Process::Replica(to), fate)
+        {
+            add(
+                Rank::Useful,
+                at,
+                format!("The request did not arrive ({reason})"),
+            );
+        }
+        let lost_reply = packets().find_map(|&(at, kind, from, fate)| {
+            let is_ours = kind == MessageKind::Reply
+                && self.follow.commits.iter().any(|it| it.at.tick <= at.tick);
+            Some((
+                at,
+                from,
+                loss_reason(Process::Client(client), fate).filter(|_| is_ours)?,
+            ))
+        });
+        if let Some((at, from, reason)) = lost_reply {
+            add(
+                Rank::Relevant,
+                at,
+                format!("R{from}’s reply did not reach C{client} ({reason})"),
+            );
+        }
+    }
+
+    fn tell_ending(&self, request: &Request, beats: &mut Vec<Beat>) {
+        let (client, name) = (request.client, request.name());
+        if let Some(at) = request.abandoned {
+            let text =
+                format!("C{client} lost its session, and gave the request up without a reply");
+            beats.push(Beat::of_event(
+                SentenceKind::Request,
+                Rank::Essential,
+                at,
+                text,
+            ));
+        }
+        if let Some(answer) = request.answer {
+            let waited = duration_text(answer.at.tick.0 - request.began.tick.0);
+            let attempts = match request.attempts {
+                0 | 1 => String::new(),
+                attempts => format!(" and {attempts} attempts"),
+            };
+            let what = match request.purpose {
+                Purpose::Write if request.text().is_some() => format!(": {name} was acknowledged"),
+                Purpose::Write => ": the write was acknowledged".into(),
+                _ => String::new(),
+            };
+            let text = format!("C{client} got its reply after {waited}{attempts}{what}");
+            beats.push(Beat::of_event(
+                SentenceKind::Reply,
+                Rank::Essential,
+                answer.at,
+                text,
+            ));
+        }
+        let outage = self
+            .subject
+            .outage
+            .filter(|it| it.is_answered && Some(it.until()) > request.ended());
+        let later = outage.and_then(|wait| {
+            let mut own = self
+                .survey
+                .requests
+                .all
+                .iter()
+                .filter(|it| (it.client, it.group) == (client, wait.group));
+            Some((
+                own.find_map(|it| it.answer.filter(|it| it.at.tick == wait.until()))?,
+                wait.ticks,
+            ))
+        });
+        if let Some((answer, ticks)) = later {
+            let text = format!(
+                "C{client} got a reply in a new session, after {} in all",
+                duration_text(ticks)
+            );
+            beats.push(Beat::of_event(
+                SentenceKind::Reply,
+                Rank::Essential,
+                answer.at,
+                text,
+            ));
+        }
+    }
+
+    /// The reads that actions made.
+    fn tell_reads(&self, beats: &mut Vec<Beat>) {
+        let (requests, outcome) = (&self.survey.requests, self.outcome_at());
+        let mut add = |at: Stamp, text| {
+            let rank = if at.tick == outcome {
+                Rank::Decisive
+            } else {
+                Rank::Useful
+            };
+            beats.push(Beat::of_event(SentenceKind::Reply, rank, at, text).weighing(at.tick.0));
+        };
+        for read in requests
+            .local_reads
+            .iter()
+            .filter(|it| it.group == self.subject.group)
+        {
+            let result = read.result.as_deref().unwrap_or("a reply");
+            add(
+                read.at,
+                format!(
+                    "C{} read from R{} alone, and got {result}",
+                    read.client, read.replica
+                ),
+            );
+        }
+        let fate = self.subject.harm.as_ref().and_then(|it| it.fate);
+        let stale = fate.and_then(|it| match it {
+            Fate::Missed(read) => read,
+            Fate::Lost => None,
+        });
+        let stale = stale
+            .map(|it| &requests.all[it])
+            .filter(|it| it.scripted.as_ref().is_none_or(|it| it.result.is_none()));
+        if let Some((read, answer)) = stale.and_then(|it| Some((it, it.answer?))) {
+            let by = answer.view.primary(self.replica_count());
+            add(
+                answer.at,
+                format!(
+                    "C{} read from R{by}, and got its state as of op {}",
+                    read.client, answer.op
+                ),
+            );
+        }
+        let others = requests.all.iter().filter(|&it| {
+            self.subject
+                .request(self.survey)
+                .is_none_or(|own| !std::ptr::eq(own, it))
+        });
+        for request in others.filter(|it| it.group == self.subject.group) {
+            let result = request.scripted.as_ref().and_then(|it| it.result.as_ref());
+            if let Some((answer, result)) = request.answer.zip(result) {
+                add(
+                    answer.at,
+                    format!("C{} read the messages, and got {result}", request.client),
+                );
+            }
+        }
+    }
+}
