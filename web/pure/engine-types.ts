@@ -268,7 +268,7 @@ export type CellEntry = {
   op: Op,
   /** The view in which it was prepared. */
   view: View,
-  /** The text of a typed write, or else the op, such as `op 13`. */
+  /** The text of a typed write. Otherwise `op 13`, or if there are rivals, the client and request, such as `C0 #2`. */
   label: string,
 };
 
@@ -2267,7 +2267,7 @@ export type ReplicaCell = {
   /** Zero if it is down, recovering or a spare. */
   view: View,
   is_paused: boolean,
-  /** Absent if it holds neither the subject nor a rival entry, and has lost no copy since the step before. */
+  /** Absent if it holds neither the subject nor a rival entry, and shows no lost copy. */
   entry: CellEntry | null,
   /** The whole cell in words, such as `primary of view 1, has “milk” at op 13, committed`. */
   text: string,

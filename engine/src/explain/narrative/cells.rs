@@ -123,7 +123,7 @@ impl Followed {
         })
     }
 
-    /// `lost` is an entry of the subject that the replica had since the previous step.
+    /// `lost` is an entry of the subject that the replica had earlier.
     pub(super) fn cell(&self, state: ReplicaState, lost: Option<usize>) -> ReplicaCell {
         let holding = |(index, is_executed)| {
             (

@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use super::beat::{Beat, Findings, MOMENT_TICKS, Rank};
 use super::fault_words::beginning_words;
 use super::faults::is_scripted;
+use super::harm::Fate;
 use super::types::{
     FoldedFault, NarratedRequest, NarratedSentence, NarratedStep, ReplicaCell, SentenceKind,
 };
@@ -116,7 +117,11 @@ fn spread(mut steps: Vec<&[Beat]>, limit: usize) -> Vec<&[Beat]> {
                 let is_before_fault = is_fault(&step[at]) && !is_fault(&step[at - 1]);
                 let is_worth_it = gap > 0 && is_before_fault
                     || gap >= SPLIT_TICKS_MIN && step.len() >= SENTENCES_MAX;
-                is_worth_it.then_some(((is_before_fault, step.len(), gap), index, at))
+                (is_worth_it && step[at].kind != SentenceKind::Harm).then_some((
+                    (is_before_fault, step.len(), gap),
+                    index,
+                    at,
+                ))
             })
         });
         let Some((_, index, at)) = splits.max() else {
@@ -185,8 +190,15 @@ impl Findings<'_> {
         steps.collect()
     }
 
+    /// A lost copy is shown in the next step, and in all later ones if the subject ends up lost.
     fn cells(&self, previous: Tick, tick: Tick) -> Vec<ReplicaCell> {
         let followed = &self.follow.followed;
+        let is_lost = self
+            .subject
+            .harm
+            .as_ref()
+            .is_some_and(|it| it.fate == Some(Fate::Lost));
+        let previous = if is_lost { Tick(0) } else { previous };
         let cells = self.lanes().map(|(id, lane)| {
             if tick > self.horizon {
                 return followed.cell(followed.read(&self.survey.sim, id, None), None);

@@ -107,7 +107,7 @@ pub struct ReplicaCell {
     /// Zero if it is down, recovering or a spare.
     pub view: View,
     pub is_paused: bool,
-    /// Absent if it holds neither the subject nor a rival entry, and has lost no copy since the step before.
+    /// Absent if it holds neither the subject nor a rival entry, and shows no lost copy.
     pub entry: Option<CellEntry>,
     /// The whole cell in words, such as `primary of view 1, has “milk” at op 13, committed`.
     pub text: String,
