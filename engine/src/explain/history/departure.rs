@@ -16,9 +16,9 @@ use crate::vsr::mutation::Mutation;
 /// A decision that a disabled rule changed.
 #[derive(Clone)]
 pub(in crate::explain) struct Hit {
-    pub(super) event: Event,
+    pub(in crate::explain) event: Event,
     replica: ReplicaId,
-    pub(super) mutation: Mutation,
+    pub(in crate::explain) mutation: Mutation,
     /// What the replica did next, in the same step.
     outcome: Option<Event>,
     /// Whether that was to prepare, store, ack, commit or execute the violation's op.
@@ -110,6 +110,15 @@ impl Hits {
                 hit.is_about_op = is_about_op && is_replication;
             }
         }
+    }
+
+    /// The hits in which a replica stored, acked or committed the op.
+    pub(in crate::explain) fn about_op(&self) -> Vec<Hit> {
+        self.hits
+            .iter()
+            .filter(|it| it.is_about_op)
+            .cloned()
+            .collect()
     }
 
     /// Takes the hits among which to look for the last chance to avoid a violation.

@@ -83,7 +83,7 @@ impl Findings<'_> {
                 self.new_members(view)
             );
             beats.push(Beat {
-                remark: self.unusual_vote(view) + &self.stale_primaries(start.tick),
+                remark: self.vote_reason(start) + &self.stale_primaries(start.tick),
                 ..Beat::of_event(SentenceKind::ViewStart, rank, at, text).weighing(start.tick.0)
             });
         }
@@ -113,13 +113,26 @@ impl Findings<'_> {
         }
     }
 
-    /// The reason of the last vote for a view, unless a vote came from a timeout that the lines between the steps name.
-    fn unusual_vote(&self, view: View) -> String {
+    /// The reason of the last vote for a view, unless a line between the steps names its timeout.
+    fn vote_reason(&self, start: &ViewStart) -> String {
         use LeaveCause::{PrimarySilent, ViewChangeTooLong};
-        let mut votes = self.follow.votes.iter().filter(|it| it.1.next() == view);
+        let mut votes = self
+            .follow
+            .votes
+            .iter()
+            .filter(|it| it.1.next() == start.view);
+        let mut stretches = self
+            .follow
+            .waits
+            .stretches
+            .iter()
+            .filter(|it| it.length() > LONG_TICKS);
         let is_usual = votes
             .clone()
-            .any(|it| matches!(it.2, PrimarySilent { .. } | ViewChangeTooLong { .. }));
+            .any(|it| matches!(it.2, PrimarySilent { .. } | ViewChangeTooLong { .. }))
+            && stretches.any(|it| {
+                it.ticks.start < start.tick && it.ticks.end.0 + LONG_TICKS >= start.tick.0
+            });
         votes
             .next_back()
             .filter(|_| !is_usual)

@@ -163,6 +163,7 @@ impl Findings<'_> {
                 };
                 let rank = match tick <= outcome {
                     true => self.rank(Rank::Relevant, Rank::Scripted),
+                    false if self.survey.has_random_faults() => continue,
                     false => Rank::Useful,
                 };
                 let mut beat = Beat::new(

@@ -157,7 +157,8 @@ impl Follow {
         if violation.is_some_and(|it| event.tick <= it.tick)
             && violated.is_none_or(|it| event.number < it)
         {
-            self.hits.observe(event, index.is_some());
+            self.hits
+                .observe(event, index.is_some() || self.is_about_op(event));
         }
         if !event.concerns(self.followed.group) {
             return;
@@ -183,6 +184,28 @@ impl Follow {
             }
             _ => {}
         }
+    }
+
+    /// Whether an event acks or commits the op of an entry that is waiting for its commit.
+    fn is_about_op(&self, event: &Event) -> bool {
+        let EventKind::Noted {
+            group, ref note, ..
+        } = event.kind
+        else {
+            return false;
+        };
+        let followed = &self.followed;
+        let mut pending = followed.entries.iter().enumerate().filter(|(index, it)| {
+            it.entry.at.event < event.number && followed.executed.iter().all(|it| it.0 != *index)
+        });
+        group == followed.group
+            && pending.any(|(_, it)| match *note {
+                ProtocolEvent::Acked { op, .. } | ProtocolEvent::AckCounted { op, .. } => {
+                    op == it.entry.op
+                }
+                ProtocolEvent::CommitAdvanced { commit_max } => commit_max >= it.entry.op,
+                _ => false,
+            })
     }
 
     fn on_decision(

@@ -6,6 +6,7 @@
 mod beat;
 mod cells;
 mod cluster_beats;
+mod decision;
 mod entry_beats;
 mod fault_beats;
 mod fault_words;
@@ -31,18 +32,16 @@ pub use types::{
     OfferedSubject, ReplicaCell, SentenceKind, WaitPart, WaitPartKind, WhatHappened,
 };
 
-use super::history::departure::is_stall;
-use super::history::last_chance::LastChance;
 use crate::error::InputError;
 use crate::ids::{GroupId, Tick};
 use crate::oracle::Invariant;
 use crate::run::monitor::Monitor;
 use crate::scenario::Run;
-use beat::{Beat, Findings, Rank};
+use beat::{Findings, Rank};
+use decision::DecisionSearch;
 use follow::Follow;
 use subject::{Question, Subject};
 use survey::Survey;
-use words::Words;
 
 /// The ticks that one call simulates.
 const SLICE_TICKS: u32 = 32;
@@ -61,8 +60,7 @@ pub struct WhatHappenedReplay {
     /// The survey's subject, until the survey goes on.
     subject: Option<Subject>,
     follow: Option<Follow>,
-    /// Searches for the decision of a disabled rule that led to the subject's violation.
-    search: Option<LastChance>,
+    decision: Option<DecisionSearch>,
 }
 
 impl WhatHappenedReplay {
@@ -82,7 +80,7 @@ impl WhatHappenedReplay {
             makes_final_checks: false,
             subject: None,
             follow: None,
-            search: None,
+            decision: None,
         };
         Ok(match question {
             Question::Violation(Invariant::Durability | Invariant::Linearizability) => {
@@ -193,7 +191,7 @@ impl WhatHappenedReplay {
             .as_mut()
             .is_some_and(|it| it.extend(&self.survey, &subject))
         {
-            (self.follow, self.search) = (Some(Follow::new(&self.survey, &subject)), None);
+            (self.follow, self.decision) = (Some(Follow::new(&self.survey, &subject)), None);
         }
         self.subject = Some(subject);
     }
@@ -204,15 +202,13 @@ impl WhatHappenedReplay {
             .subject
             .as_ref()
             .and_then(|it| it.harm.as_ref()?.violation.as_ref());
-        let (Some(violation), Some(follow)) =
-            (violation.filter(|it| !is_stall(it)), &mut self.follow)
-        else {
+        let (Some(violation), Some(follow)) = (violation, &mut self.follow) else {
             return true;
         };
-        let search = (self.search)
-            .get_or_insert_with(|| LastChance::new(follow.hits.take_candidates(violation)));
-        let sim = &self.survey.sim;
-        (0..SLICE_TICKS / 4).any(|_| search.advance(sim.run(), violation, sim.monitor()))
+        let search = self
+            .decision
+            .get_or_insert_with(|| DecisionSearch::new(&mut follow.hits, violation));
+        (0..SLICE_TICKS / 4).any(|_| search.advance(&self.survey.sim))
     }
 
     fn tell(&self, horizon: Tick) -> Option<WhatHappened> {
@@ -229,7 +225,9 @@ impl WhatHappenedReplay {
             findings.entry_beats(),
             findings.cluster_beats(),
             fault_beats::fault_beats(&findings),
-            self.decisions(&findings),
+            self.decision
+                .as_ref()
+                .map_or(Vec::new(), |it| it.beats(&findings)),
         ]
         .concat();
         beats.retain(|it| it.last_tick <= horizon);
@@ -262,33 +260,6 @@ impl WhatHappenedReplay {
                     label: it.label(survey),
                 }),
         })
-    }
-
-    /// The decisions of disabled rules that the violation's history marks.
-    fn decisions(&self, findings: &Findings) -> Vec<Beat> {
-        let Some(violation) = findings
-            .subject
-            .harm
-            .as_ref()
-            .and_then(|it| it.violation.as_ref())
-        else {
-            return Vec::new();
-        };
-        let sim = &findings.follow.sim;
-        let lines = match &self.search {
-            Some(search) => search.lines(sim, violation),
-            None => findings.follow.hits.last_hits(sim, violation),
-        };
-        let marked = lines.into_iter().filter(|it| it.departure.is_some());
-        let beats = marked.map(|line| {
-            let words = Words::Plain(line.text.trim_end_matches('.').to_owned());
-            Beat {
-                events: line.events,
-                ..Beat::new(SentenceKind::Decision, Rank::Decisive, line.tick, words)
-                    .weighing(u64::MAX)
-            }
-        });
-        beats.collect()
     }
 }
 

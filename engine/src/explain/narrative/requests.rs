@@ -23,7 +23,12 @@ impl Purpose {
         match Command::decode(body) {
             _ if group == crate::ids::GROUP_METADATA => Self::Other,
             Ok(Command::SendMessages { .. }) => Self::Write,
-            Ok(Command::Poll { .. } | Command::PollPinned) => Self::Read,
+            Ok(
+                Command::Poll { .. }
+                | Command::PollPinned
+                | Command::GetOffset { .. }
+                | Command::GetNotedOffset { .. },
+            ) => Self::Read,
             _ => Self::Other,
         }
     }

@@ -67,6 +67,7 @@ pub(super) fn choose(mut beats: Vec<Beat>, closing: usize) -> Vec<Beat> {
 fn order(beat: &Beat) -> (Tick, u8, u64) {
     let phase = match beat.kind {
         _ if is_fault(beat) => 0,
+        SentenceKind::CopyLost if beat.events.is_empty() => 0,
         SentenceKind::Harm => 2,
         _ => 1,
     };

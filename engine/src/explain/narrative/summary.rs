@@ -260,7 +260,9 @@ impl Findings<'_> {
         let (client, waited) = (longest.client, duration_text(longest.ticks));
         let of_longest = match (longest.is_answered, times) {
             _ if is_told(&longest) => None,
-            (true, 1) => Some(format!("Client C{client} waited {waited} for a reply.")),
+            (true, 1) => Some(format!(
+                "Also in this run, client C{client} waited {waited} for a reply."
+            )),
             (true, _) => Some(format!("The longest wait was C{client}’s, of {waited}.")),
             (false, _) => Some(format!("Client C{client} has had no reply for {waited}.")),
         };
