@@ -8,7 +8,7 @@ export const watchCaptionStyles = css`
   .caption {
     grid-area: head / head / line / pictures;
     z-index: 3;
-    margin: 6px var(--inset) 0;
+    padding: 6px var(--inset) 0;
     overflow: hidden auto;
     background: var(--stage);
     contain: size;
@@ -21,6 +21,9 @@ export const watchCaptionStyles = css`
       color: var(--soft);
       font: 400 13px/1.25 var(--sans);
     }
+  }
+  .waited {
+    display: none;
   }
   .screen.watching > :is(vsr-headline, vsr-narration, .pictures, vsr-sheet) {
     visibility: hidden;
@@ -41,10 +44,23 @@ export const watchCaptionStyles = css`
     .caption {
       grid-area: head / 1 / goals / -1;
       overflow: visible;
-      & span {
+      & > span {
         display: block;
         background: var(--stage);
       }
+      & small span {
+        display: none;
+      }
+    }
+    .waited {
+      grid-area: line;
+      display: block;
+      margin-inline: var(--inset);
+      overflow: hidden;
+      contain: size;
+      color: var(--soft);
+      font-size: 13px;
+      line-height: 1.25;
     }
   }
   @media ${short} {
@@ -65,7 +81,10 @@ export function watchCaption({ whatHappened: { watch } }) {
   if (!watch) return nothing;
   const { tick, text, waits } = watch.steps[watch.index];
   const label = `Step ${watch.index + 1} of ${watch.steps.length}, at ${secondsText(tick)}`;
+  const waited = waits.join(" ");
+  // A phone has room for the waits only under the picture.
   return html`<p class="caption ${text.length >= LONG ? "long" : ""}">
-    <small class="num">${[label, ...waits].join(" · ")}</small><span>${text}</span>
-  </p>`;
+      <small class="num">${label}. <span>${waited}</span></small><span>${text}</span>
+    </p>
+    <p class="waited">${waited}</p>`;
 }

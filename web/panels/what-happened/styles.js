@@ -83,6 +83,9 @@ export const whatHappenedStyles = css`
   h2 {
     margin: 0;
     font: 600 1.25em / 1.18 var(--sans);
+    /* A wait that is counted up must not wrap and unwrap. */
+    font-variant-numeric: tabular-nums lining-nums;
+    text-wrap: pretty;
   }
   .harm {
     color: var(--bad);

@@ -6,6 +6,7 @@ import { comparePositions } from "../../pure/link.js";
 import { showOutageGroup } from "../../state/analysis/inquiry.js";
 import { isSameSubject } from "../../state/what-happened/narrator.js";
 import { runLink } from "../../state/what-happened/shown.js";
+import { reveal } from "../controls/reveal.js";
 import { Panel, shared } from "../panel.js";
 import { stepTable } from "./steps.js";
 import { whatHappenedStyles } from "./styles.js";
@@ -16,6 +17,8 @@ import { whatHappenedStyles } from "./styles.js";
 
 /** From so many characters on, the type is smaller, so that more steps are on the first screen. */
 const LENGTHS = { long: 650, longer: 1000 };
+/** A card's disclosures stick to its bottom. */
+const DISCLOSURES_HEIGHT = 32;
 
 /** @param {WhatHappened} result @param {string} note */
 function lengthClass({ setup, steps }, note) {
@@ -45,6 +48,8 @@ export class WhatHappenedPanel extends Panel {
   #answer = null;
   /** @type {{ subject: Subject, stop: () => void } | null} */
   #following = null;
+  /** The step of Watch that has been scrolled into view. @type {unknown} */
+  #revealed = null;
 
   constructor() {
     super();
@@ -113,13 +118,18 @@ export class WhatHappenedPanel extends Panel {
   /** @override */
   updated() {
     this.style.setProperty("--cells", String(this.#answer?.result?.steps[0]?.cells.length ?? 0));
+    // An embed has no headline for Watch, so the step itself must be in view.
+    const { watch } = this.state.whatHappened;
+    const step = watch && watch !== this.#revealed && this.renderRoot.querySelector(".current");
+    if (step) reveal(step, DISCLOSURES_HEIGHT);
+    this.#revealed = watch;
   }
 
   /** @override */
   render() {
     const answer = this.#answer;
     const isBusy = answer?.link !== runLink(this.state);
-    const note = this.question === "run" ? this.state.senderNote : "";
+    const note = this.state.senderNote;
     const size = answer?.result ? lengthClass(answer.result, note) : "";
     return html`<section class=${size} aria-label="What happened" aria-busy=${isBusy}>
       ${note === "" ? nothing : senderNote(note)}

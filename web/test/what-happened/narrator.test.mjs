@@ -119,3 +119,19 @@ test("a question that the engine refuses is reported once", async (context) => {
   await app.commands.seek(at(80));
   assert.equal(replays.callCount(), 1);
 });
+
+test("a more important subject is offered, and shown only once it is accepted", async () => {
+  const app = await openPage(`${OWN_CLIENT}&mutations=M25&at=199`);
+  await app.commands.actAndFinishTick("cut.0c0-12");
+  await app.commands.actAndFinishTick("send.c0.fig");
+  await app.commands.seek(at(400));
+  app.whatHappened.follow(WHOLE_RUN);
+  const { subject } = (await answered(app)).result;
+  await app.commands.seek(at(1500));
+  const { result } = await answered(app, (answer) => answer.result.until === 1500);
+  assert.equal(result.subject, subject);
+  app.whatHappened.chooseAgain();
+  const accepted = await answered(app, (answer) => answer.result !== result);
+  assert.equal(accepted.result.subject, result.offer.subject);
+  assert.equal(accepted.result.offer, null);
+});
