@@ -21,6 +21,7 @@ import { isReturning } from "./state/course/progress-keys.js";
 import { draftBeforeReload } from "./state/editor/draft-keys.js";
 import { makeParts } from "./state/parts.js";
 import { goOn, goToCard } from "./state/story/moves.js";
+import { keepBesideCard } from "./state/what-happened/arrivals.js";
 import { followTheme } from "./browser/theme.js";
 import { lazy } from "./panels/lazy.js";
 import "./panels/shell/page.js";
@@ -57,6 +58,10 @@ class App extends HTMLElement {
         await goToCard(controls, 1);
         if (!calm.matches) await goOn(controls);
       });
+    };
+    const onOpened = () => {
+      keepBesideCard(store);
+      void pressNextIfAsked();
     };
     // embed.html loads the chunk that defines vsr-embed before it creates this element.
     const draw = () => {
@@ -95,7 +100,7 @@ class App extends HTMLElement {
       listenToGifts(store, (text) => {
         void commands.open(text, { isCalm: true, isGiven: true });
       }),
-      ...(isEmbed ? [] : [listenToKeys(app), app.places.follow(), new Address(app).follow(pressNextIfAsked)]),
+      ...(isEmbed ? [] : [listenToKeys(app), app.places.follow(), new Address(app).follow(onOpened)]),
       store.subscribe(wake),
       animate(this.#parts),
     ];

@@ -1,11 +1,10 @@
 /** What happened in the browser: a recipient's first screen, its steps, Watch, and the cards that answer “Why?”. */
 
-import assert from "node:assert/strict";
 import { after } from "node:test";
 import { test } from "../../test/soak.mjs";
 import { MILK, OWN_CLIENT, VIOLATED } from "../../test/what-happened/runs.mjs";
 import { isClean } from "../axe.mjs";
-import { expect } from "../expect.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -50,7 +49,8 @@ test("a shared URL opens with its note and every step in view, and a step moves 
   const before = await person.replica(0).boundingBox();
   await person.page.getByRole("tab", { name: "Try this" }).click();
   await person.button("Goal: replace the primary").waitFor();
-  assert.deepEqual(await person.replica(0).boundingBox(), before, "a tab moves no replica");
+  await person.idle();
+  await poll(() => person.replica(0).boundingBox(), "a tab moves no replica").toEqual(before);
   await person.close();
 });
 
@@ -73,6 +73,21 @@ test("on a phone it is the first screen, and Watch leads to the cluster", async 
   await expect(stepsOf(person).last()).toBeVisible();
   await person.button("Show the controls").press("Enter");
   await expect(person.button("What happened")).toBeFocused();
+  await person.close();
+});
+
+test("the sender's card opens too, and does not cover it", async () => {
+  const person = await receive(WIDE, `${MILK}&at=923`, "?select=1");
+  const isAbove = async () => {
+    const [step, card] = [await stepsOf(person).first().boundingBox(), await person.card.boundingBox()];
+    return step.y + step.height <= card.y;
+  };
+  await poll(isAbove).toBe(true);
+  await expect(stepsOf(person).first()).toBeVisible();
+  await person.page.setViewportSize(PHONE.viewport);
+  await expect(person.card).toBeHidden();
+  await person.button("Show the controls").click();
+  await expect(person.card).toBeVisible();
   await person.close();
 });
 

@@ -51,7 +51,7 @@ export class FreePlay extends Screen {
   watched(state) {
     const { route, run, jobs } = state;
     const { isOpen, sharedLink, watch } = state.whatHappened;
-    const side = [isOpen, sharedLink, watch, isShared(state), this.#side.isReading];
+    const side = [isOpen, sharedLink, watch, isShared(state), this.#side.isBesideCard, this.#side.isReading];
     const picture = [pictureOf(state), showsGroups(state), this.#hasLogs, run.beside];
     return [openCard(state), ...picture, ...side, this.#time.hasLanes, route, jobs.estimate === null];
   }
@@ -64,10 +64,11 @@ export class FreePlay extends Screen {
   /** @override */
   render() {
     const { state } = this;
-    const hasCard = openCard(state) !== null;
+    const hasCard = openCard(state) !== null && !this.#side.isReading;
     const classes = {
       screen: true,
       "with-card": hasCard,
+      "with-given-card": this.#side.isBesideCard,
       "with-pair": state.run.beside !== null,
       "with-lanes": this.#time.hasLanes,
       "with-steps": state.whatHappened.sharedLink !== null,

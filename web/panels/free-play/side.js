@@ -5,6 +5,7 @@
 
 import { css, html, nothing } from "lit";
 import { openCard } from "../../state/store.js";
+import { isCardGiven } from "../../state/what-happened/arrivals.js";
 import { isShared } from "../../state/what-happened/shown.js";
 import { focusedElement } from "../controls/focus.js";
 import { short, upright, wide } from "../controls/sizes.js";
@@ -50,6 +51,16 @@ export const sideStyles = css`
       overflow: hidden auto;
       outline-offset: -2px;
       scrollbar-width: thin;
+    }
+    /* The card that came with a shared URL shares the column. */
+    .screen.with-given-card > .goals {
+      align-self: start;
+      height: calc(58% - 14px);
+      visibility: visible;
+    }
+    .screen.with-given-card > vsr-details {
+      align-self: end;
+      height: calc(42% - 14px);
     }
   }
   @media ${upright}, ${short} {
@@ -124,6 +135,12 @@ export const sideStyles = css`
   }
 `;
 
+/** @param {Screen["state"]} state @returns {boolean} whether the open card has What happened in it */
+function hasOwnSteps(state) {
+  const card = openCard(state);
+  return card === "outage" || card === "write" || (card === "verdict" && state.selection.follow !== null);
+}
+
 export class Side {
   #screen;
   #wasReading = false;
@@ -133,11 +150,21 @@ export class Side {
     this.#screen = screen;
   }
 
+  /** The card that came with a shared URL covers the tab only if it shows the same, with the same room. */
+  get isBesideCard() {
+    const { state, size } = this.#screen;
+    return openCard(state) !== null && isCardGiven(state) && !(size === "wide" && hasOwnSteps(state));
+  }
+
+  get #isUnderCard() {
+    return openCard(this.#screen.state) !== null && !this.isBesideCard;
+  }
+
   /** Whether What happened fills a small screen. It gives way to whatever needs the cluster. */
   get isReading() {
     const { state, size } = this.#screen;
     const { isOpen } = state.whatHappened;
-    const isNeeded = state.selection.tool || state.run.beside || openCard(state) !== null;
+    const isNeeded = state.selection.tool || state.run.beside || this.#isUnderCard;
     return size !== "wide" && isOpen && !isNeeded;
   }
 
@@ -157,7 +184,7 @@ export class Side {
     return html`<div class="goals">
       ${tabList("Side panel", TABS, tab, (chosen) => open(chosen === "told"))}
       <div role="tabpanel" tabindex="0" aria-label=${TABS[tab].label}>
-        ${isOpen ? this.#whatHappened(openCard(state) !== null) : goals}
+        ${isOpen ? this.#whatHappened(this.#isUnderCard) : goals}
       </div>
     </div>`;
   }

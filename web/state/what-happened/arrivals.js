@@ -1,7 +1,7 @@
 /** Decides whether a run that has been opened is a shared one, which opens with What happened. */
 
 import { valueIn } from "../../pure/link.js";
-import { branchOf } from "../store.js";
+import { branchOf, openCard } from "../store.js";
 import { runLink } from "./shown.js";
 
 /** @import { Frame } from "../../pure/types.js" */
@@ -25,6 +25,17 @@ function hasSomethingToTell(state) {
   return hasActions || hasRandomFaults(frame) || frame.violations.length > 0 || state.senderNote !== "";
 }
 
+/** An object that changes when a card is opened, even the same one again. @param {Readonly<State>} state */
+const cardOf = ({ route, selection }) => (route.panel === null ? selection.target : route);
+
+/** Call this once the page's URL has opened its card, if any. @param {Store} store */
+export function keepBesideCard({ state, whatHappened }) {
+  if (openCard(state) !== null) whatHappened.set({ givenCard: cardOf(state) });
+}
+
+/** @param {Readonly<State>} state @returns {boolean} whether the open card must not cover What happened */
+export const isCardGiven = (state) => state.whatHappened.isOpen && state.whatHappened.givenCard === cardOf(state);
+
 export class Arrivals {
   #store;
   /** The shared runs so far, since Back may return to one. @type {Set<string>} */
@@ -41,6 +52,6 @@ export class Arrivals {
     const link = runLink(state);
     const isShared = (isNew || this.#links.has(link)) && hasSomethingToTell(state);
     if (isShared) this.#links.add(link);
-    whatHappened.set({ sharedLink: isShared ? link : null, isOpen: isShared });
+    whatHappened.set({ sharedLink: isShared ? link : null, isOpen: isShared, givenCard: null });
   }
 }
