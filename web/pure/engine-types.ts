@@ -265,6 +265,8 @@ export type CellEntry = {
   holding: Holding,
   /** Whether it is another entry at the subject's op. */
   is_rival: boolean,
+  /** Whether its label is the text of a typed write. */
+  is_typed: boolean,
   op: Op,
   /** The view in which it was prepared. */
   view: View,
@@ -1824,7 +1826,7 @@ export type NarratedSentence = {
   kind: SentenceKind,
   /** The tick of its first event. */
   tick: Tick,
-  /** The numbers of the events that it states. Empty if it states a change that has no event, such as the end of a clog. */
+  /** The numbers of its events. Empty for a change that has none, such as the end of a clog. */
   events: Array<number>,
 };
 
@@ -2269,7 +2271,7 @@ export type ReplicaCell = {
   is_paused: boolean,
   /** Absent if it holds neither the subject nor a rival entry, and shows no lost copy. */
   entry: CellEntry | null,
-  /** The whole cell in words, such as `primary of view 1, has “milk” at op 13, committed`. */
+  /** The whole cell in words, such as `primary of view 1, has committed “milk” as op 13`. */
   text: string,
 };
 
@@ -2769,6 +2771,7 @@ export type SentenceKind = "fault"
   | "commit"
   | "reply"
   | "copy-lost"
+  | "vote"
   | "view-start"
   | "catch-up"
   | "decision"
@@ -3780,7 +3783,7 @@ export type WhatHappened = {
   until: Tick,
   /** Sentences about the cluster, its random faults and its changed rules. */
   setup: Array<string>,
-  /** What the cells show, such as `“milk” on each replica`. */
+  /** What the cells show, such as `Each replica’s role, and its copy of “milk”`. */
   caption: string,
   /** In order, and at most eight. Empty if there has been no fault, write or change of view. */
   steps: Array<NarratedStep>,

@@ -172,14 +172,16 @@ impl Blocker {
         capitalised(self.evidence.fill(&row.sentence[row.heading_bytes..]))
     }
 
-    /// The sentence without the name of its phase, its capital and its full stop.
+    /// The first sentence, without the name of its phase, its capital and its full stop.
     pub(crate) fn clause(&self) -> String {
         let row = self.row();
         let mut template = row.sentence[row.heading_bytes..]
             .trim_end_matches('.')
             .to_owned();
         template[..1].make_ascii_lowercase();
-        self.evidence.fill(&template)
+
+        let first = template.split(". ").next().unwrap_or_default();
+        self.evidence.fill(first)
     }
 
     /// Whether it is a shortage of acks or logs, which silent replicas can explain.

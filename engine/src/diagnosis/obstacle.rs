@@ -18,6 +18,8 @@ pub(crate) struct Obstacle {
     pub(crate) view: View,
     pub(crate) primary: ReplicaId,
     pub(crate) has_view_started: bool,
+    /// Whether that primary has a quorum.
+    pub(crate) is_serving: bool,
     /// Whether a link between running members blocks messages of replication or of a view change.
     pub(crate) is_link_blocked: bool,
 }
@@ -36,7 +38,9 @@ impl Obstacle {
             Members::new(simulator, group),
             simulator.record().progress(group),
         );
-        let (blocker, view) = match members.serving_primary() {
+        let serving = members.serving_primary();
+        let is_serving = serving.is_some();
+        let (blocker, view) = match serving {
             None => (members.group_blocker().0, members.newest_view),
             Some(primary) => {
                 let it = members.evidence(primary.view());
@@ -59,6 +63,7 @@ impl Obstacle {
             view,
             primary: members.primary_of(view),
             has_view_started: view <= started,
+            is_serving,
             is_link_blocked: members.has_blocked_link(),
         })
     }

@@ -34,7 +34,8 @@ impl Simulation {
 
     fn what_happened_until(&self, until: Tick) -> String {
         let has_failed = self.first_violation().is_some();
-        match WhatHappenedReplay::new(self.run(), "run", GROUP_PARTITION_0) {
+        let replay = WhatHappenedReplay::new(self.run(), "run", GROUP_PARTITION_0);
+        match replay.map(|it| it.monitored(self.monitor())) {
             Ok(replay) if has_failed => replay.with_final_checks().finish(until).to_string(),
             Ok(replay) => replay.finish(until).to_string(),
             Err(error) => format!("The run cannot be replayed: {error}."),

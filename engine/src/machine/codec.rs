@@ -304,9 +304,14 @@ pub(crate) fn pinned_text(body: &[u8]) -> Option<&str> {
     std::str::from_utf8(payloads.pinned()?).ok()
 }
 
-/// Quotes text for one line of output, escaping control characters, line breaks and bidi overrides.
+/// Quotes text for one line of output.
 pub(crate) fn quoted(text: &str) -> String {
-    let mut out = String::from("“");
+    format!("“{}”", escaped(text))
+}
+
+/// Escapes control characters, line breaks and bidi overrides.
+pub(crate) fn escaped(text: &str) -> String {
+    let mut out = String::new();
     for character in text.chars() {
         if character.is_control()
             || matches!(character, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
@@ -316,7 +321,7 @@ pub(crate) fn quoted(text: &str) -> String {
             out.push(character);
         }
     }
-    out + "”"
+    out
 }
 
 const REFUSED: u8 = 0;

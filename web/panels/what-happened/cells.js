@@ -33,7 +33,7 @@ const MARKS = {
 };
 
 /** @type {Record<CellEntry["holding"], string>} */
-const HOLDINGS = { stored: "stored", committed: "committed", lost: "discarded or lost" };
+const HOLDINGS = { stored: "in its log", committed: "committed", lost: "discarded or lost" };
 
 /** @param {ReplicaCell} cell @returns {Mark} */
 const markOf = ({ role, is_paused: isPaused }) => (isPaused && role !== "down" ? "paused" : role);

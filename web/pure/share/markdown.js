@@ -59,8 +59,7 @@ function cellText({ role, is_paused: isPaused, entry }) {
   return entry ? `${state}, ${HOLDINGS[entry.holding]} ${entryName(entry)}` : state;
 }
 
-/** A rival has the subject's op, so its view tells them apart. @param {CellEntry} entry */
-function entryName({ label, op, view, is_rival: isRival }) {
-  if (label !== `op ${op}`) return `“${label}” (op ${op})`;
-  return isRival ? `view ${view}’s ${label}` : label;
+/** @param {CellEntry} entry */
+function entryName({ label, op, is_typed: isTyped }) {
+  return isTyped ? `“${label}” (op ${op})` : label;
 }

@@ -13,12 +13,12 @@ const parser = new MarkdownIt({ html: true, linkify: true });
 parser.linkify.set({ fuzzyLink: true });
 
 const cell = (role, entry = null, isPaused = false) => ({ role, view: 0, is_paused: isPaused, entry, text: "" });
-const entry = (holding, label, isRival = false) => ({ holding, label, is_rival: isRival, op: 13, view: 1 });
+const entry = (holding, label, isTyped = true) => ({ holding, label, is_typed: isTyped, op: 13, view: 1 });
 const result = (headline, steps, setup = [], folded = null) => ({ headline, steps, setup, folded_label: folded });
 
 test("it has the headline, the note, a row for each step and wait, and the URL", () => {
   const first = [cell("primary", entry("stored", "milk")), cell("backup", null, true)];
-  const second = [cell("down", entry("lost", "milk")), cell("primary", entry("committed", "op 13", true))];
+  const second = [cell("down", entry("lost", "milk")), cell("primary", entry("committed", "op 13", false))];
   const steps = [
     { tick: 623, waits: [], text: "C0 sends “milk” as request #1.", cells: first },
     { tick: 783, waits: ["the backups wait 5 s"], text: "R1 starts view 1.", cells: second },
@@ -33,7 +33,7 @@ test("it has the headline, the note, a row for each step and wait, and the URL",
 | --: | --- | --- | --- |
 | 6.23 s | C0 sends “milk” as request \`#1\`. | primary, has “milk” (op 13) | backup, paused |
 |  | *the backups wait 5 s* |  |  |
-| 7.83 s | R1 starts view 1. | down, lost “milk” (op 13) | primary, committed view 1’s op 13 |
+| 7.83 s | R1 starts view 1. | down, lost “milk” (op 13) | primary, committed op 13 |
 
 Not in the table: 12 more faults.
 

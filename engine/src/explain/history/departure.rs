@@ -35,20 +35,31 @@ impl Hit {
         }
     }
 
+    /// Such as `R1 skipped rule M06`, with the hit's group if that is not `group`.
+    pub(in crate::explain) fn act(&self, sim: &Simulation, group: GroupId) -> String {
+        let other_group = self.event.kind.group().filter(|&it| it != group);
+        let place = other_group.map(|it| format!(" in {}", group_name(sim.simulator(), it)));
+        format!(
+            "{} skipped rule {}{}",
+            self.actor(),
+            self.mutation.name(),
+            place.unwrap_or_default()
+        )
+    }
+
     /// The marked line, and the decision that followed unless the op's history has it.
-    pub(in crate::explain) fn lines(
+    pub(super) fn lines(
         &self,
         sim: &Simulation,
         group: GroupId,
         evidence: String,
     ) -> Vec<HistoryLine> {
         let rule = self.mutation;
-        let by = self.actor();
-        let instead = rule.behaviour_when_disabled();
-        let other_group = self.event.kind.group().filter(|&it| it != group);
-        let place = other_group.map(|it| format!(" in {}", group_name(sim.simulator(), it)));
-        let (name, place) = (rule.name(), place.unwrap_or_default());
-        let text = format!("{by} skipped rule {name}{place}. {instead}");
+        let text = format!(
+            "{}. {}",
+            self.act(sim, group),
+            rule.behaviour_when_disabled()
+        );
         let mut lines = vec![HistoryLine {
             departure: Some(Departure {
                 rule: Some(rule),
@@ -60,7 +71,7 @@ impl Hit {
         if let Some(outcome) = self
             .outcome
             .as_ref()
-            .filter(|_| !self.is_about_op && other_group.is_none())
+            .filter(|_| !self.is_about_op && self.event.concerns(group))
         {
             lines.push(HistoryLine::new(outcome, sentence(sim, outcome)));
         }
@@ -134,12 +145,8 @@ impl Hits {
         hits
     }
 
-    /// For a stall, the lines of each rule's last hit by a replica that is stuck.
-    pub(in crate::explain) fn last_hits(
-        &self,
-        sim: &Simulation,
-        violation: &Violation,
-    ) -> Vec<HistoryLine> {
+    /// The hits by replicas that are stuck in a stall.
+    fn of_stuck(&self, violation: &Violation) -> Vec<&Hit> {
         // Availability names the healthy quorum, but the whole group is stuck. A lost wakeup stops a shard, in any group.
         let is_stuck = |hit: &&Hit| {
             let is_named = violation.replicas.contains(hit.replica);
@@ -150,14 +157,25 @@ impl Hits {
                 _ => is_named && is_in_group,
             }
         };
-        let stuck = || self.hits.iter().filter(is_stuck);
-        let last_of = |rule| stuck().rfind(|it| it.mutation == rule);
+        self.hits.iter().filter(is_stuck).collect()
+    }
+
+    /// For a stall, each rule's last hit by a replica that is stuck.
+    pub(in crate::explain) fn last_of_stuck(&self, violation: &Violation) -> Vec<&Hit> {
+        let stuck = self.of_stuck(violation);
+        let last_of = |rule| stuck.iter().copied().rfind(|it| it.mutation == rule);
         let mut hits = Vec::from_iter(Mutation::all().filter_map(last_of));
         sort_by_key(&mut hits, |it| it.event.number);
+        hits
+    }
+
+    /// The lines of [`Self::last_of_stuck`].
+    pub(super) fn last_hits(&self, sim: &Simulation, violation: &Violation) -> Vec<HistoryLine> {
+        let (stuck, hits) = (self.of_stuck(violation), self.last_of_stuck(violation));
         let lines = hits.into_iter().flat_map(|last| {
             let is_alike = |it: &&Hit| (it.mutation, it.replica) == (last.mutation, last.replica);
             let by = last.actor();
-            let evidence = match stuck().filter(is_alike).count() {
+            let evidence = match stuck.iter().copied().filter(is_alike).count() {
                 1 => format!("{by} skipped it only this once before the violation."),
                 times => format!(
                     "{by} skipped it {times} times before the violation, and this was the last."

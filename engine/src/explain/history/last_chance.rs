@@ -174,12 +174,12 @@ impl LastChance {
         }
     }
 
+    pub(in crate::explain) fn found(&self) -> Option<&Hit> {
+        self.found.as_ref().map(|it| &it.0)
+    }
+
     /// The marked lines. There are none unless a replay avoided the violation.
-    pub(in crate::explain) fn lines(
-        &self,
-        sim: &Simulation,
-        violation: &Violation,
-    ) -> Vec<HistoryLine> {
+    pub(super) fn lines(&self, sim: &Simulation, violation: &Violation) -> Vec<HistoryLine> {
         let Some((hit, is_confirmed)) = &self.found else {
             return Vec::new();
         };

@@ -63,7 +63,7 @@ impl Followed {
         }
     }
 
-    /// The subject comes before a rival, an executed entry before a stored one, and a later entry before an earlier one.
+    /// The subject comes before a rival, then an executed entry before a stored one, then the later entry.
     fn find(&self, sim: &Simulation, is_executed: &dyn Fn(usize) -> Option<bool>) -> Option<Held> {
         let prepared =
             (0..self.entries.len()).filter(|&it| self.entries[it].entry.at.tick <= sim.now());
@@ -144,6 +144,7 @@ impl Followed {
             let FollowedEntry {
                 entry,
                 is_rival,
+                is_typed,
                 name,
                 label,
             } = &self.entries[index];
@@ -155,6 +156,7 @@ impl Followed {
             CellEntry {
                 holding,
                 is_rival: *is_rival,
+                is_typed: *is_typed,
                 op: entry.op,
                 view: entry.view,
                 label: label.clone(),
@@ -193,9 +195,9 @@ fn role_text(
 
 /// One replica's states, each from the end of its tick on.
 #[derive(Default)]
-pub(super) struct Lane(pub(super) Vec<(Tick, ReplicaState)>);
+pub(super) struct ReplicaHistory(pub(super) Vec<(Tick, ReplicaState)>);
 
-impl Lane {
+impl ReplicaHistory {
     /// Before the first state, this is the first.
     pub(super) fn at(&self, tick: Tick) -> ReplicaState {
         self.0[self.0.partition_point(|it| it.0 <= tick).saturating_sub(1)].1

@@ -1,9 +1,8 @@
-//! Chooses the decisions of disabled rules to tell before a violation. Each is told as an observation, and not as the cause.
+//! Chooses the decisions of disabled rules to tell before a violation. Each is an observation, and claims no cause.
 
-use super::beat::{Beat, Findings, Rank};
+use super::candidate::{Candidate, Findings, Rank};
+use super::requests::Stamp;
 use super::types::SentenceKind;
-use super::words::Words;
-use crate::explain::history::HistoryLine;
 use crate::explain::history::departure::{Hit, Hits, is_stall};
 use crate::explain::history::last_chance::LastChance;
 use crate::oracle::Violation;
@@ -33,36 +32,33 @@ impl DecisionSearch {
             .is_none_or(|it| it.advance(sim.run(), &self.violation, sim.monitor()))
     }
 
-    pub(super) fn beats(&self, findings: &Findings) -> Vec<Beat> {
-        let sim = &findings.follow.sim;
-        let lines = match &self.search {
-            Some(search) => self.at_subject(sim, search.lines(sim, &self.violation)),
-            None => findings.follow.hits.last_hits(sim, &self.violation),
+    pub(super) fn candidates(&self, findings: &Findings) -> Vec<Candidate> {
+        let hits = match &self.search {
+            Some(search) => Vec::from_iter(search.found().map(|it| self.at_subject(it))),
+            None => findings.follow.hits.last_of_stuck(&self.violation),
         };
-        let beats = lines
-            .into_iter()
-            .filter(|it| it.departure.is_some())
-            .map(|line| {
-                let words = Words::Plain(line.text.trim_end_matches('.').to_owned());
-                Beat {
-                    events: line.events,
-                    ..Beat::new(SentenceKind::Decision, Rank::Decisive, line.tick, words)
-                        .weighing(u64::MAX)
-                }
-            });
-        beats.collect()
+        let candidates = hits.into_iter().map(|hit| {
+            let text = hit.act(&findings.follow.sim, self.violation.group);
+            let mut instead = hit.mutation.behaviour_when_disabled().to_owned();
+            instead[..1].make_ascii_lowercase();
+            Candidate {
+                remark: format!(" Without that rule, {instead}"),
+                ..Candidate::of_event(
+                    SentenceKind::Decision,
+                    Rank::Decisive,
+                    Stamp::of(&hit.event),
+                    text,
+                )
+                .weighing(u64::MAX)
+            }
+        });
+        candidates.collect()
     }
 
-    /// The search can end at an earlier op that was harmed too. The same rule's later hit at the subject then replaces it.
-    fn at_subject(&self, sim: &Simulation, found: Vec<HistoryLine>) -> Vec<HistoryLine> {
-        let own = found.first().and_then(|line| {
-            let rule = line.departure.as_ref()?.rule?;
-            let is_later =
-                |it: &&Hit| it.mutation == rule && Some(&it.event.number) >= line.events.first();
-            self.about_subject.iter().find(is_later)
-        });
-        own.map_or(found, |hit| {
-            hit.lines(sim, self.violation.group, String::new())
-        })
+    /// The search can end at an earlier op that was harmed too. The same rule's hit at the subject then replaces it.
+    fn at_subject<'a>(&'a self, found: &'a Hit) -> &'a Hit {
+        let is_later =
+            |it: &&Hit| it.mutation == found.mutation && it.event.number >= found.event.number;
+        self.about_subject.iter().find(is_later).unwrap_or(found)
     }
 }

@@ -58,7 +58,7 @@ pub(super) fn beginning_words(incident: &Incident, count: u8) -> Words {
     }
 }
 
-/// `is_network_whole` says that no link has a fault afterwards.
+/// `is_network_whole` says that it was the last fault of any link.
 pub(super) fn ending_words(incident: &Incident, ending: &Ending, is_network_whole: bool) -> Words {
     let who = replicas(&ending.targets);
     let Some(kind) = incident.fault.map(|it| it.kind) else {
@@ -66,7 +66,7 @@ pub(super) fn ending_words(incident: &Incident, ending: &Ending, is_network_whol
     };
     let state = kind.description().state;
     match kind {
-        _ if kind.is_on_link() && is_network_whole => Words::Plain("the network healed".into()),
+        _ if is_network_whole => Words::Plain("the network healed".into()),
         _ if kind.is_on_link() => {
             let healed = extents(incident, &ending.targets)
                 .into_iter()
@@ -175,7 +175,10 @@ fn link_fault(incident: &Incident, fault: Fault, extent: Extent) -> String {
         }
         FaultKind::Clog if fault.amount < u64::MAX => {
             let ticks = fault.amount.saturating_sub(incident.from.0);
-            format!("{links} clogged for {}", duration_text(ticks))
+            format!(
+                "{links} clogged for {}, which delayed every message",
+                duration_text(ticks)
+            )
         }
         kind if kind.impact() != Impact::Disconnects => {
             format!("{links} {}", kind.description().state)

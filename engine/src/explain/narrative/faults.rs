@@ -8,12 +8,15 @@ use crate::sim::faults::incidents::Incident;
 use crate::sim::faults::spans::{Fault, Target};
 use crate::trace::{Actor, Event, EventKind};
 use crate::vsr::ReplicaSet;
+use crate::vsr::events::host::HostEvent;
+use crate::vsr::events::protocol::ProtocolEvent;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Change {
     Action(Action),
     Stop(ReplicaId),
     Start(ReplicaId),
+    FailedFsync(ReplicaId),
 }
 
 /// The simulator's own log forgets old, brief faults.
@@ -52,6 +55,11 @@ impl FaultHistory {
                     Change::Stop(replica)
                 }
                 EventKind::Restarted { replica, .. } => Change::Start(replica),
+                EventKind::Noted {
+                    replica,
+                    note: ProtocolEvent::Hosting(HostEvent::SyncFailed),
+                    ..
+                } => Change::FailedFsync(replica),
                 _ => continue,
             };
             self.events.push((event.tick, event.number, what));
@@ -75,8 +83,14 @@ impl FaultHistory {
             Change::Stop(id) => {
                 incident.origins.is_empty() && replicas(&incident.targets).contains(id)
             }
-            Change::Start(_) => false,
+            Change::Start(_) | Change::FailedFsync(_) => false,
         })
+    }
+
+    /// Whether a replica stopped by itself in the tick in which its fsync failed.
+    pub(super) fn follows_failed_fsync(&self, incident: &Incident) -> bool {
+        let is_its_own = |change| matches!(change, Change::FailedFsync(id) if replicas(&incident.targets).contains(id));
+        incident.origins.is_empty() && !self.events_at(incident.from, &is_its_own).is_empty()
     }
 
     /// When a fault ended on some of its targets, up to `now`. A crash that replaces a kill or a pause ends nothing.
@@ -97,7 +111,10 @@ impl FaultHistory {
             let Some(tick) = healed.or(incident.until).filter(|&it| it <= now) else {
                 continue;
             };
-            let mut later = self.incidents[incident.id as usize + 1..].iter();
+            let later = &self.incidents[incident.id as usize + 1..];
+            let mut later = later[later.partition_point(|it| it.from < tick)..]
+                .iter()
+                .take_while(|it| it.from == tick);
             let replaces_it = |it: &Incident| {
                 let is_alike = |new: Fault| match is_down(new.kind) {
                     true => {
@@ -105,7 +122,7 @@ impl FaultHistory {
                     }
                     false => new.kind == fault.kind && new != fault,
                 };
-                it.from == tick && it.targets.contains(&target) && it.fault.is_some_and(is_alike)
+                it.targets.contains(&target) && it.fault.is_some_and(is_alike)
             };
             if later.any(replaces_it) {
                 continue;
@@ -120,7 +137,7 @@ impl FaultHistory {
                         Change::Start(id) => {
                             is_down(fault.kind) && target.0 == Process::Replica(id)
                         }
-                        Change::Stop(_) => false,
+                        Change::Stop(_) | Change::FailedFsync(_) => false,
                     }),
                 }),
             }

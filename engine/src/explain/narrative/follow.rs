@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use super::cells::{Followed, Lane, ReplicaState};
-use super::harm::Target;
+use super::cells::{Followed, ReplicaHistory, ReplicaState};
+use super::harm::SubjectRef;
 use super::requests::Stamp;
 use super::subject::{FollowedEntry, Subject};
 use super::survey::Survey;
@@ -14,7 +14,7 @@ use crate::run::Simulation;
 use crate::trace::moment::checksum_in;
 use crate::trace::{Event, EventKind, PacketOutcome, Recorder, Recording};
 use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
+use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent, RequestDropped};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::view_change::dvc_merge::written_winner;
 use crate::vsr::written::{RuleName, log_values};
@@ -37,7 +37,7 @@ pub(super) struct LogChoice {
     pub(super) ranks: Vec<(ReplicaId, String)>,
 }
 
-pub(super) struct Follow {
+pub(super) struct SubjectReplay {
     pub(super) sim: Simulation,
     subject: Subject,
     client: Option<ClientId>,
@@ -45,7 +45,7 @@ pub(super) struct Follow {
     wait: Range<Tick>,
     pub(super) followed: Followed,
     /// By replica.
-    pub(super) lanes: Vec<Lane>,
+    pub(super) histories: Vec<ReplicaHistory>,
     pub(super) waits: Waits,
     pub(super) commits: Vec<Commit>,
     /// When a backup got an entry.
@@ -54,15 +54,17 @@ pub(super) struct Follow {
     pub(super) truncations: Vec<(usize, ReplicaId, Stamp)>,
     /// The packets of the request and of its reply that ended during the wait.
     pub(super) packets: Vec<(Stamp, MessageKind, ReplicaId, PacketOutcome)>,
+    /// The first time in the wait that a replica dropped the request, as it was not the primary.
+    pub(super) refusal: Option<(Stamp, ReplicaId)>,
     pub(super) log_choices: Vec<LogChoice>,
     /// Each vote to leave a view.
-    pub(super) votes: Vec<(ReplicaId, View, LeaveCause)>,
+    pub(super) votes: Vec<(ReplicaId, View, LeaveCause, Stamp)>,
     pub(super) hits: Hits,
     /// The last count of acks at a followed op, by primary.
     acks: Vec<(ReplicaId, Op, u8)>,
 }
 
-impl Follow {
+impl SubjectReplay {
     pub(super) fn new(survey: &Survey, subject: &Subject) -> Self {
         let run = survey.sim.run();
         // Only a run that records everything remembers the logs of a view change.
@@ -74,7 +76,10 @@ impl Follow {
         sim.quorum_log.stop();
         sim.set_monitor(survey.sim.monitor());
         let mut this = Self {
-            lanes: sim.replica_ids().map(|_| Lane::default()).collect(),
+            histories: sim
+                .replica_ids()
+                .map(|_| ReplicaHistory::default())
+                .collect(),
             sim,
             subject: subject.clone(),
             client: subject.request(survey).map(|it| it.client),
@@ -89,6 +94,7 @@ impl Follow {
             copies: Vec::new(),
             truncations: Vec::new(),
             packets: Vec::new(),
+            refusal: None,
             log_choices: Vec::new(),
             votes: Vec::new(),
             hits: Hits::default(),
@@ -99,9 +105,9 @@ impl Follow {
         this
     }
 
-    /// Takes in what the survey has found since. Returns false if the replay has passed some of it, and must start again.
+    /// Takes in what the survey has found since. Returns false if the replay has passed some of that, and must restart.
     pub(super) fn extend(&mut self, survey: &Survey, subject: &Subject) -> bool {
-        let identity = |it: &Subject| -> (_, Option<Target>, _) {
+        let identity = |it: &Subject| -> (_, Option<SubjectRef>, _) {
             (
                 it.group,
                 it.target,
@@ -135,11 +141,11 @@ impl Follow {
     }
 
     fn read_replicas(&mut self) {
-        for (id, lane) in self.sim.replica_ids().zip(&mut self.lanes) {
-            let before = lane.0.last().map(|it| it.1);
+        for (id, history) in self.sim.replica_ids().zip(&mut self.histories) {
+            let before = history.0.last().map(|it| it.1);
             let state = self.followed.read(&self.sim, id, before);
             if Some(state) != before {
-                lane.0.push((self.sim.now(), state));
+                history.0.push((self.sim.now(), state));
             }
         }
     }
@@ -226,7 +232,7 @@ impl Follow {
             }
             (&ProtocolEvent::Executed { effect, .. }, Some(entry)) => {
                 // It may halt in this very tick, and its state is then not read again.
-                if let Some((_, state)) = self.lanes[usize::from(by.0)]
+                if let Some((_, state)) = self.histories[usize::from(by.0)]
                     .0
                     .last()
                     .filter(|it| it.1.held == Some((entry, false)))
@@ -235,7 +241,9 @@ impl Follow {
                         held: Some((entry, true)),
                         ..*state
                     };
-                    self.lanes[usize::from(by.0)].0.push((at.tick, executed));
+                    self.histories[usize::from(by.0)]
+                        .0
+                        .push((at.tick, executed));
                 }
                 let executed = &mut self.followed.executed;
                 if let Some(known) = executed.iter_mut().find(|it| it.0 == entry) {
@@ -262,7 +270,19 @@ impl Follow {
             (ProtocolEvent::EntryDropped { .. }, Some(entry)) => {
                 self.truncations.push((entry, by, at))
             }
-            (&ProtocolEvent::LeaveVoted { view, cause }, _) => self.votes.push((by, view, cause)),
+            (
+                &ProtocolEvent::RequestDropped {
+                    client,
+                    reason: RequestDropped::NotPrimary { .. },
+                    ..
+                },
+                _,
+            ) if Some(client) == self.client && self.wait.contains(&at.tick) => {
+                self.refusal.get_or_insert((at, by));
+            }
+            (&ProtocolEvent::LeaveVoted { view, cause }, _) => {
+                self.votes.push((by, view, cause, at))
+            }
             (&ProtocolEvent::ViewStarted { view, .. }, _) => {
                 self.log_choices.extend(self.log_choice(view))
             }

@@ -1,6 +1,7 @@
 //! Finds the request or entry that each violation or permitted loss is about, at the tick in which it shows.
 
 use super::requests::{Purpose, Request, Requests};
+use super::subject::Question;
 use super::survey::ViewStart;
 use crate::explain::history::subject_op;
 use crate::ids::{GroupId, Op, Tick};
@@ -10,7 +11,7 @@ use crate::trace::{Event, EventKind};
 
 /// What a subject follows, as an index among the survey's requests or entries.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Target {
+pub(super) enum SubjectRef {
     Request(usize),
     /// A handover, or the entry at which a replica is stuck.
     Entry(usize),
@@ -26,7 +27,7 @@ pub(super) struct Harm {
     pub(super) event: Option<u64>,
     /// What the checker found, or which ops are lost.
     pub(super) clause: String,
-    pub(super) target: Option<Target>,
+    pub(super) target: Option<SubjectRef>,
     pub(super) fate: Option<Fate>,
 }
 
@@ -77,7 +78,9 @@ impl Harms {
             {
                 continue;
             }
-            let is_its_event = |it: &&Event| matches!(&it.kind, EventKind::Violated(it) if it.property == invariant.id());
+            let id = invariant.id();
+            let is_its_event =
+                |it: &&Event| matches!(&it.kind, EventKind::Violated(it) if it.property == id);
             let op = subject_op(sim, violation);
             let harmed = match invariant {
                 Invariant::Linearizability => missed_write(past.0, violation),
@@ -100,10 +103,27 @@ impl Harms {
             });
         }
         self.violations_seen = log.violations().len();
+        // A livelock of the simulator is in no log.
+        if let Some(livelock) = self
+            .violations
+            .is_empty()
+            .then(|| sim.first_violation())
+            .flatten()
+        {
+            self.violations.push(Harm {
+                group: livelock.group,
+                tick: livelock.tick,
+                event: None,
+                clause: livelock.text.clone(),
+                target: None,
+                fate: None,
+                violation: Some(livelock),
+            });
+        }
     }
 
     pub(super) fn find_losses(&mut self, sim: &Simulation, past: Past) {
-        let loss = |group, clause, target: Option<Target>| Harm {
+        let loss = |group, clause, target: Option<SubjectRef>| Harm {
             violation: None,
             group,
             tick: sim.now(),
@@ -113,7 +133,7 @@ impl Harms {
             fate: target.and(Some(Fate::Lost)),
         };
         for &index in &past.0.typed {
-            let (request, target) = (&past.0.all[index], Some(Target::Request(index)));
+            let (request, target) = (&past.0.all[index], Some(SubjectRef::Request(index)));
             match (
                 is_lost(sim, past.1, request),
                 self.lost_writes.iter().position(|it| it.target == target),
@@ -136,6 +156,14 @@ impl Harms {
         }
     }
 
+    /// Whether the invariant that is asked about has been violated, or for another question, any.
+    pub(super) fn answers(&self, question: Question) -> bool {
+        self.violations.iter().any(|it| match question {
+            Question::Violation(invariant) => it.invariant() == Some(invariant),
+            _ => true,
+        })
+    }
+
     /// The permitted loss to tell: that of a typed write, or else the first.
     pub(super) fn main_loss(&self) -> Option<&Harm> {
         self.loss
@@ -144,15 +172,19 @@ impl Harms {
     }
 }
 
-/// A typed write comes before any other write, and a write before any other request.
-fn most_telling(requests: &Requests, is_candidate: &dyn Fn(&Request) -> bool) -> Option<Target> {
+/// A typed write comes before any other write, a write before any other request, and a lower op first.
+fn most_telling(
+    requests: &Requests,
+    is_candidate: &dyn Fn(&Request) -> bool,
+) -> Option<SubjectRef> {
     let candidates = requests
         .all
         .iter()
         .enumerate()
         .filter(|it| is_candidate(it.1));
-    let best = candidates.min_by_key(|(_, it)| (it.text().is_none(), it.purpose));
-    best.map(|it| Target::Request(it.0))
+    let best = candidates
+        .min_by_key(|(_, it)| (it.text().is_none(), it.purpose, it.answer.map(|it| it.op)));
+    best.map(|it| SubjectRef::Request(it.0))
 }
 
 /// Whether a request was acknowledged, and a view has dropped it or no machine has it.
@@ -178,7 +210,7 @@ fn lost_request(
     (requests, views): Past,
     group: GroupId,
     first: Op,
-) -> Option<Target> {
+) -> Option<SubjectRef> {
     most_telling(requests, &|it| {
         it.group == group && it.answer.is_some_and(|it| it.op >= first) && is_lost(sim, views, it)
     })
@@ -192,7 +224,7 @@ fn answered_wrongly(requests: &Requests, violation: &Violation) -> Option<usize>
 }
 
 /// A write that was acknowledged before a read began, at a later op than the state that answered the read.
-fn missed_write(requests: &Requests, violation: &Violation) -> Option<(Target, Fate)> {
+fn missed_write(requests: &Requests, violation: &Violation) -> Option<(SubjectRef, Fate)> {
     let local = requests
         .local_reads
         .last()
@@ -218,13 +250,15 @@ fn named_target(
     requests: &Requests,
     violation: &Violation,
     op: Option<Op>,
-) -> Option<Target> {
+) -> Option<SubjectRef> {
     let group = violation.group;
     match violation.property {
-        Invariant::Linearizability => answered_wrongly(requests, violation).map(Target::Request),
+        Invariant::Linearizability => {
+            answered_wrongly(requests, violation).map(SubjectRef::Request)
+        }
         Invariant::Availability => {
             let client = *sim.record().oracles.stalled_clients(group).first()?;
-            requests.in_flight(client, group).map(Target::Request)
+            requests.in_flight(client, group).map(SubjectRef::Request)
         }
         invariant => {
             let entries = requests.entries.iter().enumerate();
@@ -240,7 +274,7 @@ fn named_target(
             });
             let (index, entry) = acknowledged.or_else(|| at_op().next_back())?;
             let request = entry.request.filter(|_| !invariant.is_liveness());
-            Some(request.map_or(Target::Entry(index), Target::Request))
+            Some(request.map_or(SubjectRef::Entry(index), SubjectRef::Request))
         }
     }
 }

@@ -1,23 +1,24 @@
 //! What happened: any run, told as the life of one request in a headline and at most eight steps.
 //!
-//! A first replay surveys the run, and a subject is chosen from it. A second replay follows that subject. Everything that
-//! could be told is then a beat with a rank, and the highest-ranked beats that fit become the steps.
+//! A first replay surveys the run, and a subject is chosen from it. A second replay follows that subject. Each sentence
+//! that could be told is then a candidate with a rank, and the highest-ranked ones that fit become the steps.
 
-mod beat;
+mod candidate;
 mod cells;
-mod cluster_beats;
+mod closing;
+mod cluster_sentences;
 mod decision;
-mod entry_beats;
-mod fault_beats;
+mod entry_sentences;
+mod fault_sentences;
 mod fault_words;
 mod faults;
 mod follow;
 mod harm;
-mod request_beats;
+mod headline;
+mod request_sentences;
 mod requests;
 mod steps;
 mod subject;
-mod summary;
 mod survey;
 #[cfg(test)]
 mod tests;
@@ -34,12 +35,12 @@ pub use types::{
 
 use crate::error::InputError;
 use crate::ids::{GroupId, Tick};
-use crate::oracle::Invariant;
+
 use crate::run::monitor::Monitor;
 use crate::scenario::Run;
-use beat::{Findings, Rank};
+use candidate::Findings;
 use decision::DecisionSearch;
-use follow::Follow;
+use follow::SubjectReplay;
 use subject::{Question, Subject};
 use survey::Survey;
 
@@ -59,7 +60,7 @@ pub struct WhatHappenedReplay {
     makes_final_checks: bool,
     /// The survey's subject, until the survey goes on.
     subject: Option<Subject>,
-    follow: Option<Follow>,
+    follow: Option<SubjectReplay>,
     decision: Option<DecisionSearch>,
 }
 
@@ -71,7 +72,10 @@ impl WhatHappenedReplay {
     /// If the run or the question is invalid.
     pub fn new(run: &Run, question: &str, group: GroupId) -> Result<Self, InputError> {
         run.validate()?;
-        let question = Question::parse(question, group)?;
+        Ok(Self::asking(run, Question::parse(question, group)?))
+    }
+
+    fn asking(run: &Run, question: Question) -> Self {
         let this = Self {
             survey: Survey::new(run),
             question,
@@ -82,12 +86,11 @@ impl WhatHappenedReplay {
             follow: None,
             decision: None,
         };
-        Ok(match question {
-            Question::Violation(Invariant::Durability | Invariant::Linearizability) => {
-                this.with_final_checks()
-            }
-            _ => this,
-        })
+        if question.needs_final_checks() {
+            this.with_final_checks()
+        } else {
+            this
+        }
     }
 
     /// Also covers the actions after the end that is asked for, and the outcome of the last one.
@@ -114,17 +117,24 @@ impl WhatHappenedReplay {
         self
     }
 
-    /// Changes the question, and keeps the survey.
+    /// Changes the question. The survey is kept, unless only the final checks can answer it.
     ///
     /// # Errors
     /// If the question is invalid.
     pub fn ask(&mut self, question: &str, group: GroupId) -> Result<(), InputError> {
-        (self.question, self.chosen, self.subject) =
-            (Question::parse(question, group)?, None, None);
+        let (question, sim) = (Question::parse(question, group)?, &self.survey.sim);
+        if question.needs_final_checks() && !self.survey.harms.answers(question) {
+            *self = Self {
+                looks_ahead: self.looks_ahead,
+                ..Self::asking(sim.run(), question).monitored(sim.monitor())
+            };
+        }
+        (self.question, self.chosen, self.subject) = (question, None, None);
         Ok(())
     }
 
-    /// Simulates a few ticks. Returns the answer once it covers the run up to `until`. A later `until` then extends it.
+    /// Simulates a few ticks. Returns the answer once it covers the run up to `until`. A later `until` then extends it,
+    /// but an earlier one does not shorten it.
     pub fn advance(&mut self, until: Tick) -> Option<WhatHappened> {
         if !self.advance_survey(until) {
             self.subject = None;
@@ -160,7 +170,7 @@ impl WhatHappenedReplay {
         let survey = &mut self.survey;
         let started = survey.now();
         while survey.now().0 < started.0 + u64::from(SLICE_TICKS)
-            && (survey.now() < until || self.looks_ahead && survey.awaits_outcome())
+            && (survey.now() < until || self.looks_ahead && survey.awaits_outcome(until))
             && !survey.sim.has_failed()
         {
             survey.tick();
@@ -168,14 +178,7 @@ impl WhatHappenedReplay {
         if survey.now() > started {
             return false;
         }
-        let violations = &survey.harms.violations;
-        let is_found = match self.question {
-            Question::Violation(invariant) => violations
-                .iter()
-                .any(|it| it.invariant() == Some(invariant)),
-            _ => !violations.is_empty(),
-        };
-        if std::mem::take(&mut self.makes_final_checks) && !is_found {
+        if std::mem::take(&mut self.makes_final_checks) && !survey.harms.answers(self.question) {
             survey.make_final_checks();
         }
         true
@@ -191,7 +194,7 @@ impl WhatHappenedReplay {
             .as_mut()
             .is_some_and(|it| it.extend(&self.survey, &subject))
         {
-            (self.follow, self.decision) = (Some(Follow::new(&self.survey, &subject)), None);
+            (self.follow, self.decision) = (Some(SubjectReplay::new(&self.survey, &subject)), None);
         }
         self.subject = Some(subject);
     }
@@ -219,25 +222,28 @@ impl WhatHappenedReplay {
             subject,
             follow,
             horizon,
+            has_untold_actions: self.looks_ahead
+                && survey
+                    .sim
+                    .run()
+                    .acts
+                    .iter()
+                    .any(|it| it.tick > survey.now()),
         };
-        let mut beats = [
-            findings.request_beats(),
-            findings.entry_beats(),
-            findings.cluster_beats(),
-            fault_beats::fault_beats(&findings),
+        let mut candidates = [
+            findings.request_sentences(),
+            findings.entry_sentences(),
+            findings.cluster_sentences(),
+            fault_sentences::fault_sentences(&findings),
             self.decision
                 .as_ref()
-                .map_or(Vec::new(), |it| it.beats(&findings)),
+                .map_or(Vec::new(), |it| it.candidates(&findings)),
         ]
         .concat();
-        beats.retain(|it| it.last_tick <= horizon);
+        candidates.retain(|it| it.last_tick <= horizon);
         let closing = findings.closing();
-        // The closing sentences join an outcome that ends the run.
-        let needs_step = !closing.is_empty()
-            && !beats
-                .iter()
-                .any(|it| it.rank == Rank::Essential && it.tick == survey.now());
-        let chosen = steps::choose(beats, usize::from(needs_step));
+        let end = survey.end_of(subject.group);
+        let chosen = steps::choose(candidates, (!closing.is_empty()).then_some(end));
         let (folded, folded_label) = findings.folded(&chosen);
         let best = (self.question == Question::Run).then(|| Subject::most_important(survey));
         Some(WhatHappened {
@@ -245,7 +251,9 @@ impl WhatHappenedReplay {
             group: subject.group,
             headline: findings.headline(),
             is_harm: subject.harm.is_some(),
-            outcome_at: subject.outcome_at(survey),
+            outcome_at: findings
+                .survived_view()
+                .unwrap_or(subject.outcome_at(survey)),
             until: survey.now(),
             setup: findings.setup(),
             caption: findings.caption(),
@@ -265,8 +273,9 @@ impl WhatHappenedReplay {
 
 /// How far the second replay goes. Random faults long after the outcome are only counted.
 fn horizon(survey: &Survey, subject: &Subject) -> Tick {
+    let end = survey.end_of(subject.group);
     if !survey.has_random_faults() {
-        return survey.now();
+        return end;
     }
     let scripted = survey
         .faults
@@ -277,5 +286,5 @@ fn horizon(survey: &Survey, subject: &Subject) -> Tick {
         .outcome_at(survey)
         .max(scripted.map_or(Tick(0), |it| it.from));
     let waited = subject.wait(survey).map_or(last, |it| it.0.end);
-    survey.now().min(Tick(last.max(waited).0 + AFTERMATH_TICKS))
+    end.min(Tick(last.max(waited).0 + AFTERMATH_TICKS))
 }

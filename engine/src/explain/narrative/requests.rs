@@ -96,8 +96,8 @@ pub(super) struct Request {
     pub(super) sent: Option<Sending>,
     pub(super) attempts: u32,
     pub(super) answer: Option<Answer>,
-    /// When its client lost the session, and so gave it up.
-    pub(super) abandoned: Option<Stamp>,
+    /// When its client gave it up, and the event in which it lost its session, if that is why.
+    pub(super) abandoned: Option<(Tick, Option<u64>)>,
 }
 
 impl Request {
@@ -118,9 +118,8 @@ impl Request {
 
     pub(super) fn ended(&self) -> Option<Tick> {
         self.answer
-            .map(|it| it.at)
-            .or(self.abandoned)
-            .map(|it| it.tick)
+            .map(|it| it.at.tick)
+            .or(self.abandoned.map(|it| it.0))
     }
 }
 
@@ -208,7 +207,7 @@ impl Requests {
             }
             EventKind::SessionLost { client, group } => {
                 if let Some(request) = self.end(client, group) {
-                    request.abandoned = Some(at);
+                    request.abandoned = Some((at.tick, Some(at.event)));
                 }
             }
             EventKind::Noted {
@@ -217,6 +216,18 @@ impl Requests {
                 ref note,
             } => self.on_decision(sim, at, (replica, group), note),
             _ => {}
+        }
+    }
+
+    /// Clients give up their requests to a deleted group. `last` is its last tick.
+    pub(super) fn end_group(&mut self, group: GroupId, last: Tick) {
+        for index in self
+            .open
+            .extract_if(.., |&mut it| self.all[it].group == group)
+            .collect::<Vec<_>>()
+        {
+            let request = &mut self.all[index];
+            request.abandoned = Some((last.max(request.began.tick), None));
         }
     }
 
@@ -292,7 +303,7 @@ impl Requests {
             }
             // A client that restarts, or has to log in again, forgets its request without an event.
             self.end(client, group);
-            self.all[index].abandoned = Some(sending.at);
+            self.all[index].abandoned = Some((sending.at.tick, None));
         }
         let queued = self.open.iter().copied().find(|&index| {
             let it = &self.all[index];

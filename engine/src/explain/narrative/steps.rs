@@ -1,8 +1,8 @@
-//! Chooses the most important beats that fit into a few steps, and puts the cells and the waits beside them.
+//! Chooses the most important candidates that fit into a few steps, and puts the cells and the waits beside them.
 
 use std::cmp::Reverse;
 
-use super::beat::{Beat, Findings, MOMENT_TICKS, Rank};
+use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
 use super::fault_words::beginning_words;
 use super::faults::is_scripted;
 use super::harm::Fate;
@@ -10,7 +10,7 @@ use super::types::{
     FoldedFault, NarratedRequest, NarratedSentence, NarratedStep, ReplicaCell, SentenceKind,
 };
 use super::wait_lines;
-use super::waits::Stretch;
+use super::waits::Interval;
 use crate::collections::sort_by_key;
 use crate::ids::Tick;
 use crate::trace::labels::count;
@@ -28,10 +28,19 @@ const SPLIT_TICKS_MIN: u64 = 3;
 /// The random faults that are listed among the folded ones.
 const FOLDED_RANDOM_MAX: usize = 50;
 
-/// Returns the chosen beats in time order. `closing` is the number of steps to leave room for.
-pub(super) fn choose(mut beats: Vec<Beat>, closing: usize) -> Vec<Beat> {
+/// Returns the chosen candidates in time order. Closing sentences at the tick `closing` join a step that has that tick.
+pub(super) fn choose(candidates: Vec<Candidate>, closing: Option<Tick>) -> Vec<Candidate> {
+    let chosen = choose_leaving(candidates.clone(), 0);
+    match closing {
+        Some(tick) if chosen.iter().all(|it| it.last_tick < tick) => choose_leaving(candidates, 1),
+        _ => chosen,
+    }
+}
+
+/// `closing` is the number of steps to leave room for.
+fn choose_leaving(mut candidates: Vec<Candidate>, closing: usize) -> Vec<Candidate> {
     // The end of a fault comes after every beginning that it could follow.
-    sort_by_key(&mut beats, |it| {
+    sort_by_key(&mut candidates, |it| {
         (
             Reverse(it.rank),
             !it.ended.is_empty(),
@@ -39,17 +48,17 @@ pub(super) fn choose(mut beats: Vec<Beat>, closing: usize) -> Vec<Beat> {
             it.tick,
         )
     });
-    let mut chosen: Vec<Beat> = Vec::new();
-    for beat in beats {
+    let mut chosen: Vec<Candidate> = Vec::new();
+    for candidate in candidates {
         let is_fault_told = |id| chosen.iter().any(|it| it.faults.contains(id));
-        if !beat.ended.is_empty() && !beat.ended.iter().any(is_fault_told) {
+        if !candidate.ended.is_empty() && !candidate.ended.iter().any(is_fault_told) {
             continue;
         }
         let steps = group(&chosen);
-        let room = SENTENCES_MAX + usize::from(beat.rank >= Rank::Relevant);
-        let (rank, before, was_crowded) = (beat.rank, steps.len(), crowding(&steps, room));
-        let place = chosen.partition_point(|it| order(it) <= order(&beat));
-        chosen.insert(place, beat);
+        let room = SENTENCES_MAX + usize::from(candidate.rank >= Rank::Relevant);
+        let (rank, before, was_crowded) = (candidate.rank, steps.len(), crowding(&steps, room));
+        let place = chosen.partition_point(|it| order(it) <= order(&candidate));
+        chosen.insert(place, candidate);
         let steps = group(&chosen);
         let limit = match rank {
             Rank::Background => before.max(STEPS_USUAL - closing),
@@ -64,28 +73,28 @@ pub(super) fn choose(mut beats: Vec<Beat>, closing: usize) -> Vec<Beat> {
 }
 
 /// Faults come first in a tick, and a harm last. What has no event follows the rest of its kind.
-fn order(beat: &Beat) -> (Tick, u8, u64) {
-    let phase = match beat.kind {
-        _ if is_fault(beat) => 0,
-        SentenceKind::CopyLost if beat.events.is_empty() => 0,
+fn order(candidate: &Candidate) -> (Tick, u8, u64) {
+    let phase = match candidate.kind {
+        _ if is_fault(candidate) => 0,
+        SentenceKind::CopyLost if candidate.events.is_empty() => 0,
         SentenceKind::Harm => 2,
         _ => 1,
     };
     (
-        beat.tick,
+        candidate.tick,
         phase,
-        beat.events.first().copied().unwrap_or(u64::MAX),
+        candidate.events.first().copied().unwrap_or(u64::MAX),
     )
 }
 
-/// The beats of a moment share a step, unless those of its next tick do not fit in.
-fn group(beats: &[Beat]) -> Vec<&[Beat]> {
+/// The candidates of a moment share a step, unless those of its next tick do not fit in.
+fn group(candidates: &[Candidate]) -> Vec<&[Candidate]> {
     let (mut steps, mut first) = (Vec::new(), 0);
-    for index in 1..=beats.len() {
-        let step = &beats[first..index];
-        let ends = beats.get(index).is_none_or(|next| {
+    for index in 1..=candidates.len() {
+        let step = &candidates[first..index];
+        let ends = candidates.get(index).is_none_or(|next| {
             let is_later = step.iter().all(|it| it.last_tick < next.tick);
-            let batch = beats[index..]
+            let batch = candidates[index..]
                 .iter()
                 .take_while(|it| it.tick == next.tick)
                 .count();
@@ -102,12 +111,12 @@ fn group(beats: &[Beat]) -> Vec<&[Beat]> {
 }
 
 /// The number of sentences beyond a step's limit.
-fn crowding(steps: &[&[Beat]], limit: usize) -> usize {
+fn crowding(steps: &[&[Candidate]], limit: usize) -> usize {
     steps.iter().map(|it| it.len().saturating_sub(limit)).sum()
 }
 
 /// Uses spare steps to show the cells before a fault, and to split long steps.
-fn spread(mut steps: Vec<&[Beat]>, limit: usize) -> Vec<&[Beat]> {
+fn spread(mut steps: Vec<&[Candidate]>, limit: usize) -> Vec<&[Candidate]> {
     while steps.len() < limit {
         let splits = steps.iter().enumerate().flat_map(|(index, step)| {
             (1..step.len()).filter_map(move |at| {
@@ -134,37 +143,42 @@ fn spread(mut steps: Vec<&[Beat]>, limit: usize) -> Vec<&[Beat]> {
     steps
 }
 
-fn is_fault(beat: &Beat) -> bool {
+fn is_fault(candidate: &Candidate) -> bool {
     matches!(
-        beat.kind,
+        candidate.kind,
         SentenceKind::Fault | SentenceKind::FaultEnd | SentenceKind::Operation
     )
 }
 
 impl Findings<'_> {
-    pub(super) fn steps(&self, chosen: &[Beat], closing: Vec<String>) -> Vec<NarratedStep> {
-        let sentence = |beat: &Beat| {
+    pub(super) fn steps(&self, chosen: &[Candidate], closing: Vec<String>) -> Vec<NarratedStep> {
+        let sentence = |candidate: &Candidate| {
             let primary = self
-                .primary_before(beat.tick)
-                .filter(|_| beat.kind == SentenceKind::Fault);
-            let duration = self.duration_of(beat, chosen).unwrap_or_default();
+                .primary_before(candidate.tick)
+                .filter(|_| candidate.kind == SentenceKind::Fault);
+            let duration = self.duration_of(candidate, chosen).unwrap_or_default();
             NarratedSentence {
-                text: format!("{}{duration}.{}", beat.words.text(primary), beat.remark),
-                kind: beat.kind,
-                tick: beat.tick,
-                events: beat.events.clone(),
+                text: format!(
+                    "{}{duration}.{}",
+                    candidate.words.text(primary),
+                    candidate.remark
+                ),
+                kind: candidate.kind,
+                tick: candidate.tick,
+                events: candidate.events.clone(),
             }
         };
-        let mut told =
-            Vec::from_iter(spread(group(chosen), STEPS_USUAL).into_iter().map(|beats| {
-                let tick = beats
+        let mut told = Vec::from_iter(spread(group(chosen), STEPS_USUAL).into_iter().map(
+            |candidates| {
+                let tick = candidates
                     .iter()
                     .map(|it| it.last_tick)
                     .max()
                     .unwrap_or_default();
-                (tick, Vec::from_iter(beats.iter().map(sentence)))
-            }));
-        let now = self.survey.now();
+                (tick, Vec::from_iter(candidates.iter().map(sentence)))
+            },
+        ));
+        let now = self.survey.end_of(self.subject.group);
         for text in closing {
             let sentence = NarratedSentence {
                 text,
@@ -177,12 +191,12 @@ impl Findings<'_> {
                 None => told.push((now, vec![sentence])),
             }
         }
-        let (spells, mut previous) = (wait_lines::spells(&self.follow.waits.stretches), None);
+        let (waits, mut previous) = (wait_lines::merge(&self.follow.waits.intervals), None);
         let steps = told.into_iter().map(|(tick, sentences)| {
             let previous = previous.replace(tick);
             NarratedStep {
                 tick,
-                waits: wait_lines::between(&spells, previous, tick),
+                waits: wait_lines::between(&waits, previous, tick),
                 text: Vec::from_iter(sentences.iter().map(|it| it.text.as_str())).join(" "),
                 sentences,
                 cells: self.cells(previous.unwrap_or(tick), tick),
@@ -200,13 +214,13 @@ impl Findings<'_> {
             .as_ref()
             .is_some_and(|it| it.fate == Some(Fate::Lost));
         let previous = if is_lost { Tick(0) } else { previous };
-        let cells = self.lanes().map(|(id, lane)| {
+        let cells = self.histories().map(|(id, history)| {
             if tick > self.horizon {
                 return followed.cell(followed.read(&self.survey.sim, id, None), None);
             }
-            let mut held = lane.between(previous, tick).filter_map(|it| it.held);
+            let mut held = history.between(previous, tick).filter_map(|it| it.held);
             let lost = held.rfind(|it| !followed.entries[it.0].is_rival);
-            followed.cell(lane.at(tick), lost.map(|it| it.0))
+            followed.cell(history.at(tick), lost.map(|it| it.0))
         });
         cells.collect()
     }
@@ -217,7 +231,7 @@ impl Findings<'_> {
         let own = self
             .follow
             .waits
-            .stretches
+            .intervals
             .iter()
             .filter(|it| it.client.is_some() && it.length() > 0);
         Some(NarratedRequest {
@@ -225,12 +239,12 @@ impl Findings<'_> {
             from: ticks.start,
             until: ticks.end,
             is_answered,
-            parts: own.map(Stretch::part).collect(),
+            parts: own.map(Interval::part).collect(),
         })
     }
 
     /// The faults that no step tells, and their count in words.
-    pub(super) fn folded(&self, chosen: &[Beat]) -> (Vec<FoldedFault>, Option<String>) {
+    pub(super) fn folded(&self, chosen: &[Candidate]) -> (Vec<FoldedFault>, Option<String>) {
         let history = &self.survey.faults;
         let (mut folded, mut total, mut random) = (Vec::new(), 0, 0);
         for incident in &history.incidents {

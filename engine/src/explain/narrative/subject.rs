@@ -2,14 +2,18 @@
 
 use std::ops::Range;
 
-use super::harm::{Harm, Target};
+use super::harm::{Harm, SubjectRef};
 use super::requests::{Entry, Request};
 use super::survey::Survey;
 use crate::error::InputError;
 use crate::ids::{GROUP_PARTITION_0, GroupId, Tick};
+use crate::machine::codec::escaped;
 use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
 use crate::trace::outage::Wait;
+
+/// With deduplication disabled, every retry is an entry. Later ones are not followed, except the one that is answered.
+const ENTRIES_MAX: usize = 16;
 
 const LEAD_UP_TICKS: u64 = 1_500;
 
@@ -46,6 +50,14 @@ impl Question {
         })
     }
 
+    /// Only the checks at the end of a run find some violations of these two invariants.
+    pub(super) fn needs_final_checks(self) -> bool {
+        matches!(
+            self,
+            Self::Violation(Invariant::Durability | Invariant::Linearizability)
+        )
+    }
+
     pub(super) fn text(self) -> String {
         match self {
             Self::Run => "run".into(),
@@ -62,7 +74,7 @@ pub(super) struct Subject {
     /// `Run` if the run has nothing to follow.
     pub(super) question: Question,
     pub(super) group: GroupId,
-    pub(super) target: Option<Target>,
+    pub(super) target: Option<SubjectRef>,
     pub(super) harm: Option<Harm>,
     /// The outage that was asked about. It outlasts its first request if the client lost its session.
     pub(super) outage: Option<Wait>,
@@ -138,7 +150,10 @@ impl Subject {
     }
 
     fn of_scripted(survey: &Survey, index: usize) -> Option<Self> {
-        let (request, target) = (&survey.requests.all[index], Some(Target::Request(index)));
+        let (request, target) = (
+            &survey.requests.all[index],
+            Some(SubjectRef::Request(index)),
+        );
         let harms = survey
             .harms
             .violations
@@ -169,7 +184,7 @@ impl Subject {
         Some(Self {
             question: Question::Outage(wait.group, wait.from),
             group: wait.group,
-            target: index.map(Target::Request),
+            target: index.map(SubjectRef::Request),
             harm: None,
             outage: Some(wait),
         })
@@ -177,16 +192,16 @@ impl Subject {
 
     pub(super) fn request<'a>(&self, survey: &'a Survey) -> Option<&'a Request> {
         match self.target? {
-            Target::Request(index) => Some(&survey.requests.all[index]),
-            Target::Entry(_) => None,
+            SubjectRef::Request(index) => Some(&survey.requests.all[index]),
+            SubjectRef::Entry(_) => None,
         }
     }
 
     /// Such as `“milk”`, `C1’s write` or `op 7`.
     pub(super) fn name(&self, survey: &Survey) -> Option<String> {
         Some(match self.target? {
-            Target::Request(index) => survey.requests.all[index].name(),
-            Target::Entry(index) => format!("op {}", survey.requests.entries[index].op),
+            SubjectRef::Request(index) => survey.requests.all[index].name(),
+            SubjectRef::Entry(index) => format!("op {}", survey.requests.entries[index].op),
         })
     }
 
@@ -204,7 +219,7 @@ impl Subject {
     pub(super) fn began_at(&self, survey: &Survey) -> Tick {
         match (self.wait(survey), self.target, &self.harm) {
             (Some((ticks, _)), ..) => ticks.start,
-            (_, Some(Target::Entry(index)), _) => survey.requests.entries[index].at.tick,
+            (_, Some(SubjectRef::Entry(index)), _) => survey.requests.entries[index].at.tick,
             (.., Some(harm)) => Tick(harm.tick.0.saturating_sub(LEAD_UP_TICKS)),
             _ => Tick(0),
         }
@@ -220,11 +235,17 @@ impl Subject {
     pub(super) fn entries(&self, survey: &Survey) -> Vec<FollowedEntry> {
         let requests = &survey.requests;
         let is_own = |index: usize, entry: &Entry| match self.target {
-            Some(Target::Request(request)) => entry.request == Some(request),
-            target => target == Some(Target::Entry(index)),
+            Some(SubjectRef::Request(request)) => entry.request == Some(request),
+            target => target == Some(SubjectRef::Entry(index)),
         };
         let all = || requests.entries.iter().enumerate();
-        let ops = Vec::from_iter(all().filter(|it| is_own(it.0, it.1)).map(|it| it.1.op));
+        let answered = self
+            .request(survey)
+            .and_then(|it| it.answer)
+            .map(|it| it.checksum);
+        let own = all().filter(|it| is_own(it.0, it.1)).enumerate();
+        let own = own.filter(|(count, it)| *count < ENTRIES_MAX || Some(it.1.checksum) == answered);
+        let ops = Vec::from_iter(own.map(|it| it.1.1.op));
         let at_ops = all().filter(|it| it.1.group == self.group && ops.contains(&it.1.op));
         // Without harm, another client's op is no part of the story.
         let is_told = |entry: &Entry| match &self.harm {
@@ -241,14 +262,17 @@ impl Subject {
                 !is_own(index, &entry),
             );
             let (name, label) = match request.map(|it| (it, it.text())) {
-                Some((request, Some(text))) => (request.name(), text.to_owned()),
+                Some((request, Some(text))) => (request.name(), escaped(text)),
                 // Rivals have the same op, and can have the same client.
                 Some((request, None)) if has_rival => {
                     let number = request.number();
-                    let name = if is_rival && number.0 > 0 {
-                        format!("{} #{number}", request.name())
-                    } else {
-                        request.name()
+                    let is_alike = is_rival
+                        && self
+                            .request(survey)
+                            .is_some_and(|it| it.name() == request.name());
+                    let name = match is_alike {
+                        true => format!("C{}’s other {}", request.client, request.purpose.noun()),
+                        false => request.name(),
                     };
                     (name, format!("C{} #{number}", request.client))
                 }
@@ -260,6 +284,7 @@ impl Subject {
             FollowedEntry {
                 entry,
                 is_rival,
+                is_typed: request.is_some_and(|it| it.text().is_some()),
                 name,
                 label,
             }
@@ -283,6 +308,7 @@ impl Subject {
 pub(super) struct FollowedEntry {
     pub(super) entry: Entry,
     pub(super) is_rival: bool,
+    pub(super) is_typed: bool,
     pub(super) name: String,
     /// For a cell.
     pub(super) label: String,

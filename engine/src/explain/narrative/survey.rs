@@ -10,8 +10,12 @@ use crate::ids::{Checksum, GroupId, Op, ReplicaId, Tick, View};
 use crate::run::Simulation;
 use crate::scenario::Run;
 use crate::trace::{Actor, EventKind, Recorder, Recording};
+use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::Header;
+
+/// A replay does not look ahead for actions that are later than this.
+const AHEAD_TICKS_MAX: u64 = 100_000;
 
 /// The longest that a replay looks beyond the last action for its outcome.
 const OUTCOME_TICKS_MAX: u64 = 2_000;
@@ -50,6 +54,10 @@ pub(super) struct Survey {
     pub(super) views: Vec<ViewStart>,
     pub(super) faults: FaultHistory,
     pub(super) harms: Harms,
+    /// The groups at the last tick.
+    groups: Vec<GroupId>,
+    /// Each deleted group, and the last tick at whose end it existed.
+    deleted: Vec<(GroupId, Tick)>,
     /// The tick of the last action of the user or the story.
     pub(super) acted_at: Option<Tick>,
     /// The checks in a row, since that action, at which the cluster was settled.
@@ -63,6 +71,8 @@ impl Survey {
         let mut sim = Simulation::new(run.clone(), recorder).expect("the run was validated");
         sim.quorum_log.stop();
         Self {
+            groups: sim.groups().to_vec(),
+            deleted: Vec::new(),
             sim,
             requests: Requests::default(),
             views: Vec::new(),
@@ -114,6 +124,7 @@ impl Survey {
                 _ => {}
             }
         }
+        self.note_deleted_groups();
         let have_faults_changed = self.faults.update(&self.sim, &events);
         let past = (&self.requests, &self.views[..]);
         self.harms.find_violations(&self.sim, past, &events);
@@ -121,6 +132,28 @@ impl Survey {
             self.harms.find_losses(&self.sim, past);
         }
         self.check_settled();
+    }
+
+    fn note_deleted_groups(&mut self) {
+        if self.groups == self.sim.groups() {
+            return;
+        }
+        let (before, last) = (
+            std::mem::replace(&mut self.groups, self.sim.groups().to_vec()),
+            Tick(self.now().0 - 1),
+        );
+        for group in before.into_iter().filter(|it| !self.groups.contains(it)) {
+            self.requests.end_group(group, last);
+            self.deleted.push((group, last));
+        }
+    }
+
+    /// The last tick at whose end a group existed.
+    pub(super) fn end_of(&self, group: GroupId) -> Tick {
+        self.deleted
+            .iter()
+            .find(|it| it.0 == group)
+            .map_or(self.now(), |it| it.1)
     }
 
     /// Makes the checks that end a run. They can find a violation that no tick showed.
@@ -150,10 +183,16 @@ impl Survey {
         }
     }
 
-    /// Whether an action, or the outcome of the last one, is still to come.
-    pub(super) fn awaits_outcome(&self) -> bool {
+    /// Whether an action, or the outcome of the last one, is still to come for a run that is shared at `position`.
+    pub(super) fn awaits_outcome(&self, position: Tick) -> bool {
         let (now, simulator) = (self.now(), self.sim.simulator());
-        if self.sim.run().acts.iter().any(|it| it.tick > now) {
+        if self
+            .sim
+            .run()
+            .acts
+            .iter()
+            .any(|it| now < it.tick && it.tick.0 <= position.0 + AHEAD_TICKS_MAX)
+        {
             return true;
         }
         let has_quiesced = simulator
@@ -167,12 +206,16 @@ impl Survey {
 }
 
 fn is_surveyed(kind: &EventKind) -> bool {
-    use ProtocolEvent::{HandoverPrepared, Prepared, ReadLocally, ViewStarted};
+    use ProtocolEvent::{HandoverPrepared, Hosting, Prepared, ReadLocally, ViewStarted};
     match kind {
         EventKind::Sent { .. } | EventKind::Ended { .. } => false,
         EventKind::Noted { note, .. } => matches!(
             note,
-            Prepared { .. } | HandoverPrepared { .. } | ViewStarted { .. } | ReadLocally { .. }
+            Prepared { .. }
+                | HandoverPrepared { .. }
+                | ViewStarted { .. }
+                | ReadLocally { .. }
+                | Hosting(HostEvent::SyncFailed)
         ),
         _ => true,
     }

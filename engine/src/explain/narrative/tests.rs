@@ -236,7 +236,7 @@ fn repeated_faults_share_a_step_and_are_totalled() {
         &[
             "was paused",
             "26 times",
-            "26 outages, with 106.11 s of 122 s",
+            "26 outages: some client was without service for 106.11 s of 122 s",
             "no view change",
         ],
     );
@@ -362,4 +362,71 @@ fn a_write_that_a_read_missed_is_the_subject() {
             "Linearizability (I6)",
         ],
     );
+}
+
+#[test]
+fn slow_disks_are_not_told_as_a_lost_prepare() {
+    let told = ask(
+        "v=1&load=0.2&act=100.slow.0.100_100.slow.1.100_100.slow.2.100&at=1500",
+        "run",
+    );
+    assert_tells(&told, &["100 times slower", "disk was slow"]);
+    assert!(
+        told.request
+            .unwrap()
+            .parts
+            .iter()
+            .all(|it| it.kind != WaitPartKind::PrepareTimeout)
+    );
+}
+
+#[test]
+fn a_harmless_fault_is_told_with_what_the_clients_saw() {
+    assert_tells(
+        &free_play("act=188.cut.c0-012_999.heal_1087.kill.1_1665.restart.1&at=2084"),
+        &[
+            "No client noticed",
+            "No client waited more than",
+            "C0 sent nothing",
+            "R0 kept a quorum",
+        ],
+    );
+}
+
+#[test]
+fn the_steps_end_with_a_deleted_topic_partition() {
+    let told = ask(
+        "v=1&clients=2&load=0&act=100.cut.c0-012_110.send.c0.a_150.delete.c1_600.heal&at=2000",
+        "run",
+    );
+    assert_tells(
+        &told,
+        &[
+            "outcome is unknown",
+            "gave the request up",
+            "was then deleted",
+        ],
+    );
+    assert!(told.steps.iter().all(|it| it.tick < Tick(600)));
+}
+
+#[test]
+fn a_request_that_is_executed_at_every_retry_is_told_once() {
+    let url = "v=1&seed=3&load=0&retry=50&act=50.send.c0.z_100.filter.0toc0.Reply_110.send.c0.a_1500.heal\
+        &mutations=M23&at=2000";
+    let told = ask(url, "run");
+    assert_tells(
+        &told,
+        &["again and again", "began to drop Reply", "a second time"],
+    );
+    assert_eq!(told.to_string().matches("“a” a second time").count(), 1);
+}
+
+#[test]
+fn looking_ahead_is_bounded() {
+    let told = ask(
+        "v=1&load=0&act=100.send.c0.a_1000000000.crash.0&at=150",
+        "run",
+    );
+    assert_tells(&told, &["“a” was acknowledged", "too far ahead"]);
 }

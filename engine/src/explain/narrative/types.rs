@@ -24,7 +24,7 @@ pub struct WhatHappened {
     pub until: Tick,
     /// Sentences about the cluster, its random faults and its changed rules.
     pub setup: Vec<String>,
-    /// What the cells show, such as `“milk” on each replica`.
+    /// What the cells show, such as `Each replica’s role, and its copy of “milk”`.
     pub caption: String,
     /// In order, and at most eight. Empty if there has been no fault, write or change of view.
     pub steps: Vec<NarratedStep>,
@@ -62,7 +62,7 @@ pub struct NarratedSentence {
     pub kind: SentenceKind,
     /// The tick of its first event.
     pub tick: Tick,
-    /// The numbers of the events that it states. Empty if it states a change that has no event, such as the end of a clog.
+    /// The numbers of its events. Empty for a change that has none, such as the end of a clog.
     pub events: Vec<u64>,
 }
 
@@ -88,6 +88,8 @@ pub enum SentenceKind {
     Reply,
     /// A replica lost a copy of the subject.
     CopyLost,
+    /// A replica voted for a view change.
+    Vote,
     ViewStart,
     CatchUp,
     /// A disabled or written rule decided.
@@ -109,7 +111,7 @@ pub struct ReplicaCell {
     pub is_paused: bool,
     /// Absent if it holds neither the subject nor a rival entry, and shows no lost copy.
     pub entry: Option<CellEntry>,
-    /// The whole cell in words, such as `primary of view 1, has “milk” at op 13, committed`.
+    /// The whole cell in words, such as `primary of view 1, has committed “milk” as op 13`.
     pub text: String,
 }
 
@@ -121,6 +123,8 @@ pub struct CellEntry {
     pub holding: Holding,
     /// Whether it is another entry at the subject's op.
     pub is_rival: bool,
+    /// Whether its label is the text of a typed write.
+    pub is_typed: bool,
     pub op: Op,
     /// The view in which it was prepared.
     pub view: View,

@@ -2,110 +2,122 @@
 
 use std::ops::Range;
 
+use super::text::seconds;
 use super::types::WaitPartKind;
-use super::waits::{LONG_TICKS, Stretch};
+use super::waits::{Interval, LONG_TICKS};
 use crate::ids::Tick;
 use crate::scenario::duration::duration_text;
 use crate::trace::labels::count;
 
-/// Spells without a primary are one wait if they are at most this far apart, or from the step that ends them.
+/// Waits without a primary are one wait if they are at most this far apart, or from the step that ends them.
 const GAP_TICKS_MAX: u64 = 60;
 
-/// Brief spells of one kind get a line if together they take this fraction of the time between two steps.
+/// Brief waits of one kind get a line if together they take a fifth of the waiting between two steps.
 const SHARE_DIVISOR: u64 = 5;
 
-/// Adjacent stretches of one kind and view, whether or not the subject's client waited in them.
-pub(super) struct Spell<'a> {
+/// Adjacent intervals of one kind and view, whether or not the subject's client waited in them.
+pub(super) struct MergedWait<'a> {
     ticks: Range<Tick>,
     has_client: bool,
     client_drops: u64,
     kind: WaitPartKind,
-    longest: &'a Stretch,
+    longest: &'a Interval,
 }
 
-impl Spell<'_> {
+impl MergedWait<'_> {
     fn length(&self) -> u64 {
         self.ticks.end.0 - self.ticks.start.0
     }
 }
 
-pub(super) fn spells(stretches: &[Stretch]) -> Vec<Spell<'_>> {
-    let mut spells: Vec<Spell> = Vec::new();
-    for stretch in stretches {
-        let (kind, has_client) = (stretch.kind(), stretch.client.is_some());
-        let continues = |it: &&mut Spell| {
+pub(super) fn merge(intervals: &[Interval]) -> Vec<MergedWait<'_>> {
+    let mut waits: Vec<MergedWait> = Vec::new();
+    for interval in intervals {
+        let (kind, has_client) = (interval.kind(), interval.client.is_some());
+        let continues = |it: &&mut MergedWait| {
             (it.ticks.end, it.kind, it.longest.obstacle.view)
-                == (stretch.ticks.start, kind, stretch.obstacle.view)
+                == (interval.ticks.start, kind, interval.obstacle.view)
         };
-        match spells.last_mut().filter(continues) {
-            Some(spell) => {
-                spell.ticks.end = stretch.ticks.end;
-                spell.has_client |= has_client;
-                spell.client_drops += stretch.client_drops;
-                if stretch.length() > spell.longest.length() {
-                    spell.longest = stretch;
+        match waits.last_mut().filter(continues) {
+            Some(wait) => {
+                wait.ticks.end = interval.ticks.end;
+                wait.has_client |= has_client;
+                wait.client_drops += interval.client_drops;
+                if interval.length() > wait.longest.length() {
+                    wait.longest = interval;
                 }
             }
-            None => spells.push(Spell {
-                ticks: stretch.ticks.clone(),
+            None => waits.push(MergedWait {
+                ticks: interval.ticks.clone(),
                 has_client,
-                client_drops: stretch.client_drops,
+                client_drops: interval.client_drops,
                 kind,
-                longest: stretch,
+                longest: interval,
             }),
         }
     }
-    spells
+    waits
 }
 
-/// The spells that ended since the previous step: those of the subject's wait, and those that led up to this step.
-fn spells_before<'a>(
-    spells: &'a [Spell<'a>],
+/// The waits that ended since the previous step: those of the subject's wait, and those that led up to this step.
+fn waits_before<'a>(
+    waits: &'a [MergedWait<'a>],
     previous: Option<Tick>,
     tick: Tick,
-) -> Vec<&'a Spell<'a>> {
-    let ended = spells
+) -> Vec<&'a MergedWait<'a>> {
+    let ended = waits
         .iter()
         .filter(|it| Some(it.ticks.end) > previous && it.ticks.end <= tick);
     let (mut found, mut reaches) = (Vec::new(), previous.and(Some(tick)));
-    for spell in ended.rev() {
+    for wait in ended.rev() {
         reaches = reaches
-            .filter(|it| spell.ticks.end.0 + GAP_TICKS_MAX >= it.0)
-            .and(Some(spell.ticks.start));
-        if spell.has_client || reaches.is_some() {
-            found.insert(0, spell);
+            .filter(|it| wait.ticks.end.0 + GAP_TICKS_MAX >= it.0)
+            .and(Some(wait.ticks.start));
+        if wait.has_client || reaches.is_some() {
+            found.push(wait);
         }
     }
+    found.reverse();
     found
 }
 
-/// One line for each kind of spell that took over a second between two steps, in the words of its longest.
-pub(super) fn between(spells: &[Spell], previous: Option<Tick>, tick: Tick) -> Vec<String> {
-    let spells = spells_before(spells, previous, tick);
-    let total: u64 = spells.iter().map(|it| it.length()).sum();
-    let mut lines = Vec::new();
-    for (index, first) in spells.iter().enumerate() {
-        let alike = || spells.iter().filter(|it| it.kind == first.kind);
-        let ticks: u64 = alike().map(|it| it.length()).sum();
-        let longest = alike().rev().max_by_key(|it| it.length()).unwrap_or(first);
-        let is_long =
-            longest.length() > LONG_TICKS || ticks > LONG_TICKS.max(total / SHARE_DIVISOR);
-        if !is_long || spells[..index].iter().any(|it| it.kind == first.kind) {
+/// One line for each kind of wait that took over a second between two steps, in the words of its longest.
+pub(super) fn between(waits: &[MergedWait], previous: Option<Tick>, tick: Tick) -> Vec<String> {
+    let waits = waits_before(waits, previous, tick);
+    let total: u64 = waits.iter().map(|it| it.length()).sum();
+    let (mut lines, mut kinds) = (Vec::new(), Vec::new());
+    for first in &waits {
+        if kinds.contains(&first.kind) {
             continue;
         }
-        let text = longest.longest.text();
-        let is_mixed = alike().any(|it| {
+        kinds.push(first.kind);
+        let alike = || waits.iter().filter(|it| it.kind == first.kind);
+        let ticks: u64 = alike().map(|it| it.length()).sum();
+        let longest = alike().rev().max_by_key(|it| it.length()).unwrap_or(first);
+        if longest.length() <= LONG_TICKS && ticks <= LONG_TICKS.max(total / SHARE_DIVISOR) {
+            continue;
+        }
+        let since = match previous
+            .is_some_and(|it| first.ticks.start.0 + GAP_TICKS_MAX < it.0 || ticks > tick.0 - it.0)
+        {
+            true => format!(" since {}", seconds(first.ticks.start)),
+            false => String::new(),
+        };
+        let is_elsewhere = |it: &&&MergedWait| {
             it.longest.obstacle.view != longest.longest.obstacle.view
                 && it.length() > LONG_TICKS / 2
-        });
-        let mut line = match is_mixed {
-            true => {
-                let [own, rest] = [longest.length(), ticks - longest.length()].map(duration_text);
-                format!("For {own}, {text}. Other such waits took {rest}.")
-            }
-            false => format!("For {}, {text}.", duration_text(ticks)),
         };
-        let drops: u64 = spells.iter().map(|it| it.client_drops).sum();
+        let others = if alike().any(|it| is_elsewhere(&it)) {
+            ", and likewise in other views"
+        } else {
+            ""
+        };
+        let mut line = format!(
+            "For {}{since}, {}{others}.",
+            duration_text(ticks),
+            longest.longest.text()
+        );
+        let drops: u64 = waits.iter().map(|it| it.client_drops).sum();
         if first.kind == WaitPartKind::RetryTimeout && drops > 0 {
             line += &format!(
                 " The network dropped {} to or from it.",

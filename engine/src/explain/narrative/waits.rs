@@ -1,4 +1,4 @@
-//! Divides time into stretches with one obstacle each, by sampling the diagnosis, and names each by what ended it.
+//! Divides time into intervals with one obstacle each, by sampling the diagnosis, and names each by what ended it.
 
 use std::ops::Range;
 
@@ -7,7 +7,8 @@ use crate::diagnosis::{Kind, Obstacle};
 use crate::ids::{ClientId, GroupId, Process, Tick};
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
-use crate::scenario::fault::Impact;
+use crate::scenario::fault::{FaultKind, Impact};
+use crate::trace::labels::process;
 use crate::trace::{Actor, Event, EventKind, PacketOutcome};
 
 use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
@@ -19,10 +20,10 @@ pub(super) const LONG_TICKS: u64 = 100;
 /// The diagnosis is also sampled at once after a fault, a vote or the start of a view.
 const SAMPLE_INTERVAL_TICKS: u64 = 5;
 
-/// A timeout has ended a stretch if it expired at most this long before the end.
+/// A timeout has ended an interval if it expired at most this long before the end.
 const EFFECT_TICKS: u64 = 50;
 
-/// What is being waited for. A stretch lasts while this and the view stay the same.
+/// What is being waited for. An interval lasts while this and the view stay the same.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Stage {
     Quorum,
@@ -53,7 +54,7 @@ impl Stage {
     }
 }
 
-pub(super) struct Stretch {
+pub(super) struct Interval {
     pub(super) ticks: Range<Tick>,
     stage: Stage,
     /// The subject's client, if it was waiting. Otherwise, the group had no primary that could commit.
@@ -63,8 +64,8 @@ pub(super) struct Stretch {
     is_open: bool,
     /// The last timeout that expired.
     timeout: Option<(Tick, WaitPartKind)>,
-    /// What was slow or stopped, at any sample after it had grown long.
-    slowed: Option<&'static str>,
+    /// A fault that slowed a member's disk or link, at any sample after it had grown long.
+    slowed: Option<(FaultKind, Process)>,
     has_lost_packets: bool,
     /// The requests and replies of that client that a link dropped.
     pub(super) client_drops: u64,
@@ -73,7 +74,7 @@ pub(super) struct Stretch {
     retries_to_all: bool,
 }
 
-impl Stretch {
+impl Interval {
     pub(super) fn length(&self) -> u64 {
         self.ticks.end.0 - self.ticks.start.0
     }
@@ -91,6 +92,12 @@ impl Stretch {
             (Stage::Delivery, _) => WaitPartKind::Work,
             (Stage::NewView | Stage::Commit, _) if !is_long => WaitPartKind::Work,
             _ if self.obstacle.blocker.kind == Kind::StartView => WaitPartKind::ViewChangeTimeout,
+            // A Prepare that was not lost is resent too, while its acks are merely late.
+            (_, Some((_, WaitPartKind::PrepareTimeout)))
+                if self.slowed.is_some() && !self.has_lost_packets =>
+            {
+                WaitPartKind::Work
+            }
             (_, Some((_, kind))) if kind != WaitPartKind::RecoveryTimeout => kind,
             _ if !is_long => WaitPartKind::Work,
             _ if self.obstacle.is_link_blocked => WaitPartKind::BlockedLink,
@@ -102,7 +109,7 @@ impl Stretch {
             _ if self.is_open && self.obstacle.blocker.kind == Kind::Acks => {
                 WaitPartKind::PrepareTimeout
             }
-            _ => match self.timeout {
+            _ => match ending.or(self.timeout.filter(|_| self.is_open)) {
                 Some((_, kind)) => kind,
                 None if self.has_lost_packets => WaitPartKind::BlockedLink,
                 None => WaitPartKind::Unknown,
@@ -111,7 +118,7 @@ impl Stretch {
     }
 
     /// The one process whose faults can bear on it, or `None` for any replica's.
-    pub(super) fn hinges_on(&self) -> Option<Process> {
+    pub(super) fn waits_on(&self) -> Option<Process> {
         match (self.stage, self.obstacle.blocker.kind) {
             (Stage::Heartbeat, _) | (_, Kind::StartView) => {
                 Some(Process::Replica(self.obstacle.primary))
@@ -137,7 +144,7 @@ impl Stretch {
         match (self.kind(), self.stage) {
             (WaitPartKind::HeartbeatTimeout, _) => {
                 format!(
-                    "the backups waited for a heartbeat from R{primary}, with a timeout of {heartbeat}"
+                    "the backups waited for a heartbeat from R{primary}, each with a timeout of {heartbeat}"
                 )
             }
             (WaitPartKind::ViewChangeTimeout, _)
@@ -159,7 +166,9 @@ impl Stretch {
                 )
             }
             (WaitPartKind::RecoveryTimeout, _) => {
-                format!("replicas retried their probes or repairs ({seen})")
+                format!(
+                    "a restarted or lagging replica kept asking its peers for the view or the log ({seen})"
+                )
             }
             (WaitPartKind::RetryTimeout, _) if blocker.kind == Kind::Evicted => seen,
             (WaitPartKind::RetryTimeout, _) => {
@@ -177,7 +186,12 @@ impl Stretch {
                 format!("messages between replicas were blocked or lost ({seen})")
             }
             (WaitPartKind::Work, _) => match self.slowed {
-                Some(what) => format!("{what} ({seen})"),
+                Some((kind, at)) if kind.is_on_disk() => format!(
+                    "{}’s disk was {} ({seen})",
+                    process(at),
+                    kind.description().state
+                ),
+                Some(_) => format!("links were slow ({seen})"),
                 None => "messages were in flight, or disks were busy".into(),
             },
             (WaitPartKind::Unknown, _) => format!("the wait is not explained ({seen})"),
@@ -197,13 +211,13 @@ impl Stretch {
 #[derive(Default)]
 pub(super) struct Waits {
     /// In order. There is none while a primary serves and the subject's client is not waiting.
-    pub(super) stretches: Vec<Stretch>,
+    pub(super) intervals: Vec<Interval>,
     is_sample_due: bool,
 }
 
 impl Waits {
-    fn open(&mut self) -> Option<&mut Stretch> {
-        self.stretches.last_mut().filter(|it| it.is_open)
+    fn open(&mut self) -> Option<&mut Interval> {
+        self.intervals.last_mut().filter(|it| it.is_open)
     }
 
     pub(super) fn observe(&mut self, event: &Event) {
@@ -267,7 +281,7 @@ impl Waits {
                 Some(obstacle) => {
                     open.obstacle = obstacle;
                     if open.slowed.is_none() && open.length() > LONG_TICKS / 2 {
-                        open.slowed = slowed(sim);
+                        open.slowed = slowed(sim, group);
                     }
                     return;
                 }
@@ -275,7 +289,7 @@ impl Waits {
             }
         }
         let settings = sim.current_settings();
-        self.stretches.extend(obstacle.map(|obstacle| Stretch {
+        self.intervals.extend(obstacle.map(|obstacle| Interval {
             ticks: now..now,
             stage: Stage::of(&obstacle),
             client,
@@ -294,23 +308,19 @@ impl Waits {
     }
 }
 
-fn slowed(sim: &Simulation) -> Option<&'static str> {
-    let kinds = sim
+fn slowed(sim: &Simulation, group: GroupId) -> Option<(FaultKind, Process)> {
+    let members = sim.members_in(group);
+    let faults = sim
         .simulator()
         .active_faults()
         .into_iter()
-        .map(|it| it.fault.kind);
-    let slowing = kinds.filter(|it| matches!(it.impact(), Impact::Slows | Impact::Prevents(_)));
-    let found = slowing
-        .filter(|it| it.is_on_disk() || it.is_on_link())
-        .max_by_key(|it| it.is_on_disk());
-    found.map(|it| {
-        if it.is_on_disk() {
-            "a disk was slow, hung or full"
-        } else {
-            "links were slow"
-        }
-    })
+        .map(|it| (it.fault.kind, it.target.0));
+    let slowing = faults.filter(|(kind, at)| {
+        matches!(kind.impact(), Impact::Slows | Impact::Prevents(_))
+            && (kind.is_on_disk() || kind.is_on_link())
+            && at.replica().is_none_or(|it| members.contains(it))
+    });
+    slowing.max_by_key(|it| it.0.is_on_disk())
 }
 
 /// The timeout whose expiry an event reports.

@@ -590,9 +590,12 @@ impl StablePrimary {
             reasons.collect::<Vec<_>>().join(", ")
         );
         report.violated(Invariant::StablePrimary, None, quorum, text, |_| {
-            format!(
-                "R{primary} was deposed although it was a healthy primary connected to {others}"
-            )
+            let peers = if others.is_empty() {
+                "with a quorum".into()
+            } else {
+                format!("connected to {others}")
+            };
+            format!("R{primary} was deposed although it was a healthy primary {peers}")
         });
     }
 }

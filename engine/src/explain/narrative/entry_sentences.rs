@@ -1,6 +1,6 @@
 //! What became of the subject's log entries, and of their rivals.
 
-use super::beat::{Beat, Findings, MOMENT_TICKS, Rank, merged};
+use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank, merged};
 use super::subject::FollowedEntry;
 use super::types::SentenceKind;
 use super::waits::LONG_TICKS;
@@ -10,14 +10,14 @@ use crate::trace::labels::count;
 use crate::vsr::ReplicaSet;
 
 impl Findings<'_> {
-    pub(super) fn entry_beats(&self) -> Vec<Beat> {
-        let mut beats = self.lost_copies();
-        self.tell_entries(&mut beats);
-        self.tell_commits(&mut beats);
-        beats
+    pub(super) fn entry_sentences(&self) -> Vec<Candidate> {
+        let mut candidates = self.lost_copies();
+        self.tell_entries(&mut candidates);
+        self.tell_commits(&mut candidates);
+        candidates
     }
 
-    fn tell_entries(&self, beats: &mut Vec<Beat>) {
+    fn tell_entries(&self, candidates: &mut Vec<Candidate>) {
         let mut is_first = true;
         for (index, followed) in self.follow.followed.entries.iter().enumerate() {
             let (entry, name) = (followed.entry, &followed.name);
@@ -31,6 +31,9 @@ impl Findings<'_> {
                     format!("another entry, {name},"),
                 ),
                 false if sent.is_none() => (Rank::Background, name.clone()),
+                false if entry.at.tick > self.outcome_at() => {
+                    (Rank::Background, format!("a retry of {name}"))
+                }
                 false if !is_first => (Rank::Decisive, format!("a retry of {name}")),
                 false if is_prompt => (self.rank(Rank::Decisive, Rank::Relevant), "it".into()),
                 false => (self.rank(Rank::Decisive, Rank::Relevant), name.clone()),
@@ -47,19 +50,25 @@ impl Findings<'_> {
                 .copies
                 .iter()
                 .any(|it| it.0 == index && it.1 <= end);
-            let is_alone =
-                !has_spread && end.0 > entry.at.tick.0 + LONG_TICKS && self.follow.lanes.len() > 1;
+            let is_alone = !has_spread
+                && end.0 > entry.at.tick.0 + LONG_TICKS
+                && self.follow.histories.len() > 1;
             let alone = if is_alone {
                 format!(", and no backup got it in view {}", entry.view)
             } else {
                 String::new()
             };
             let text = format!("R{primary} stored {what} as op {op}{alone}");
-            beats.push(Beat::of_event(SentenceKind::Prepare, rank, entry.at, text));
+            candidates.push(Candidate::of_event(
+                SentenceKind::Prepare,
+                rank,
+                entry.at,
+                text,
+            ));
         }
     }
 
-    fn tell_commits(&self, beats: &mut Vec<Beat>) {
+    fn tell_commits(&self, candidates: &mut Vec<Candidate>) {
         let answer = self.subject.request(self.survey).and_then(|it| it.answer);
         let mut executions = 0;
         for commit in &self.follow.commits {
@@ -74,8 +83,10 @@ impl Findings<'_> {
                 answer.is_some_and(|it| it.at.tick.0 <= commit.at.tick.0 + LONG_TICKS);
             let (by, op) = (commit.by, entry.op);
             // Only a disabled rule lets a backup be the first.
-            let is_backup =
-                self.follow.lanes[usize::from(by.0)].at(commit.at.tick).role == Role::Backup;
+            let is_backup = self.follow.histories[usize::from(by.0)]
+                .at(commit.at.tick)
+                .role
+                == Role::Backup;
             let acks = commit
                 .acks
                 .filter(|_| self.subject.harm.is_some() && !is_backup);
@@ -92,7 +103,9 @@ impl Findings<'_> {
                     self.rank(Rank::Relevant, Rank::Background),
                     format!("R{by} committed {name} as op {op}{acks}"),
                 )
-            } else if executions > 1 && commit.has_effect {
+            } else if executions > 2 && commit.has_effect {
+                continue;
+            } else if executions == 2 && commit.has_effect {
                 (
                     Rank::Essential,
                     format!("R{by} executed {name} a second time, as op {op}"),
@@ -131,15 +144,20 @@ impl Findings<'_> {
                 };
                 (rank, format!("R{by} committed op {op}{acks}"))
             };
-            beats.push(Beat::of_event(SentenceKind::Commit, rank, commit.at, text));
+            candidates.push(Candidate::of_event(
+                SentenceKind::Commit,
+                rank,
+                commit.at,
+                text,
+            ));
         }
     }
 
-    fn lost_copies(&self) -> Vec<Beat> {
+    fn lost_copies(&self) -> Vec<Candidate> {
         let (entries, outcome) = (&self.follow.followed.entries, self.outcome_at());
         let mut losses = Vec::new();
-        for (id, lane) in self.lanes() {
-            for (tick, before, after) in lane.changes() {
+        for (id, history) in self.histories() {
+            for (tick, before, after) in history.changes() {
                 let lost = before
                     .held
                     .map(|it| it.0)
@@ -166,14 +184,14 @@ impl Findings<'_> {
                     false if self.survey.has_random_faults() => continue,
                     false => Rank::Useful,
                 };
-                let mut beat = Beat::new(
+                let mut candidate = Candidate::new(
                     SentenceKind::CopyLost,
                     rank,
                     tick,
                     Words::about(ReplicaSet::one(id), verb),
                 );
-                beat.events.extend(truncation.map(|it| it.2.event));
-                losses.push(beat.weighing(tick.0));
+                candidate.events.extend(truncation.map(|it| it.2.event));
+                losses.push(candidate.weighing(tick.0));
             }
         }
         merged(losses)

@@ -1,40 +1,40 @@
 //! What the clients sent and got back.
 
-use super::beat::{Beat, Findings, MOMENT_TICKS, Rank};
+use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
 use super::harm::Fate;
 use super::requests::{Purpose, Request, Stamp};
 use super::types::SentenceKind;
+use super::words::Words;
 use crate::ids::Process;
 use crate::scenario::duration::duration_text;
 use crate::trace::loss_reason;
 use crate::vsr::kind::MessageKind;
 
 impl Findings<'_> {
-    pub(super) fn request_beats(&self) -> Vec<Beat> {
-        let mut beats = Vec::new();
+    pub(super) fn request_sentences(&self) -> Vec<Candidate> {
+        let mut candidates = Vec::new();
         if let Some(request) = self.subject.request(self.survey) {
-            self.tell_sending(request, &mut beats);
-            self.tell_ending(request, &mut beats);
+            self.tell_sending(request, &mut candidates);
+            self.tell_ending(request, &mut candidates);
         }
-        self.tell_reads(&mut beats);
-        beats
+        self.tell_reads(&mut candidates);
+        candidates
     }
 
-    fn tell_sending(&self, request: &Request, beats: &mut Vec<Beat>) {
+    fn tell_sending(&self, request: &Request, candidates: &mut Vec<Candidate>) {
         let client = request.client;
         let what = match request.text() {
             Some(_) => request.name(),
             None => format!("a {}", request.purpose.noun()),
         };
-        let mut add =
-            |rank, at, text| beats.push(Beat::of_event(SentenceKind::Request, rank, at, text));
+        let mut add = |rank, at, text| {
+            candidates.push(Candidate::of_event(SentenceKind::Request, rank, at, text))
+        };
         let was_queued = request
             .sent
             .is_none_or(|it| it.at.tick.0 > request.began.tick.0 + MOMENT_TICKS);
         if was_queued {
-            let text = format!(
-                "Client C{client} queued {what}, and waited for an earlier reply or a session"
-            );
+            let text = format!("Client C{client} queued {what}, and could not send it yet");
             add(Rank::Essential, request.began, text);
         }
         let Some(sent) = request.sent else {
@@ -68,6 +68,18 @@ impl Findings<'_> {
                 format!("The request did not arrive ({reason})"),
             );
         }
+        if let Some(&(at, _)) = self
+            .follow
+            .refusal
+            .as_ref()
+            .filter(|it| it.1 == sent.to && !was_stored(it.0.tick))
+        {
+            add(
+                Rank::Useful,
+                at,
+                format!("R{} was not serving as primary, and dropped it", sent.to),
+            );
+        }
         let lost_reply = packets().find_map(|&(at, kind, from, fate)| {
             let is_ours = kind == MessageKind::Reply
                 && self.follow.commits.iter().any(|it| it.at.tick <= at.tick);
@@ -86,20 +98,24 @@ impl Findings<'_> {
         }
     }
 
-    fn tell_ending(&self, request: &Request, beats: &mut Vec<Beat>) {
+    fn tell_ending(&self, request: &Request, candidates: &mut Vec<Candidate>) {
         let (client, name) = (request.client, request.name());
-        if let Some(at) = request.abandoned {
-            let text =
-                format!("C{client} lost its session, and gave the request up without a reply");
-            beats.push(Beat::of_event(
-                SentenceKind::Request,
-                Rank::Essential,
-                at,
-                text,
+        if let Some((tick, event)) = request.abandoned {
+            let lost = if event.is_some() {
+                " lost its session, and"
+            } else {
+                ""
+            };
+            let words = Words::Plain(format!(
+                "C{client}{lost} gave the request up without a reply"
             ));
+            candidates.push(Candidate {
+                events: Vec::from_iter(event),
+                ..Candidate::new(SentenceKind::Request, Rank::Essential, tick, words)
+            });
         }
         if let Some(answer) = request.answer {
-            let waited = duration_text(answer.at.tick.0 - request.began.tick.0);
+            let waited = duration_text(answer.at.tick.0 - self.subject.began_at(self.survey).0);
             let attempts = match request.attempts {
                 0 | 1 => String::new(),
                 attempts => format!(" and {attempts} attempts"),
@@ -110,7 +126,7 @@ impl Findings<'_> {
                 _ => String::new(),
             };
             let text = format!("C{client} got its reply after {waited}{attempts}{what}");
-            beats.push(Beat::of_event(
+            candidates.push(Candidate::of_event(
                 SentenceKind::Reply,
                 Rank::Essential,
                 answer.at,
@@ -138,7 +154,7 @@ impl Findings<'_> {
                 "C{client} got a reply in a new session, after {} in all",
                 duration_text(ticks)
             );
-            beats.push(Beat::of_event(
+            candidates.push(Candidate::of_event(
                 SentenceKind::Reply,
                 Rank::Essential,
                 answer.at,
@@ -148,7 +164,7 @@ impl Findings<'_> {
     }
 
     /// The reads that actions made.
-    fn tell_reads(&self, beats: &mut Vec<Beat>) {
+    fn tell_reads(&self, candidates: &mut Vec<Candidate>) {
         let (requests, outcome) = (&self.survey.requests, self.outcome_at());
         let mut add = |at: Stamp, text| {
             let rank = if at.tick == outcome {
@@ -156,7 +172,8 @@ impl Findings<'_> {
             } else {
                 Rank::Useful
             };
-            beats.push(Beat::of_event(SentenceKind::Reply, rank, at, text).weighing(at.tick.0));
+            candidates
+                .push(Candidate::of_event(SentenceKind::Reply, rank, at, text).weighing(at.tick.0));
         };
         for read in requests
             .local_reads

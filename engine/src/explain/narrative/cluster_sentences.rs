@@ -1,7 +1,7 @@
 //! What happened around the subject: changes of view, replicas that caught up, and violations.
 
-use super::beat::{Beat, Findings, MOMENT_TICKS, Rank, count_repeats, merged};
-use super::harm::Harm;
+use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank, count_repeats, merged};
+use super::harm::{Fate, Harm};
 use super::requests::Stamp;
 use super::survey::ViewStart;
 use super::types::SentenceKind;
@@ -16,17 +16,18 @@ use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::LeaveCause;
 
 impl Findings<'_> {
-    pub(super) fn cluster_beats(&self) -> Vec<Beat> {
-        let mut beats = self.catch_ups();
-        self.tell_views(&mut beats);
-        beats.extend(self.subject.harm.as_ref().map(|it| self.harm_beat(it)));
-        beats
+    pub(super) fn cluster_sentences(&self) -> Vec<Candidate> {
+        let mut candidates = self.catch_ups();
+        self.tell_views(&mut candidates);
+        candidates.extend(self.last_vote());
+        candidates.extend(self.subject.harm.as_ref().map(|it| self.harm_sentence(it)));
+        candidates
     }
 
     /// Whether a view starts with an entry of the subject. `None` if there is none yet, or that cannot be told.
-    fn keeps_subject(&self, start: &ViewStart) -> Option<bool> {
+    pub(super) fn keeps_subject(&self, start: &ViewStart) -> Option<bool> {
         let entries = &self.follow.followed.entries;
-        let held = self.follow.lanes[usize::from(start.primary.0)]
+        let held = self.follow.histories[usize::from(start.primary.0)]
             .at(start.tick)
             .held;
         let earlier = self
@@ -38,7 +39,7 @@ impl Findings<'_> {
             .max()
     }
 
-    fn tell_views(&self, beats: &mut Vec<Beat>) {
+    fn tell_views(&self, candidates: &mut Vec<Candidate>) {
         let outcome = self.outcome_at();
         let began = self.subject.began_at(self.survey);
         let has_subject = self.subject.target.is_some() || self.subject.harm.is_some();
@@ -74,19 +75,31 @@ impl Findings<'_> {
             let decision = self
                 .written_choice(view)
                 .filter(|_| is_during && is_dropped && was_committed);
-            beats.extend(decision.map(|it| {
-                Beat::of_event(SentenceKind::Decision, rank, at, it).weighing(start.tick.0)
+            candidates.extend(decision.map(|it| {
+                Candidate::of_event(SentenceKind::Decision, rank, at, it).weighing(start.tick.0)
             }));
             let text = format!(
                 "R{} became primary in view {view}{}{log}",
                 start.primary,
                 self.new_members(view)
             );
-            beats.push(Beat {
+            candidates.push(Candidate {
                 remark: self.vote_reason(start) + &self.stale_primaries(start.tick),
-                ..Beat::of_event(SentenceKind::ViewStart, rank, at, text).weighing(start.tick.0)
+                ..Candidate::of_event(SentenceKind::ViewStart, rank, at, text)
+                    .weighing(start.tick.0)
             });
         }
+    }
+
+    /// A vote just before a violation, which no view start tells.
+    fn last_vote(&self) -> Option<Candidate> {
+        let harmed = self.subject.harm.as_ref()?.tick;
+        let &(by, view, cause, at) = self.follow.votes.iter().rfind(|it| it.3.tick <= harmed)?;
+        let is_told = self.views().any(|it| it.view > view && it.tick <= harmed);
+        let reason = leave_cause_in(duration_text, view, cause, self.replica_count());
+        let text = format!("R{by} voted for a view change: {reason}");
+        (!is_told && at.tick.0 + LONG_TICKS >= harmed.0)
+            .then(|| Candidate::of_event(SentenceKind::Vote, Rank::Relevant, at, text))
     }
 
     fn written_choice(&self, view: View) -> Option<String> {
@@ -121,22 +134,22 @@ impl Findings<'_> {
             .votes
             .iter()
             .filter(|it| it.1.next() == start.view);
-        let mut stretches = self
+        let mut intervals = self
             .follow
             .waits
-            .stretches
+            .intervals
             .iter()
             .filter(|it| it.length() > LONG_TICKS);
         let is_usual = votes
             .clone()
             .any(|it| matches!(it.2, PrimarySilent { .. } | ViewChangeTooLong { .. }))
-            && stretches.any(|it| {
+            && intervals.any(|it| {
                 it.ticks.start < start.tick && it.ticks.end.0 + LONG_TICKS >= start.tick.0
             });
         votes
             .next_back()
             .filter(|_| !is_usual)
-            .map_or(String::new(), |&(by, left, cause)| {
+            .map_or(String::new(), |&(by, left, cause, _)| {
                 let reason = leave_cause_in(duration_text, left, cause, self.replica_count());
                 format!(" R{by} had voted for a view change: {reason}.")
             })
@@ -145,11 +158,11 @@ impl Findings<'_> {
     /// Those that do not learn of a view within a moment of its start.
     fn stale_primaries(&self, started: Tick) -> String {
         let later = Tick(started.0 + MOMENT_TICKS).min(self.horizon);
-        let lanes = self.lanes().filter(|it| {
+        let histories = self.histories().filter(|it| {
             it.1.between(started, later)
-                .all(|it| it.role == Role::StalePrimary)
+                .all(|it| it.role == Role::StalePrimary && !it.is_paused)
         });
-        let stale: ReplicaSet = lanes.map(|it| it.0).collect();
+        let stale: ReplicaSet = histories.map(|it| it.0).collect();
         if stale.is_empty() {
             String::new()
         } else {
@@ -158,14 +171,14 @@ impl Findings<'_> {
     }
 
     /// When a replica that was down, stale or behind for a while became a backup with the whole log.
-    fn catch_ups(&self) -> Vec<Beat> {
+    fn catch_ups(&self) -> Vec<Candidate> {
         if self.subject.target.is_some() && self.survey.has_random_faults() {
             return Vec::new();
         }
-        let mut beats = Vec::new();
-        for (id, lane) in self.lanes() {
+        let mut candidates = Vec::new();
+        for (id, history) in self.histories() {
             let mut lagging_since = None;
-            for (tick, _, state) in lane.changes() {
+            for (tick, _, state) in history.changes() {
                 if state.is_behind
                     || matches!(
                         state.role,
@@ -181,7 +194,7 @@ impl Findings<'_> {
                     && (self.subject.target.is_none()
                         || tick.0 > self.outcome_at().0 + MOMENT_TICKS)
                 {
-                    beats.push(Beat::new(
+                    candidates.push(Candidate::new(
                         SentenceKind::CatchUp,
                         Rank::Background,
                         tick,
@@ -190,18 +203,28 @@ impl Findings<'_> {
                 }
             }
         }
-        count_repeats(merged(beats))
+        count_repeats(merged(candidates))
     }
 
-    fn harm_beat(&self, harm: &Harm) -> Beat {
+    fn harm_sentence(&self, harm: &Harm) -> Candidate {
         let mut remark = String::new();
         let text = match (harm.invariant(), self.subject.name(self.survey)) {
-            (Some(invariant), _) => format!(
-                "violation of {} ({}): {}",
-                invariant.name(),
-                invariant.id(),
-                harm.clause
-            ),
+            (Some(invariant), name) => {
+                let answer = self.subject.request(self.survey).and_then(|it| it.answer);
+                let named = harm.violation.as_ref().and_then(|it| it.op);
+                if let Some((answer, name)) = answer.zip(name)
+                    && harm.fate == Some(Fate::Lost)
+                    && named != Some(answer.op)
+                {
+                    remark = format!(" Op {}, {name}, was lost too.", answer.op);
+                }
+                format!(
+                    "violation of {} ({}): {}",
+                    invariant.name(),
+                    invariant.id(),
+                    harm.clause
+                )
+            }
             (None, name) => {
                 if self.survey.harms.violations.is_empty() {
                     remark = " Such faults are beyond what the protocol tolerates, so this is no violation.".into();
@@ -212,10 +235,10 @@ impl Findings<'_> {
                 )
             }
         };
-        Beat {
+        Candidate {
             events: Vec::from_iter(harm.event),
             remark,
-            ..Beat::new(
+            ..Candidate::new(
                 SentenceKind::Harm,
                 Rank::Essential,
                 harm.tick,

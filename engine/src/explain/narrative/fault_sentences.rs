@@ -1,6 +1,6 @@
 //! Ranks the faults of a run by how they bear on the subject. That is an overlap in time and place, and no proof.
 
-use super::beat::{Beat, Findings, Rank, count_repeats, merged};
+use super::candidate::{Candidate, Findings, Rank, count_repeats, merged};
 use super::fault_words::{beginning_words, duration_clause, ending_words};
 use super::faults::is_scripted;
 use super::types::{SentenceKind, WaitPartKind};
@@ -14,13 +14,13 @@ use crate::sim::faults::incidents::Incident;
 use crate::sim::roles::Role;
 use crate::vsr::ReplicaSet;
 
-/// A fault that overlaps a stretch of waiting for less is a coincidence.
+/// A fault that overlaps an interval of waiting for less is a coincidence.
 const OVERLAP_TICKS_MIN: u64 = 10;
 
-/// A fault is decisive if it overlaps this fraction of the wait.
+/// A fault is decisive if it overlaps a quarter of the wait.
 const DECISIVE_DIVISOR: u64 = 4;
 
-pub(super) fn fault_beats(findings: &Findings) -> Vec<Beat> {
+pub(super) fn fault_sentences(findings: &Findings) -> Vec<Candidate> {
     let (history, horizon) = (&findings.survey.faults, findings.horizon);
     let outcome = findings.subject.outcome_at(findings.survey);
     let (mut scripted, mut random, mut endings) = (Vec::new(), Vec::new(), Vec::new());
@@ -35,10 +35,16 @@ pub(super) fn fault_beats(findings: &Findings) -> Vec<Beat> {
             }
             _ => SentenceKind::Fault,
         };
-        let beat = Beat {
+        let remark = if history.follows_failed_fsync(incident) {
+            " An fsync had failed."
+        } else {
+            ""
+        };
+        let candidate = Candidate {
+            remark: remark.into(),
             events: history.beginning(incident),
             faults: vec![incident.id],
-            ..Beat::new(
+            ..Candidate::new(
                 kind,
                 rank,
                 incident.from,
@@ -50,7 +56,7 @@ pub(super) fn fault_beats(findings: &Findings) -> Vec<Beat> {
         } else {
             &mut random
         };
-        beginnings.push(beat.weighing(weight));
+        beginnings.push(candidate.weighing(weight));
         for ending in history.endings(incident, horizon) {
             let rank = match rank {
                 Rank::Relevant | Rank::Decisive
@@ -65,11 +71,16 @@ pub(super) fn fault_beats(findings: &Findings) -> Vec<Beat> {
                 _ if is_scripted(incident) => Rank::Useful,
                 _ => continue,
             };
-            let words = ending_words(incident, &ending, !history.has_link_fault(ending.tick));
-            endings.push(Beat {
+            let is_on_link = incident.fault.is_some_and(|it| it.kind.is_on_link());
+            let words = ending_words(
+                incident,
+                &ending,
+                is_on_link && !history.has_link_fault(ending.tick),
+            );
+            endings.push(Candidate {
                 events: ending.events,
                 ended: vec![incident.id],
-                ..Beat::new(SentenceKind::FaultEnd, rank, ending.tick, words).weighing(weight)
+                ..Candidate::new(SentenceKind::FaultEnd, rank, ending.tick, words).weighing(weight)
             });
         }
     }
@@ -82,11 +93,15 @@ pub(super) fn fault_beats(findings: &Findings) -> Vec<Beat> {
 }
 
 impl Findings<'_> {
-    /// How long the faults that a beat begins lasted, if they have ended and no chosen beat says so.
-    pub(super) fn duration_of(&self, beat: &Beat, chosen: &[Beat]) -> Option<String> {
+    /// How long the faults that a candidate begins lasted, if they have ended and no chosen candidate says so.
+    pub(super) fn duration_of(
+        &self,
+        candidate: &Candidate,
+        chosen: &[Candidate],
+    ) -> Option<String> {
         let history = &self.survey.faults;
         let (mut lengths, mut kind) = (Vec::new(), None);
-        for incident in beat
+        for incident in candidate
             .faults
             .iter()
             .map(|&id| &history.incidents[id as usize])
@@ -155,22 +170,23 @@ fn waiting_overlap(findings: &Findings, incident: &Incident) -> u64 {
     if !incident.fault.is_some_and(|it| can_delay(it.kind)) {
         return 0;
     }
-    let (stretches, targets) = (&findings.follow.waits.stretches, &incident.targets);
-    let first = stretches.partition_point(|it| it.ticks.end <= incident.from);
+    let (intervals, targets) = (&findings.follow.waits.intervals, &incident.targets);
+    let first = intervals.partition_point(|it| it.ticks.end <= incident.from);
     let until = incident.until.unwrap_or(Tick(u64::MAX));
-    let overlaps = stretches[first..]
+    let overlaps = intervals[first..]
         .iter()
         .take_while(|it| it.ticks.start < until)
-        .map(|stretch| {
-            let is_on_it = match stretch.hinges_on() {
+        .map(|interval| {
+            let is_on_it = match interval.waits_on() {
                 Some(process) => targets.iter().any(|it| it.0 == process || it.1 == process),
                 None => targets
                     .iter()
                     .any(|it| matches!(it, (Process::Replica(_), Process::Replica(_)))),
             };
-            let is_routine = stretch.length() <= LONG_TICKS && stretch.kind() == WaitPartKind::Work;
-            match stretch.client.is_some() && is_on_it && !is_routine {
-                true => until.min(stretch.ticks.end).0 - incident.from.max(stretch.ticks.start).0,
+            let is_routine =
+                interval.length() <= LONG_TICKS && interval.kind() == WaitPartKind::Work;
+            match interval.client.is_some() && is_on_it && !is_routine {
+                true => until.min(interval.ticks.end).0 - incident.from.max(interval.ticks.start).0,
                 false => 0,
             }
         });
@@ -199,10 +215,10 @@ fn destroys_copy(findings: &Findings, incident: &Incident, replicas: ReplicaSet)
     let undermines = incident
         .fault
         .is_some_and(|it| matches!(it.kind.impact(), Impact::Undermines | Impact::Armed));
-    let mut lanes = findings.lanes().filter(|it| replicas.contains(it.0));
+    let mut histories = findings.histories().filter(|it| replicas.contains(it.0));
     damages_op
-        || lanes.any(|(_, lane)| {
-            lane.changes().any(|(tick, before, after)| {
+        || histories.any(|(_, history)| {
+            history.changes().any(|(tick, before, after)| {
                 let is_lost =
                     after.role == Role::Down && before.held.is_some() && after.held.is_none();
                 let is_then = tick == incident.from || undermines && incident.overlaps(tick, tick);

@@ -1,7 +1,7 @@
 //! A sentence that could be told, and how it is ranked against the others.
 
-use super::cells::Lane;
-use super::follow::Follow;
+use super::cells::ReplicaHistory;
+use super::follow::SubjectReplay;
 use super::requests::Stamp;
 use super::subject::{FollowedEntry, Subject};
 use super::survey::{Survey, ViewStart};
@@ -34,13 +34,13 @@ pub(super) enum Rank {
 }
 
 #[derive(Clone)]
-pub(super) struct Beat {
+pub(super) struct Candidate {
     pub(super) kind: SentenceKind,
     pub(super) words: Words,
     /// A sentence that follows the words, after a space.
     pub(super) remark: String,
     pub(super) rank: Rank,
-    /// Orders the beats of one rank. The higher one wins.
+    /// Orders the candidates of one rank. The higher one wins.
     pub(super) weight: u64,
     /// The ticks of its first and last event.
     pub(super) tick: Tick,
@@ -52,7 +52,7 @@ pub(super) struct Beat {
     pub(super) ended: Vec<u32>,
 }
 
-impl Beat {
+impl Candidate {
     pub(super) fn new(kind: SentenceKind, rank: Rank, tick: Tick, words: Words) -> Self {
         Self {
             kind,
@@ -79,9 +79,9 @@ impl Beat {
         Self { weight, ..self }
     }
 
-    /// `beats` must be in time order.
-    fn merge_into(self, beats: &mut Vec<Self>) {
-        let recent = beats.iter_mut().rev();
+    /// `candidates` must be in time order.
+    fn merge_into(self, candidates: &mut Vec<Self>) {
+        let recent = candidates.iter_mut().rev();
         for known in recent.take_while(|it| it.tick.0 + MOMENT_TICKS >= self.tick.0) {
             if known.kind == self.kind && known.words.merge(&self.words) {
                 (known.rank, known.weight) =
@@ -95,39 +95,39 @@ impl Beat {
                 return;
             }
         }
-        beats.push(self);
+        candidates.push(self);
     }
 }
 
-/// Sorts beats by time, and lets those of a moment share a sentence if they differ only in their replicas.
-pub(super) fn merged(mut beats: Vec<Beat>) -> Vec<Beat> {
-    sort_by_key(&mut beats, |it| it.tick);
+/// Sorts candidates by time, and lets those of a moment share a sentence if they differ only in their replicas.
+pub(super) fn merged(mut candidates: Vec<Candidate>) -> Vec<Candidate> {
+    sort_by_key(&mut candidates, |it| it.tick);
     let mut merged = Vec::new();
-    for beat in beats {
-        beat.merge_into(&mut merged);
+    for candidate in candidates {
+        candidate.merge_into(&mut merged);
     }
     merged
 }
 
-/// Of the frequent beats with the same words, keeps the one that matters most, with a count, and any that bear on the subject.
-pub(super) fn count_repeats(beats: Vec<Beat>) -> Vec<Beat> {
+/// Of frequent candidates with the same words, keeps the most important one, with a count, and those that are relevant.
+pub(super) fn count_repeats(candidates: Vec<Candidate>) -> Vec<Candidate> {
     let mut kept = Vec::new();
-    for (index, beat) in beats.iter().enumerate() {
+    for (index, candidate) in candidates.iter().enumerate() {
         let alike = || {
-            beats
+            candidates
                 .iter()
                 .enumerate()
-                .filter(|it| it.1.words == beat.words)
+                .filter(|it| it.1.words == candidate.words)
         };
         let times = alike().count();
         let best = alike().rev().max_by_key(|it| (it.1.rank, it.1.weight));
         if times >= REPEATS_MIN && best.is_some_and(|it| it.0 == index) {
-            kept.push(Beat {
+            kept.push(Candidate {
                 remark: format!(" This happened {times} times in the run."),
-                ..beat.clone()
+                ..candidate.clone()
             });
-        } else if times < REPEATS_MIN || beat.rank > Rank::Scripted {
-            kept.push(beat.clone());
+        } else if times < REPEATS_MIN || candidate.rank > Rank::Scripted {
+            kept.push(candidate.clone());
         }
     }
     kept
@@ -137,14 +137,16 @@ pub(super) fn count_repeats(beats: Vec<Beat>) -> Vec<Beat> {
 pub(super) struct Findings<'a> {
     pub(super) survey: &'a Survey,
     pub(super) subject: &'a Subject,
-    pub(super) follow: &'a Follow,
+    pub(super) follow: &'a SubjectReplay,
     /// The last tick that a step other than the closing one can have.
     pub(super) horizon: Tick,
+    /// Whether it was to look ahead, and stopped before the last action.
+    pub(super) has_untold_actions: bool,
 }
 
 impl Findings<'_> {
-    pub(super) fn lanes(&self) -> impl Iterator<Item = (ReplicaId, &Lane)> {
-        (0..).map(ReplicaId).zip(&self.follow.lanes)
+    pub(super) fn histories(&self) -> impl Iterator<Item = (ReplicaId, &ReplicaHistory)> {
+        (0..).map(ReplicaId).zip(&self.follow.histories)
     }
 
     pub(super) fn replica_count(&self) -> u8 {
@@ -187,7 +189,7 @@ impl Findings<'_> {
     /// The primary at the end of the tick before.
     pub(super) fn primary_before(&self, tick: Tick) -> Option<ReplicaId> {
         let before = Tick(tick.0.saturating_sub(1));
-        self.lanes()
+        self.histories()
             .find(|it| it.1.at(before).role == Role::Primary)
             .map(|it| it.0)
     }
