@@ -73,11 +73,11 @@ test("the word opens its card, which reads it back, and the client's card has ea
   await person.button("“two” acknowledged").click();
   await person.acts(person.button("Read it back"));
   await person.seconds(1);
-  await page.getByRole("region", { name: "“two”" }).getByText("“one”, “two”").waitFor();
+  await page.getByRole("region", { name: "“two”" }).getByTestId("read-back").getByText("“one”, “two”").waitFor();
   await isClean(person, "a write's card");
   await person.button(/^Your client, /).click();
   await person.button("“one”").click();
-  await page.getByRole("heading", { name: "“one”" }).waitFor();
+  await page.getByRole("heading", { name: "“one”", exact: true }).waitFor();
   const before = await person.place();
   await person.button("Show its messages").click();
   await page.getByRole("tab", { name: "Messages", selected: true }).waitFor();
