@@ -30,8 +30,14 @@ export const durationUnit = (ticks) => (ticks * TICK_MS < 1000 ? "ms" : "s");
  * @returns {string} a time in the run: `7.30 s`
  */
 export function secondsText(tick) {
-  return `${((tick * TICK_MS) / 1000).toFixed(2)} s`;
+  return `${seconds(tick)} s`;
 }
+
+/** @param {number} from @param {number} until @returns {string} such as `1.20–1.35 s` */
+export const secondsRangeText = (from, until) => `${seconds(from)}–${secondsText(until)}`;
+
+/** @param {number} tick */
+const seconds = (tick) => ((tick * TICK_MS) / 1000).toFixed(2);
 
 /**
  * @param {number} micros

@@ -25,11 +25,17 @@ pub(crate) struct Obstacle {
 }
 
 impl Obstacle {
-    /// With a client that is waiting, there always is one. Without, there is none while a primary has a quorum.
-    pub(crate) fn of(
+    /// `None` while a primary has a quorum.
+    pub(crate) fn of(simulator: &Simulator, group: GroupId) -> Option<Self> {
+        Self::of_client(simulator, group, None, false)
+    }
+
+    /// With a client that is waiting, there always is one. The reply to a committed request waits for no other op.
+    pub(crate) fn of_client(
         simulator: &Simulator,
         group: GroupId,
         client: Option<ClientId>,
+        is_committed: bool,
     ) -> Option<Self> {
         if !simulator.group_ids().contains(&group) {
             return None;
@@ -46,7 +52,8 @@ impl Obstacle {
                 let it = members.evidence(primary.view());
                 let connection =
                     connections(simulator, group).find(|it| Some(it.client()) == client);
-                let is_stalled = progress.committed_at.0 + BACKLOG_TICKS < simulator.tick().0;
+                let is_stalled =
+                    !is_committed && progress.committed_at.0 + BACKLOG_TICKS < simulator.tick().0;
                 let blocker = connection.map(|it| members.client_blocker(&primary, it, is_stalled));
                 // A client opens its connection to a group with its first request.
                 (

@@ -90,7 +90,7 @@ invariants! {
          decide.";
     I18 StorageConsistency "Storage consistency" "a replica’s log does not match its disk"
         "An idle replica's log matches its WAL on disk, except for injected damage.";
-    I19 StablePrimary "Stable primary" "a healthy primary was deposed"
+    I19 StablePrimary "Stable primary" "a view change began against a healthy primary"
         "A healthy primary that is connected to a healthy quorum is not deposed.";
 }
 

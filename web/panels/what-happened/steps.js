@@ -2,16 +2,25 @@
 
 import { html, nothing } from "lit";
 import { classMap } from "lit/directives/class-map.js";
-import { secondsText } from "../../pure/format.js";
+import { secondsRangeText, secondsText } from "../../pure/format.js";
 import { cellKey, cellRow, hasEntries } from "./cells.js";
 
 /** @import { NarratedStep, WhatHappened } from "../../pure/types.js" */
 
 /** With more replicas, a cell has marks without words. */
 const WORDED_CELLS_MAX = 5;
+/** A shorter step has only the time of its end. */
+const RANGE_TICKS_MIN = 3;
 
 /** @param {NarratedStep["sentences"][number]} sentence */
 const sentence = ({ text, kind }) => html`<span class=${kind}>${text}</span> `;
+
+/** Closing sentences are about the run so far, and the others can span a moment. @param {NarratedStep} step */
+function timeLabel({ tick, sentences: [first] }) {
+  const end = secondsText(tick);
+  if (first.kind === "summary") return `By ${end}`;
+  return tick - first.tick < RANGE_TICKS_MIN ? end : secondsRangeText(first.tick, tick);
+}
 
 /**
  * @param {WhatHappened} result with at least one step
@@ -32,7 +41,7 @@ export function stepTable({ steps, caption }, { reached, current }, goTo) {
       ${step.waits.map((wait) => html`<p class="wait">${wait}</p>`)}
       <div class="step" @click=${press}>
         <button class="when num" aria-label="Go to ${time}${isLater ? ", later in the run" : ""}"
-          aria-describedby="step-${index}" aria-current=${index === current ? "step" : nothing}>${time}</button>
+          aria-describedby="step-${index}" aria-current=${index === current ? "step" : nothing}>${timeLabel(step)}</button>
         <span id="step-${index}">${step.sentences.map(sentence)}</span>
         ${cellRow(step.cells, hasTiles)}
       </div>

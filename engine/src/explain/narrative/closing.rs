@@ -1,9 +1,11 @@
 //! The closing sentences: what the clients saw in all, other harms, and the state at the end.
 
-use super::candidate::{Findings, MOMENT_TICKS};
+use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
 use super::harm::Harm;
 use super::requests::Request;
 use super::text::seconds;
+use super::types::SentenceKind;
+use super::waits::LONG_TICKS;
 use crate::collections::sort_by_key;
 use crate::diagnosis::membership::inspect_running;
 use crate::diagnosis::{Blocker, Obstacle};
@@ -69,7 +71,17 @@ impl Findings<'_> {
             return None;
         }
         let waited = |it: &Request| it.ended().unwrap_or(survey.now()).0 - it.began.tick.0;
-        let longest = duration_text(requests.iter().map(waited).max()?);
+        let longest = requests.iter().max_by_key(|it| waited(it))?;
+        let longest = match waited(longest) {
+            ticks @ ..=LONG_TICKS => {
+                format!("No client waited more than {}.", duration_text(ticks))
+            }
+            ticks => format!(
+                "The longest wait was C{}’s, of {}.",
+                longest.client,
+                duration_text(ticks)
+            ),
+        };
         let idle = survey.faults.incidents.iter().find_map(|incident| {
             let mut senders = incident
                 .targets
@@ -86,10 +98,7 @@ impl Findings<'_> {
         });
         let idle =
             idle.map(|it| format!(" {} sent nothing while its links had a fault.", process(it)));
-        Some(format!(
-            "No client waited more than {longest}.{}",
-            idle.unwrap_or_default()
-        ))
+        Some(longest + &idle.unwrap_or_default())
     }
 
     fn unchanged_view(&self) -> Option<String> {
@@ -105,7 +114,11 @@ impl Findings<'_> {
                 "No new view started.".into()
             }
             Some(primary) if has_served => {
-                format!("R{primary} kept a quorum throughout, and there was no view change.")
+                let voters = survey.sim.simulator().voters(group);
+                let (need, members) = (voters.quorums.replication, voters.members.len());
+                format!(
+                    "R{primary} could always get acks from a quorum, any {need} of {members}. There was no view change."
+                )
             }
             _ => "There was no view change.".into(),
         })
@@ -141,6 +154,29 @@ impl Findings<'_> {
         longest.filter(|it| !self.is_subjects(it))
     }
 
+    /// For a typed write, the reply that ended the run's longest wait, if that is another's.
+    pub(super) fn other_reply(&self) -> Option<Candidate> {
+        let is_typed = self.subject.request(self.survey)?.text().is_some();
+        let wait = self.longest_other_outage().filter(|it| {
+            it.is_answered && it.group == self.subject.group && it.until() <= self.horizon
+        })?;
+        let mut own = self
+            .survey
+            .requests
+            .all
+            .iter()
+            .filter(|it| (it.client, it.group) == (wait.client, wait.group));
+        let answer = own.find_map(|it| it.answer.filter(|it| it.at.tick == wait.until()))?;
+        let text = format!(
+            "Another client, C{}, got a reply after waiting {}",
+            wait.client,
+            duration_text(wait.ticks)
+        );
+        let is_another = self.subject.request(self.survey)?.client != wait.client;
+        (is_typed && is_another && self.subject.harm.is_none())
+            .then(|| Candidate::of_event(SentenceKind::Reply, Rank::Decisive, answer.at, text))
+    }
+
     fn other_outages(&self) -> Option<String> {
         let mut outages = self.survey.sim.record().outages();
         if outages.iter().all(|it| self.is_subjects(it)) {
@@ -153,7 +189,10 @@ impl Findings<'_> {
             ticks += outage.until().0.saturating_sub(outage.from.max(end).0);
             end = end.max(outage.until());
         }
-        let longest = self.longest_other_outage().map(|wait| {
+        let untold = self
+            .longest_other_outage()
+            .filter(|_| self.other_reply().is_none());
+        let longest = untold.map(|wait| {
             let (client, waited, from) =
                 (wait.client, duration_text(wait.ticks), seconds(wait.from));
             match (wait.is_answered, times) {
@@ -207,7 +246,7 @@ impl Findings<'_> {
     }
 
     pub(super) fn obstacle(&self) -> Option<Obstacle> {
-        Obstacle::of(self.survey.sim.simulator(), self.subject.group, None)
+        Obstacle::of(self.survey.sim.simulator(), self.subject.group)
     }
 
     /// What blocks the group at the end, and what the replicas that are behind are waiting for.

@@ -133,7 +133,7 @@ impl Findings<'_> {
             .follow
             .votes
             .iter()
-            .filter(|it| it.1.next() == start.view);
+            .filter(|it| it.1.next() == start.view && it.3.event < start.event);
         let mut intervals = self
             .follow
             .waits
@@ -191,6 +191,9 @@ impl Findings<'_> {
                         .take()
                         .is_some_and(|it| it.0 + LONG_TICKS < tick.0)
                     && state.role == Role::Backup
+                    && self
+                        .views()
+                        .all(|it| it.tick.0.abs_diff(tick.0) > MOMENT_TICKS)
                     && (self.subject.target.is_none()
                         || tick.0 > self.outcome_at().0 + MOMENT_TICKS)
                 {

@@ -2,6 +2,7 @@
 
 use super::faults::{Ending, is_down, replicas};
 use super::words::Words;
+use crate::collections::sort_by_key;
 use crate::diagnosis::faults::{Extent, link_extents, names};
 use crate::explain::footprint::past_label;
 use crate::scenario::duration::duration_text;
@@ -157,11 +158,23 @@ fn link_fault(incident: &Incident, fault: Fault, extent: Extent) -> String {
             .group
             .map(|it| format!(" in {}", group_label(it)))
             .unwrap_or_default();
-        let kinds = Vec::from_iter(fault.messages.iter().map(|it| it.name().to_owned()));
-        let messages = match kinds.len() {
+        let mut kinds = Vec::from_iter(fault.messages.iter());
+        sort_by_key(&mut kinds, |it| {
+            !matches!(it, MessageKind::Prepare | MessageKind::Commit)
+        });
+        let names = Vec::from_iter(kinds.iter().map(|&it| match it {
+            MessageKind::Commit => "heartbeat".to_owned(),
+            _ => it.name().to_owned(),
+        }));
+        let messages = match names.len() {
             count if count == MessageKind::ALL.len() => "all messages".into(),
-            count if count > NAMES_MAX as usize => format!("{count} types of message"),
-            _ => format!("{} messages", join_with_and(&kinds)),
+            count if count > NAMES_MAX as usize => format!(
+                "{}, {} and {} other types of message",
+                names[0],
+                names[1],
+                count - 2
+            ),
+            _ => format!("{} messages", join_with_and(&names)),
         };
         format!("the network began to {fate} {messages} from {from} to {to}{back}{place}")
     };

@@ -60,6 +60,8 @@ pub(super) struct SubjectReplay {
     /// Each vote to leave a view.
     pub(super) votes: Vec<(ReplicaId, View, LeaveCause, Stamp)>,
     pub(super) hits: Hits,
+    /// Whether the client has lost its session in the wait, and so waits for another request.
+    is_given_up: bool,
     /// The last count of acks at a followed op, by primary.
     acks: Vec<(ReplicaId, Op, u8)>,
 }
@@ -98,6 +100,7 @@ impl SubjectReplay {
             log_choices: Vec::new(),
             votes: Vec::new(),
             hits: Hits::default(),
+            is_given_up: false,
             acks: Vec::new(),
         };
         this.extend(survey, subject);
@@ -137,7 +140,12 @@ impl SubjectReplay {
         }
         self.read_replicas();
         let client = self.client.filter(|_| self.wait.contains(&self.sim.now()));
-        self.waits.sample(&self.sim, group, client);
+        let is_committed = self
+            .commits
+            .iter()
+            .any(|it| !self.followed.entries[it.entry].is_rival);
+        self.waits
+            .sample(&self.sim, group, client, is_committed && !self.is_given_up);
     }
 
     fn read_replicas(&mut self) {
@@ -174,6 +182,9 @@ impl SubjectReplay {
             EventKind::Noted {
                 replica, ref note, ..
             } => self.on_decision(at, replica, note, index),
+            EventKind::SessionLost { client, .. } if self.wait.contains(&event.tick) => {
+                self.is_given_up |= Some(client) == self.client
+            }
             EventKind::Ended {
                 from,
                 to,

@@ -192,15 +192,15 @@ impl Findings<'_> {
         let rules =
             Vec::from_iter(run.mutations.iter().enumerate().map(|(index, rule)| {
                 match index < RULES_MAX {
-                    true => format!("{} ({})", rule.name(), rule_summary(rule)),
+                    true => format!("“{}” ({})", rule_summary(rule), rule.name()),
                     false => rule.name().to_owned(),
                 }
             }));
         match rules.len() {
             0 => {}
-            1 => setup.push(format!("A protocol rule is disabled: {}.", rules[0])),
+            1 => setup.push(format!("The protocol’s rule {} is disabled.", rules[0])),
             _ => setup.push(format!(
-                "Protocol rules are disabled: {}.",
+                "The protocol’s rules {} are disabled.",
                 join_with_and(&rules)
             )),
         }

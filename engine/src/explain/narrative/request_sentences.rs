@@ -18,6 +18,7 @@ impl Findings<'_> {
             self.tell_ending(request, &mut candidates);
         }
         self.tell_reads(&mut candidates);
+        candidates.extend(self.other_reply());
         candidates
     }
 

@@ -172,7 +172,7 @@ impl Survey {
                 .acted_at
                 .is_some_and(|it| it.0 + HOPELESS_TICKS <= self.now().0);
             let is_settled = self.sim.groups().iter().all(|&group| {
-                is_late && Obstacle::of(simulator, group, None).is_some_and(|it| it.lacks_quorum())
+                is_late && Obstacle::of(simulator, group).is_some_and(|it| it.lacks_quorum())
                     || !self.requests.is_scripted_pending() && has_settled(simulator, group)
             });
             self.settled_checks = if is_settled {

@@ -95,7 +95,7 @@ fn an_acknowledged_write_is_shown_in_the_next_view() {
             "R0, the primary, crashed",
             "timeout of 5 s",
             "view 1, with “milk”",
-            "C1 waited 5.16 s",
+            "C1, got a reply after waiting 5.16 s",
         ],
     );
 }
@@ -177,7 +177,7 @@ fn a_rolling_restart_keeps_every_kill_and_both_stuck_replicas() {
 
 #[test]
 fn each_timeout_of_a_wait_is_named() {
-    use WaitPartKind::{HeartbeatTimeout, PrepareTimeout, RetryTimeout};
+    use WaitPartKind::{BlockedLink, HeartbeatTimeout, PrepareTimeout, RetryTimeout};
     for (url, expected, fact) in [
         (
             "v=1&replicas=5&act=200.crash.0&at=1800",
@@ -188,6 +188,11 @@ fn each_timeout_of_a_wait_is_named() {
             "v=1&load=0.2&act=200.cut.0-12_600.heal&at=1500",
             [HeartbeatTimeout, PrepareTimeout],
             "For 2.82 s, R0 lacked acks",
+        ),
+        (
+            "v=1&seed=5902&replicas=5&load=0.2&act=147.mute.1234-0_452.heal&at=785",
+            [BlockedLink, PrepareTimeout],
+            "blocked or lost",
         ),
     ] {
         let told = ask(url, "run");
@@ -388,7 +393,7 @@ fn a_harmless_fault_is_told_with_what_the_clients_saw() {
             "No client noticed",
             "No client waited more than",
             "C0 sent nothing",
-            "R0 kept a quorum",
+            "any 2 of 3",
         ],
     );
 }

@@ -7,7 +7,6 @@ use super::types::WaitPartKind;
 use super::waits::{Interval, LONG_TICKS};
 use crate::ids::Tick;
 use crate::scenario::duration::duration_text;
-use crate::trace::labels::count;
 
 /// Waits without a primary are one wait if they are at most this far apart, or from the step that ends them.
 const GAP_TICKS_MAX: u64 = 60;
@@ -94,7 +93,9 @@ pub(super) fn between(waits: &[MergedWait], previous: Option<Tick>, tick: Tick) 
         let alike = || waits.iter().filter(|it| it.kind == first.kind);
         let ticks: u64 = alike().map(|it| it.length()).sum();
         let longest = alike().rev().max_by_key(|it| it.length()).unwrap_or(first);
-        if longest.length() <= LONG_TICKS && ticks <= LONG_TICKS.max(total / SHARE_DIVISOR) {
+        let adds_up =
+            first.kind != WaitPartKind::Work && ticks > LONG_TICKS.max(total / SHARE_DIVISOR);
+        if longest.length() <= LONG_TICKS && !adds_up {
             continue;
         }
         let since = match previous
@@ -119,10 +120,7 @@ pub(super) fn between(waits: &[MergedWait], previous: Option<Tick>, tick: Tick) 
         );
         let drops: u64 = waits.iter().map(|it| it.client_drops).sum();
         if first.kind == WaitPartKind::RetryTimeout && drops > 0 {
-            line += &format!(
-                " The network dropped {} to or from it.",
-                count(drops, "packet")
-            );
+            line += &format!(" The network dropped {drops} of its requests or replies.");
         }
         lines.push(line);
     }

@@ -67,6 +67,8 @@ pub(super) struct Interval {
     /// A fault that slowed a member's disk or link, at any sample after it had grown long.
     slowed: Option<(FaultKind, Process)>,
     has_lost_packets: bool,
+    /// For how long a link between members was blocked.
+    blocked_ticks: u64,
     /// The requests and replies of that client that a link dropped.
     pub(super) client_drops: u64,
     /// The settings of the heartbeat timeout and of the client's.
@@ -100,7 +102,12 @@ impl Interval {
             }
             (_, Some((_, kind))) if kind != WaitPartKind::RecoveryTimeout => kind,
             _ if !is_long => WaitPartKind::Work,
-            _ if self.obstacle.is_link_blocked => WaitPartKind::BlockedLink,
+            _ if self.slowed.is_some()
+                && matches!(self.obstacle.blocker.kind, Kind::FullWal | Kind::Disks) =>
+            {
+                WaitPartKind::Work
+            }
+            _ if 2 * self.blocked_ticks > self.length() => WaitPartKind::BlockedLink,
             _ if self.slowed.is_some() => WaitPartKind::Work,
             (Stage::NewView, _) if self.is_open => WaitPartKind::ViewChangeTimeout,
             _ if self.is_open && self.obstacle.blocker.kind == Kind::Abdicated => {
@@ -174,7 +181,9 @@ impl Interval {
             (WaitPartKind::RetryTimeout, _) => {
                 let how = match self.retries_to_all {
                     true => format!("it retries every {retry}"),
-                    false => format!("it tries one replica every {retry}"),
+                    false => {
+                        format!("it tries one replica every {retry}, and only the primary answers")
+                    }
                 };
                 format!("R{primary} was ready to serve, but C{client} was waiting to retry: {how}")
             }
@@ -261,22 +270,28 @@ impl Waits {
     }
 
     /// Call it at the end of each tick. `client` is the subject's, while it waits.
-    pub(super) fn sample(&mut self, sim: &Simulation, group: GroupId, client: Option<ClientId>) {
+    pub(super) fn sample(
+        &mut self,
+        sim: &Simulation,
+        group: GroupId,
+        client: Option<ClientId>,
+        is_committed: bool,
+    ) {
         let now = sim.now();
         let mut waiting = None;
         if let Some(open) = self.open() {
             (open.ticks.end, waiting) = (now, open.client);
+            open.blocked_ticks += u64::from(open.obstacle.is_link_blocked);
         }
         let is_due =
             std::mem::take(&mut self.is_sample_due) || now.0.is_multiple_of(SAMPLE_INTERVAL_TICKS);
         if !is_due && waiting == client {
             return;
         }
-        let obstacle = Obstacle::of(sim.simulator(), group, client);
+        let obstacle = Obstacle::of_client(sim.simulator(), group, client, is_committed);
         if let Some(open) = self.open() {
-            let is_same = |it: &Obstacle| {
-                (Stage::of(it), it.view, client) == (open.stage, open.obstacle.view, open.client)
-            };
+            let key = |it: &Obstacle| (Stage::of(it), it.view, it.is_serving);
+            let is_same = |it: &Obstacle| key(it) == key(&open.obstacle) && client == open.client;
             match obstacle.filter(is_same) {
                 Some(obstacle) => {
                     open.obstacle = obstacle;
@@ -298,6 +313,7 @@ impl Waits {
             timeout: None,
             slowed: None,
             has_lost_packets: false,
+            blocked_ticks: 0,
             client_drops: 0,
             timeouts: (
                 settings.knobs.heartbeat_wait_ticks,
