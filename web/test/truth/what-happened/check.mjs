@@ -1,0 +1,154 @@
+/** Checks one narrative against its witness: its steps, its cells, its faults and the parts of its wait. */
+
+import { checkHeadline, checkSentence } from "./sentences.mjs";
+import { durationsIn, numbersIn, samplesOf } from "./witness.mjs";
+
+const STEPS_MAX = 8;
+export const SECOND_TICKS = 100;
+
+/** The actions that end a fault, make a request or only steer the run. */
+const HARMLESS = [
+  /^(restart|resume|join|release|heal|disarm|load|luck|pick|omit|settle|end-story|expect-|never-)/,
+  /^(write|send|read|create|delete|warm|respawn)/,
+  /\.off$|^delay\.\w+\.0$|^(filter|hold)\.\w+\.none|^(clog|slow)\.\w+\.1$|^skew\.\d\.0$/,
+];
+
+const labelsOf = ({ word, op, client, request }) => (word ? [word] : [`op ${op}`, `C${client} #${request}`]);
+
+function checkCells(told, witness, judge) {
+  for (const [index, { tick, cells }] of told.steps.entries()) {
+    const { replicas, hasGroup } = witness.at(tick);
+    judge("each replica has a cell", cells.length === replicas.length, `tick ${tick}`);
+    for (const [id, { role, view, is_paused: isPaused, entry, text }] of hasGroup ? cells.entries() : []) {
+      const truth = [...witness.role(id, tick), replicas[id].paused];
+      const holdings = witness.entries.map((it) => `op ${it.op} ${witness.holdings(id, it, tick).join(" or ")}`);
+      const detail = `tick ${tick}, R${id}: “${text}”, but the frame has ${[...truth, ...holdings].join(", ")}`;
+      judge("a cell has its role", String([role, view, isPaused]) === String(truth), detail);
+      const isHeld = (it) => Boolean(it) && !it.is_rival && it.holding !== "lost";
+      if (!isHeld(entry)) judge("a cell without the subject lacks it", witness.mayLack(id, tick), detail);
+      const before = told.steps[index - 1]?.cells[id].entry;
+      if (isHeld(before)) judge("a lost copy is marked", entry?.is_rival === false, detail);
+      if (!entry) continue;
+      const isIt = (it) => it.op === entry.op && (it.view === entry.view || it.moment === "handover");
+      const meant = witness.entries.filter((it) => isIt(it) && witness.own.includes(it) !== entry.is_rival);
+      const isLabel = (it) => labelsOf(it).includes(entry.label) && entry.is_typed === Boolean(it.word);
+      judge("a cell's entry was prepared", meant.some(isLabel), detail);
+      const holds = meant.some((it) => witness.holdings(id, it, tick).includes(entry.holding));
+      const name = `a cell holds: ${entry.is_rival ? "rival" : entry.holding}`;
+      judge(name, entry.holding === "lost" ? witness.hasHad(id, tick) : holds, detail);
+    }
+  }
+}
+
+function checkFaults({ steps, folded, folded_label: label }, witness, judge) {
+  const sentences = steps.flatMap((step) => step.sentences).filter(({ kind }) => /^(fault|operation)$/.test(kind));
+  const [inSteps, inFolded] = [sentences, folded].map((some) => new Set(some.flatMap(({ events }) => events)));
+  const faults = witness.rows.filter(({ act }) => act && !HARMLESS.some((it) => it.test(act)));
+  for (const { number, tick, act } of faults.filter(({ by }) => by === "person" || by === "story")) {
+    judge("a scripted fault is told or folded", inSteps.has(number) || inFolded.has(number), `${tick}.${act}`);
+  }
+  for (const { tick, text, events } of folded) {
+    const isThere = events.length > 0 && events.every((number) => witness.byNumber.get(number)?.tick === tick);
+    judge("a folded fault is in the trace", isThere, `tick ${tick}: ${text}`);
+  }
+  // The clogs and holds of a random rate are too frequent to count, and the run strip does not list them either.
+  const onStrip = witness.strip.faults.map(({ from, by, verb }) => `${from}.${by}.${verb}`);
+  const isOnStrip = ({ tick, by, act }) => onStrip.includes(`${tick}.${by}.${act.split(".")[0]}`);
+  const isFrequent = (row) => row.by === "nemesis" && /^(clog|hold)/.test(row.act) && !isOnStrip(row);
+  const counted = faults.filter((row) => !isFrequent(row));
+  const stops = ({ replica }) => new RegExp(`^(crash|kill)\\.${replica}|^(fail-region|settle)`);
+  const acts = witness.rows.filter(({ act }) => act && !/^(clog|hold|release)/.test(act));
+  const isHalt = (row) => row.up === false && !acts.some((it) => it.tick === row.tick && stops(row).test(it.act));
+  const untold = [...counted, ...witness.rows.filter(isHalt)].filter(({ number }) => !inSteps.has(number));
+  // The two directions of a link may count once.
+  const reversed = ({ act }) => act?.replace(/\.(\w+)(to|-)(\w+)/, ".$3$2$1");
+  const earlier = (row) => counted.filter(({ tick, number }) => tick === row.tick && number < row.number);
+  const isReverse = (row) => earlier(row).some(({ act }) => act === reversed(row));
+  const [least, most] = [untold.filter((row) => !isReverse(row)).length, untold.length];
+  const [count = 0, listed = count] = numbersIn(label ?? "", /(\d+)/g);
+  const isRight = least <= count && count <= most && listed === folded.length;
+  judge("the other faults are counted", isRight, `“${label}”, but there are ${least} to ${most}`);
+}
+
+function canServe({ tick, diagnosis: { quorum, primary }, replicas, links }, { client }) {
+  const isBetween = ({ from, to }) => [`${from} ${to}`, `${to} ${from}`].includes(`c${client} ${primary}`);
+  // A brief clog only delays a request.
+  const isClogged = (link) => link.clogged && (link.clogged_until ?? Infinity) > tick + SECOND_TICKS;
+  const isBlocked = (link) => link.cut || link.partitioned || isClogged(link);
+  return quorum.length > 0 && !replicas[primary].paused && !links.filter(isBetween).some(isBlocked);
+}
+
+const isIn = (phases) => (frame) => phases.split(" ").includes(frame.diagnosis.phase);
+const isHeartbeatTimeout = ({ moment, text }) => moment === "timeout" && text.includes("no heartbeat");
+const isLostPacket = ({ fate }) => fate !== null && fate !== "delivered" && fate !== "target-down";
+const isOnLink = ({ kind, links }) => links.length > 0 || /clog|hold/.test(kind);
+const hasLinkFault = (frame) => frame.active_faults.some(isOnLink);
+
+/** What the frames inside each kind of part must show. */
+const PARTS = {
+  "no-quorum": ({ diagnosis: it }) => /no-quorum|data-lost|untrusted|undecided/.test(`${it.phase} ${it.cause}`),
+  "heartbeat-timeout": (frame, { rows }) => isIn("timeout votes")(frame) || rows.some(isHeartbeatTimeout),
+  "view-change-timeout": isIn("recovery votes do-view-change merge start-view"),
+  "abdication-timeout": isIn("start-view normal first-commit timeout votes"),
+  "prepare-timeout": isIn("start-view normal first-commit"),
+  "recovery-timeout": (frame) => frame.diagnosis.phase !== "no-quorum",
+  "retry-timeout": canServe,
+  "blocked-link": (frame, it) => it.rows.some(isLostPacket) || it.isBlockedSoon || hasLinkFault(frame),
+  work: (frame) => frame.diagnosis.phase !== "no-quorum",
+  unknown: () => true,
+};
+
+function checkWait({ request, steps, until }, witness, judge) {
+  const { client, from, parts } = request;
+  const isReply = (row) => row.client === client && row.tick === request.until;
+  const hasEnded = witness.of(...(request.is_answered ? ["reply"] : ["session-lost", "request"])).some(isReply);
+  const isOver = request.until === until || !witness.at(until).hasGroup;
+  const isRight = hasEnded || (isOver && !request.is_answered && !witness.reply);
+  const isStart = (row) => row.tick === from && (row === witness.sent || row.act !== null);
+  const span = `C${client} waited from tick ${from} to ${request.until}`;
+  judge("a wait has its start and end", isRight && witness.rows.some(isStart), span);
+  const [starts, ends] = [parts.map((it) => it.from), parts.map((it) => it.until)];
+  const covers = String([...starts, request.until]) === String([from, ...ends]);
+  const detail = `${span}, but the parts are ${parts.map((it) => `${it.from}..${it.until}`)}`;
+  judge("the parts cover the wait", covers && parts.every((it) => it.from < it.until), detail);
+  for (const part of parts) {
+    const place = `ticks ${part.from} to ${part.until}: ${part.text}`;
+    const rows = witness.rows.filter(({ tick }) => part.from <= tick && tick <= part.until);
+    const frames = samplesOf(part).map((ticks) => ticks.map((tick) => witness.at(tick)));
+    // A part is named by what ended it, so its first second may come before its fault.
+    const soon = witness.spans.filter((it) => isOnLink(it) && it.from <= part.from + SECOND_TICKS);
+    const factsAt = ({ tick }) => ({ client, rows, isBlockedSoon: soon.some((it) => it.from > tick) });
+    const isOdd = (frame) => frame?.hasGroup && !PARTS[part.kind](frame, factsAt(frame));
+    const odd = frames.find((pair) => pair.every(isOdd))?.[0];
+    const seen = odd && `, but tick ${odd.tick} has ${odd.diagnosis.phase}: ${odd.diagnosis.text}`;
+    if (frames.length > 0) judge(`a part fits: ${part.kind}`, !odd, place + seen);
+    if (part.until - part.from <= SECOND_TICKS) continue;
+    // Parts of one kind share a line, which then has their sum.
+    const lines = steps.filter(({ tick }) => tick > part.from).flatMap(({ waits }) => waits);
+    const texts = parts.filter(({ kind }) => kind === part.kind).map(({ text }) => shapeOf(text));
+    const isItsLine = (line) => texts.some((text) => shapeOf(line).includes(text));
+    const lengthsIn = (line) => durationsIn(line.replace(/(since|timeout of|every) [\d.]+ m?s/g, ""));
+    const total = lines.filter(isItsLine).flatMap(lengthsIn);
+    judge("a long part has a line", total.reduce((sum, it) => sum + it, 0) >= part.until - part.from, place);
+  }
+}
+
+/** A text without its numbers and details. */
+const shapeOf = (text) => text.replace(/[\d.]+|[:(].*/g, "");
+
+/** `judge(claim, isTrue, detail)` returns `isTrue`, which is null for a claim that a sentence did not make. */
+export function checkNarrative(told, witness, judge) {
+  const ticks = told.steps.map(({ tick }) => tick);
+  const isInOrder = ticks.every((tick, index) => tick <= (ticks[index + 1] ?? told.until));
+  if (!judge("at most eight steps, in order", isInOrder && ticks.length <= STEPS_MAX, `ticks ${ticks}`)) return;
+  for (const [index, step] of told.steps.entries()) {
+    const times = [ticks[index - 1] ?? 0, ...step.sentences.map(({ tick }) => tick), step.tick];
+    const areInOrder = times.every((tick, at) => at === 0 || times[at - 1] <= tick);
+    judge("sentences are in order", areInOrder && step.sentences.length > 0, `ticks ${times}: ${step.text}`);
+    for (const sentence of step.sentences) checkSentence(sentence, step, told, witness, judge);
+  }
+  checkHeadline(told, witness, judge);
+  checkCells(told, witness, judge);
+  checkFaults(told, witness, judge);
+  if (told.request) checkWait(told, witness, judge);
+}
