@@ -191,6 +191,9 @@ impl Interval {
             (WaitPartKind::BlockedLink, Stage::ClientLink) => {
                 format!("the link between C{client} and the primary, R{primary}, was blocked")
             }
+            (WaitPartKind::BlockedLink, Stage::NewView) => format!(
+                "it was R{primary}’s turn to start view {view}, but messages were blocked or lost ({seen})"
+            ),
             (WaitPartKind::BlockedLink, _) => {
                 format!("messages between replicas were blocked or lost ({seen})")
             }
