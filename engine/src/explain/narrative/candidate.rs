@@ -83,7 +83,9 @@ impl Candidate {
     fn merge_into(self, candidates: &mut Vec<Self>) {
         let recent = candidates.iter_mut().rev();
         for known in recent.take_while(|it| it.tick.0 + MOMENT_TICKS >= self.tick.0) {
-            if known.kind == self.kind && known.words.merge(&self.words) {
+            if (known.kind, &known.remark) == (self.kind, &self.remark)
+                && known.words.merge(&self.words)
+            {
                 (known.rank, known.weight) =
                     (known.rank, known.weight).max((self.rank, self.weight));
                 known.last_tick = self.last_tick;

@@ -206,7 +206,7 @@ impl Findings<'_> {
                 }
             }
         }
-        count_repeats(merged(candidates))
+        merged(count_repeats(candidates))
     }
 
     fn harm_sentence(&self, harm: &Harm) -> Candidate {

@@ -85,7 +85,7 @@ pub(super) fn fault_sentences(findings: &Findings) -> Vec<Candidate> {
         }
     }
     [
-        count_repeats(merged(scripted)),
+        merged(count_repeats(scripted)),
         merged(random),
         merged(endings),
     ]

@@ -9,7 +9,7 @@ use super::subject::{FollowedEntry, Subject};
 use super::survey::Survey;
 use super::waits::Waits;
 use crate::explain::history::departure::Hits;
-use crate::ids::{ClientId, Op, Process, ReplicaId, Tick, View};
+use crate::ids::{ClientId, Op, Process, ReplicaId, RequestNumber, Tick, View};
 use crate::run::Simulation;
 use crate::trace::moment::checksum_in;
 use crate::trace::{Event, EventKind, PacketOutcome, Recorder, Recording};
@@ -54,8 +54,8 @@ pub(super) struct SubjectReplay {
     pub(super) truncations: Vec<(usize, ReplicaId, Stamp)>,
     /// The packets of the request and of its reply that ended during the wait.
     pub(super) packets: Vec<(Stamp, MessageKind, ReplicaId, PacketOutcome)>,
-    /// The first time in the wait that a replica dropped the request, as it was not the primary.
-    pub(super) refusal: Option<(Stamp, ReplicaId)>,
+    /// When a replica dropped a request of the client during the wait, as it was not the primary.
+    pub(super) refusals: Vec<(Stamp, ReplicaId, RequestNumber)>,
     pub(super) log_choices: Vec<LogChoice>,
     /// Each vote to leave a view.
     pub(super) votes: Vec<(ReplicaId, View, LeaveCause, Stamp)>,
@@ -96,7 +96,7 @@ impl SubjectReplay {
             copies: Vec::new(),
             truncations: Vec::new(),
             packets: Vec::new(),
-            refusal: None,
+            refusals: Vec::new(),
             log_choices: Vec::new(),
             votes: Vec::new(),
             hits: Hits::default(),
@@ -284,12 +284,12 @@ impl SubjectReplay {
             (
                 &ProtocolEvent::RequestDropped {
                     client,
+                    request,
                     reason: RequestDropped::NotPrimary { .. },
-                    ..
                 },
                 _,
             ) if Some(client) == self.client && self.wait.contains(&at.tick) => {
-                self.refusal.get_or_insert((at, by));
+                self.refusals.push((at, by, request));
             }
             (&ProtocolEvent::LeaveVoted { view, cause }, _) => {
                 self.votes.push((by, view, cause, at))

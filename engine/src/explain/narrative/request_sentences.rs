@@ -69,12 +69,9 @@ impl Findings<'_> {
                 format!("The request did not arrive ({reason})"),
             );
         }
-        if let Some(&(at, _)) = self
-            .follow
-            .refusal
-            .as_ref()
-            .filter(|it| it.1 == sent.to && !was_stored(it.0.tick))
-        {
+        let mut refusals = self.follow.refusals.iter();
+        let refusal = refusals.find(|it| it.0.event > sent.at.event && it.2 == request.number());
+        if let Some(&(at, ..)) = refusal.filter(|it| it.1 == sent.to && !was_stored(it.0.tick)) {
             add(
                 Rank::Useful,
                 at,

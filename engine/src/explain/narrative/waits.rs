@@ -107,6 +107,7 @@ impl Interval {
             {
                 WaitPartKind::Work
             }
+            (Stage::Recovery, Some((_, kind))) if !self.has_lost_packets => kind,
             _ if 2 * self.blocked_ticks > self.length() => WaitPartKind::BlockedLink,
             _ if self.slowed.is_some() => WaitPartKind::Work,
             (Stage::NewView, _) if self.is_open => WaitPartKind::ViewChangeTimeout,
