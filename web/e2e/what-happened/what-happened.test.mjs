@@ -24,7 +24,12 @@ async function receive(options, fragment, query) {
 }
 
 const stepsOf = (person) => person.whatHappened.getByRole("list", { name: "Steps" }).getByRole("listitem");
-const tickOf = async (step) => Math.round(100 * Number.parseFloat(await step.getByRole("button").innerText()));
+
+/** A step may show a range of time, and goes to its end. */
+async function tickOf(step) {
+  const [seconds] = /[\d.]+(?= s$)/.exec(await step.getByRole("button").innerText());
+  return Math.round(100 * Number(seconds));
+}
 
 test("a shared URL opens with its note and every step in view, and a step moves the playhead", async () => {
   const person = await receive(WIDE, `${MILK}&at=300`, `?note=${encodeURIComponent(NOTE)}`);
