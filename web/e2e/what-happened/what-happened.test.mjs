@@ -155,3 +155,12 @@ test("the cards of an outage, a write and a violation keep their steps while the
   }
   await person.close();
 });
+
+test("a step's button works while the note is selected", async () => {
+  const person = await receive(WIDE, `${MILK}&at=300`, "?note=Look");
+  await person.whatHappened.getByText("Look", { exact: true }).selectText();
+  const last = stepsOf(person).last();
+  await last.getByRole("button").click();
+  await person.at(await tickOf(last));
+  await person.close();
+});

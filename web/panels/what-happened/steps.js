@@ -34,8 +34,8 @@ export function stepTable({ steps, caption }, { reached, current }, goTo) {
     const isLater = index >= reached;
     const time = secondsText(step.tick);
     // The whole row is the button's target, but its text can still be selected.
-    const press = (/** @type {MouseEvent} */ { detail }) => {
-      if (detail === 0 || getSelection()?.type !== "Range") goTo(step.tick);
+    const press = (/** @type {MouseEvent} */ { target }) => {
+      if (target instanceof HTMLButtonElement || getSelection()?.type !== "Range") goTo(step.tick);
     };
     return html`<li class=${classMap({ later: isLater, current: index === current })}>
       ${step.waits.map((wait) => html`<p class="wait">${wait}</p>`)}
