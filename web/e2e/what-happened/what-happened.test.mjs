@@ -164,3 +164,15 @@ test("a step's button works while the note is selected", async () => {
   await person.at(await tickOf(last));
   await person.close();
 });
+
+test("a write's card drops its steps when an action removes the write", async () => {
+  const person = await receive(WIDE, `${MILK}&at=923`);
+  await person.page.getByTitle("Show what happened to this write").first().click();
+  const steps = person.card.getByRole("list", { name: "Steps" });
+  await steps.getByRole("button").first().click();
+  await person.button("Heal").click();
+  await expect(person.card).toContainText("There is no such write");
+  await person.page.keyboard.press("Control+z");
+  await expect(steps).toContainText("milk");
+  await person.close();
+});

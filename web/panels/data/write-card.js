@@ -3,6 +3,7 @@
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { challengeOf } from "../../state/store.js";
+import { runLink } from "../../state/what-happened/shown.js";
 import { momentList } from "../details/parts.js";
 import { SubjectCard } from "../details/subject-card.js";
 import { detailsSection, whatHappened } from "../what-happened/in-card.js";
@@ -12,13 +13,16 @@ import { actInTopic } from "./send.js";
 /** @import { Write } from "../../pure/data.js" */
 
 export class WriteCard extends SubjectCard {
-  /** The title of a typed write, whose steps stay while the reader visits those before it. @type {string | null} */
-  #typedTitle = null;
+  /**
+   * The typed write that was last seen, whose steps stay while the reader visits those before it.
+   * @type {{ title: string, link: string } | null} link: its run. After an action, the write may never happen
+   */
+  #typed = null;
 
   /** @override */
   subjectChanged() {
     super.subjectChanged();
-    this.#typedTitle = null;
+    this.#typed = null;
   }
 
   /** Ends the highlight of "Show its messages". @override */
@@ -36,10 +40,11 @@ export class WriteCard extends SubjectCard {
     const details = this.details("write", String(target.id));
     const { read, writes } = frame.data;
     const write = writes.find(({ id }) => id === target.id);
-    if (details && write) this.#typedTitle = write.text === null ? null : details.title;
+    const link = runLink(state);
+    if (details && write) this.#typed = write.text === null ? null : { title: details.title, link };
     const told = whatHappened(app, `write.${target.id}`);
     const typed = (/** @type {unknown} */ readResult) => html`${readResult}${told}`;
-    if (!details && this.#typedTitle !== null) return this.card({ title: this.#typedTitle, body: typed(nothing) });
+    if (!details && this.#typed?.link === link) return this.card({ title: this.#typed.title, body: typed(nothing) });
     if (!details) return this.card({ title: "Write", headline: "There is no such write at this point of the run." });
     const steps = details.moments.map(({ tick, step, title }) => ({ tick, step, text: title }));
     const isReadSince = read !== null && read.client === write?.client && read.tick >= (steps[0]?.tick ?? write.tick);
@@ -48,7 +53,7 @@ export class WriteCard extends SubjectCard {
     const readResult = isReadSince ? readLine(read, writes) : nothing;
     const moments = html`${momentList(app, steps)}${follow}`;
     const actions = write ? this.#actions(write, op, steps.at(-1)?.tick ?? write.tick) : [];
-    if (this.#typedTitle === null) return this.card({ ...details, body: html`${readResult}${moments}`, actions });
+    if (this.#typed === null) return this.card({ ...details, body: html`${readResult}${moments}`, actions });
     const { title, subtitle, headline, text, faults } = details;
     const sections = [detailsSection(() => html`<p><b>${headline}</b> ${text}</p>${moments}`)];
     return this.card({ title, subtitle, faults, hasFaultsLast: true, body: typed(readResult), sections, actions });
