@@ -14,7 +14,8 @@ import { listenToGifts } from "./browser/given.js";
 import { followSight, isEmbed, isSmallDevice } from "./browser/host.js";
 import { listenToKeys } from "./browser/keys.js";
 import { guardSliders } from "./browser/slider-swipes.js";
-import { isOnPlayButton, listenToTouches, pausesByItself } from "./browser/touches.js";
+import { isOnPlayButton, listenToTouches } from "./browser/touches.js";
+import { stopWatchOnInput } from "./browser/watch-input.js";
 import { SCREENS } from "./pure/routes.js";
 import { limitCheckpoints } from "./sim/engine.js";
 import { isReturning } from "./state/course/progress-keys.js";
@@ -92,7 +93,7 @@ class App extends HTMLElement {
       () => calm.removeEventListener("change", followCalm),
       redraw,
       listenToTouches((event) => isOnPlayButton(event) || app.audience.touch()),
-      listenToTouches((event) => pausesByItself(event) || commands.stopWatching()),
+      stopWatchOnInput(app),
       ...(isEmbed ? [] : [listenToTouches(() => app.course.touch()), app.course.follow()]),
       guardSliders(),
       preventDragSelection(),

@@ -1,8 +1,6 @@
 /** Reports any pointer, key or wheel input, so that auto-advancing story cards can wait for the user. */
 
 const INPUT_EVENTS = /** @type {const} */ (["pointerdown", "keydown", "wheel"]);
-/** Space belongs to these, and is not the shortcut for Pause. */
-const CONTROLS = "button, a, summary, label, input, textarea, select, [role=button]";
 
 /**
  * @param {(event: Event) => void} onInput
@@ -19,14 +17,4 @@ export function listenToTouches(onInput) {
 /** Pause ends a countdown itself. Ended any earlier, it would turn into Play under the finger. @param {Event} event */
 export function isOnPlayButton(event) {
   return event.composedPath().some((node) => node instanceof Element && node.matches(".play-pause"));
-}
-
-/** If Watch had already ended, such an input would start the run again. @param {Event} event */
-export function pausesByItself(event) {
-  const path = event.composedPath();
-  const isOnToggle = path.some((node) => node instanceof Element && node.matches(".play-pause, .watch"));
-  if (!(event instanceof KeyboardEvent)) return event.type === "pointerdown" && isOnToggle;
-  if (isOnToggle) return event.key === " " || event.key === "Enter";
-  const [target] = path;
-  return event.key === " " && target instanceof Element && !target.closest(CONTROLS);
 }

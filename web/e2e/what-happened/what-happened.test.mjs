@@ -1,5 +1,6 @@
 /** What happened in the browser: a recipient's first screen, its steps, Watch, and the cards that answer “Why?”. */
 
+import assert from "node:assert/strict";
 import { after } from "node:test";
 import { test } from "../../test/soak.mjs";
 import { MILK, OWN_CLIENT, VIOLATED } from "../../test/what-happened/runs.mjs";
@@ -174,5 +175,49 @@ test("a write's card drops its steps when an action removes the write", async ()
   await expect(person.card).toContainText("There is no such write");
   await person.page.keyboard.press("Control+z");
   await expect(steps).toContainText("milk");
+  await person.close();
+});
+
+test("the tap that ends Watch does not press the control that it uncovers", async () => {
+  const person = await receive(PHONE, `${MILK}&at=300`);
+  const { page } = person;
+  await person.button("Watch").tap();
+  const caption = page.locator("vsr-free-play .caption");
+  await caption.waitFor();
+  const { x, y, width, height } = await person.button("What happened").boundingBox();
+  const session = await page.context().newCDPSession(page);
+  const touch = (type, ...touchPoints) => session.send("Input.dispatchTouchEvent", { type, touchPoints });
+  await touch("touchStart", { x: x + width / 2, y: y + height / 2 });
+  await caption.waitFor({ state: "hidden" });
+  await touch("touchEnd");
+  await person.idle();
+  await expect(person.button("Play")).toBeVisible();
+  await person.button("What happened").tap();
+  await expect(stepsOf(person).last()).toBeVisible();
+  await person.close();
+});
+
+test("Back ends Watch when it closes the card whose steps are being played", async () => {
+  const person = await receive(WIDE, `${MILK}&at=923`);
+  await person.timeline.getByText(/Why\?$/).click({ force: true });
+  await person.card.getByRole("button", { name: "Watch", exact: true }).click();
+  await person.button("Stop").waitFor();
+  await person.page.goBack();
+  await expect(person.card).toBeHidden();
+  assert.equal(await person.button("Stop").count(), 0);
+  await person.close();
+});
+
+test("Space ends Watch without keyboard shortcuts too", async () => {
+  const person = await receive(WIDE, `${MILK}&at=923`);
+  const { page } = person;
+  await page.keyboard.press("?");
+  await page.getByRole("dialog").getByRole("checkbox").uncheck();
+  await page.keyboard.press("Escape");
+  await person.button("Watch").click();
+  await person.button("Stop").blur();
+  await page.keyboard.press(" ");
+  await person.idle();
+  assert.equal(await person.button("Stop").count(), 0);
   await person.close();
 });
