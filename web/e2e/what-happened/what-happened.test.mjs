@@ -221,3 +221,13 @@ test("Space ends Watch without keyboard shortcuts too", async () => {
   assert.equal(await person.button("Stop").count(), 0);
   await person.close();
 });
+
+test("an embed ignores the note of its run's URL", async () => {
+  const person = await Person.calm(site, WIDE);
+  await person.page.goto(`${site.url}embed.html#https://example.com/?note=Look#${MILK}&at=923`);
+  await person.button(/Play/).click();
+  await person.page.getByTitle("Show what happened to this write").first().click();
+  await person.whatHappened.waitFor();
+  await expect(person.whatHappened.getByRole("figure")).toHaveCount(0);
+  await person.close();
+});

@@ -1,6 +1,7 @@
 /** What happened: a run or one subject of it, as a headline and a few steps, in free play's tab or in a card. */
 
 import { html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
 import { secondsText } from "../../pure/format.js";
 import { comparePositions } from "../../pure/link.js";
 import { showOutageGroup } from "../../state/analysis/inquiry.js";
@@ -129,7 +130,7 @@ export class WhatHappenedPanel extends Panel {
   render() {
     const answer = this.#answer;
     const isBusy = answer?.link !== runLink(this.state);
-    const note = this.state.senderNote;
+    const note = isEmbed ? "" : this.state.senderNote;
     const size = answer?.result ? lengthClass(answer.result, note) : "";
     return html`<section class=${size} aria-label="What happened" aria-busy=${isBusy}>
       ${note === "" ? nothing : senderNote(note)}
