@@ -9,7 +9,7 @@ import { copyText } from "../../browser/clipboard.js";
 import { isEmbed } from "../../browser/host.js";
 import { mergeLink } from "../../pure/link.js";
 import { proofText } from "../../pure/proof.js";
-import { noteRefusal } from "../../pure/share/note.js";
+import { noteRefusal, withNote } from "../../pure/share/note.js";
 import { isTitled } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import { shared, Panel } from "../panel.js";
@@ -269,7 +269,7 @@ async function reload() {
  * @returns {string}
  */
 function addressOf(link) {
-  return `${location.href.split("#")[0]}#${link}`;
+  return `${withNote(location.href, "").split("#")[0]}#${link}`;
 }
 
 /**

@@ -233,10 +233,10 @@ impl SubjectReplay {
         index: Option<usize>,
     ) {
         match (note, index) {
-            (&ProtocolEvent::AckCounted { op, have, .. }, _) => {
-                if self.followed.entries.iter().any(|it| it.entry.op == op) {
-                    self.acks.push((by, op, have));
-                }
+            (&ProtocolEvent::AckCounted { op, have, .. }, _)
+                if self.followed.entries.iter().any(|it| it.entry.op == op) =>
+            {
+                self.acks.push((by, op, have));
             }
             (ProtocolEvent::ViewEntered { .. } | ProtocolEvent::Booted { .. }, _) => {
                 self.acks.retain(|it| it.0 != by)

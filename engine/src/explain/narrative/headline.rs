@@ -4,12 +4,12 @@ use super::candidate::Findings;
 use super::harm::{Fate, Harm};
 use super::requests::Request;
 use super::types::WaitPartKind;
-use crate::diagnosis::membership::group_name;
+
 use crate::ids::{GROUP_METADATA, Tick};
 use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
 use crate::scenario::words::join_with_and;
-use crate::scenario::{Profile, fault_sources};
+use crate::scenario::{GroupName, Profile, fault_sources};
 use crate::trace::labels::{capitalised, count};
 use crate::trace::rule_summary;
 
@@ -174,11 +174,10 @@ impl Findings<'_> {
         let mut setup = vec![format!("{replicas} (R) and {clients} (C).")];
         if group == GROUP_METADATA {
             setup.push("The steps follow the consensus group of the metadata.".into());
-        } else if sim.groups().len() > 2 && sim.groups().contains(&group) {
-            setup.push(format!(
-                "The steps follow topic partition {}.",
-                group_name(sim.simulator(), group)
-            ));
+        } else if let Some(GroupName::Partition(index)) = sim.simulator().group_name(group)
+            && sim.groups().len() > 2
+        {
+            setup.push(format!("The steps follow topic partition {index}."));
         }
         let sources = Vec::from_iter(fault_sources(run).map(|it| it.label().to_ascii_lowercase()));
         match run.faults.profile {
