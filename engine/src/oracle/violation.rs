@@ -12,7 +12,7 @@ use crate::ids::{ClientId, GroupId, Op, TICK_MICROS, Tick};
 use crate::trace::ViolationSummary;
 use crate::vsr::ReplicaSet;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Violation {
     pub property: Invariant,
@@ -34,6 +34,23 @@ impl std::fmt::Display for Violation {
             "{name} ({id}) violated at tick {}: {}",
             self.tick, self.text
         )
+    }
+}
+
+/// `?` and `unwrap` print this. What happened follows the fields, since inside one its line breaks would be escaped.
+impl std::fmt::Debug for Violation {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let end = self.text.find("\n\n").unwrap_or(self.text.len());
+        let (text, what_happened) = self.text.split_at(end);
+        f.debug_struct("Violation")
+            .field("property", &self.property)
+            .field("tick", &self.tick)
+            .field("group", &self.group)
+            .field("op", &self.op)
+            .field("replicas", &self.replicas)
+            .field("text", &text)
+            .finish()?;
+        f.write_str(what_happened)
     }
 }
 

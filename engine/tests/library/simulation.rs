@@ -136,6 +136,8 @@ fn a_failure_message_tells_what_happened() {
     let (hash, told) = (sim.hash(), sim.what_happened());
     assert!(told.contains("0.50 s") && told.contains("M01"), "{told}");
     let message = format!("{}\n\nWhat happened: {told}", sim.violations()[0]);
-    assert_eq!(sim.check_invariants().unwrap_err().to_string(), message);
+    let error = sim.check_invariants().unwrap_err();
+    assert_eq!(error.to_string(), message);
+    assert!(format!("{error:?}").ends_with(&told), "`?` prints this");
     assert_eq!(sim.hash(), hash);
 }

@@ -155,6 +155,11 @@ impl Interval {
                     "the backups waited for a heartbeat from R{primary}, each with a timeout of {heartbeat}"
                 )
             }
+            (WaitPartKind::ViewChangeTimeout, _) if self.obstacle.has_view_started => {
+                format!(
+                    "some replicas had not joined R{primary}’s view {view}, and waited for their view change timeout"
+                )
+            }
             (WaitPartKind::ViewChangeTimeout, _)
                 if blocker.kind == Kind::StartView || self.stage == Stage::Votes =>
             {
@@ -253,8 +258,10 @@ impl Waits {
         };
         match event.kind {
             EventKind::Noted { ref note, .. } => {
+                // Without a quorum that could ack it, a resent Prepare ends nothing.
                 let timeout = timeout_in(note).filter(|&it| {
-                    it != WaitPartKind::PrepareTimeout || open.stage == Stage::Commit
+                    it != WaitPartKind::PrepareTimeout
+                        || open.stage == Stage::Commit && open.obstacle.is_serving
                 });
                 open.timeout = timeout.map(|it| (event.tick, it)).or(open.timeout);
             }
