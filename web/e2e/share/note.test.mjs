@@ -52,7 +52,7 @@ test("Share adds a note to the URL, refuses a long one, and passes a received on
 
   await page.goto(noted);
   await expectNote(person, note);
-  assert.equal((await person.place()).hash, hash);
+  await poll(async () => (await person.place()).hash).toBe(hash);
   await person.share();
   await expect(url).toHaveValue(plain);
   await person.button("Include it").click();

@@ -105,7 +105,7 @@ epochTest([OLD], "the sender's note is shown above an earlier build, until the v
   const [frame, note] = [frameOf(person), person.page.getByText("Look at R0")];
   await frame.getByText("verified", { exact: true }).waitFor();
   await note.waitFor();
-  assert.doesNotMatch(await person.page.locator("iframe").getAttribute("src"), /note/);
+  await expect(person.page.locator("iframe")).not.toHaveAttribute("src", /note/);
   await frame.getByRole("button", { name: /^Replica 0, crashed/ }).click();
   await frame.getByRole("button", { name: "Restart replica 0", exact: true }).click();
   await addressSays(person, /restart\.0/);

@@ -1,6 +1,5 @@
 /** What happened in the browser: a recipient's first screen, its steps, Watch, and the cards that answer “Why?”. */
 
-import assert from "node:assert/strict";
 import { after } from "node:test";
 import { test } from "../../test/soak.mjs";
 import { MILK, OWN_CLIENT, VIOLATED } from "../../test/what-happened/runs.mjs";
@@ -197,6 +196,9 @@ test("the tap that ends Watch does not press the control that it uncovers", asyn
   await person.close();
 });
 
+/** Watch also ends by itself, after its last step. */
+const AT_ONCE = { timeout: 2_000 };
+
 test("Back ends Watch when it closes the card whose steps are being played", async () => {
   const person = await receive(WIDE, `${MILK}&at=923`);
   await person.timeline.getByText(/Why\?$/).click({ force: true });
@@ -204,7 +206,7 @@ test("Back ends Watch when it closes the card whose steps are being played", asy
   await person.button("Stop").waitFor();
   await person.page.goBack();
   await expect(person.card).toBeHidden();
-  assert.equal(await person.button("Stop").count(), 0);
+  await expect(person.button("Stop")).toHaveCount(0, AT_ONCE);
   await person.close();
 });
 
@@ -218,7 +220,7 @@ test("Space ends Watch without keyboard shortcuts too", async () => {
   await person.button("Stop").blur();
   await page.keyboard.press(" ");
   await person.idle();
-  assert.equal(await person.button("Stop").count(), 0);
+  await expect(person.button("Stop")).toHaveCount(0, AT_ONCE);
   await person.close();
 });
 

@@ -58,7 +58,10 @@ const CLAIMS = {
     const times = new Set(alike.map((row) => row.tick)).size;
     claim(/\d+ times in\b/, "repeats are counted", () => countOf(text, "times in") === times);
     const isRegion = rows.some(({ act }) => act?.startsWith("fail-region"));
-    return isRegion ? witness.spans.filter(({ from }) => from === tick).flatMap(({ label }) => namesIn(label)) : [];
+    const labels = witness.spans.filter(({ from }) => from === tick).map(({ label }) => label);
+    // A replica that restarts in the same tick leaves no span.
+    const restarted = witness.rows.filter((row) => row.tick === tick && row.up).map(({ replica }) => `R${replica}`);
+    return isRegion ? namesIn([...labels, ...restarted].join(" ")) : [];
   },
 
   "fault-end"({ text, tick, step, witness, claim, judge }) {
