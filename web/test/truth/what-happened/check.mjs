@@ -129,7 +129,13 @@ function checkWait({ request, steps, until }, witness, judge) {
     const isItsLine = (line) => texts.some((text) => shapeOf(line).includes(text));
     const lengthsIn = (line) => durationsIn(line.replace(/(since|timeout of|every) [\d.]+ m?s/g, ""));
     const total = lines.filter(isItsLine).flatMap(lengthsIn);
-    judge("a long part has a line", total.reduce((sum, it) => sum + it, 0) >= part.until - part.from, place);
+    // A wait that began before the request has the words of its longest part, which need not be this one.
+    const spansIt = (line) => {
+      const [length, since] = durationsIn(line.match(/^For [\d.]+ m?s since [\d.]+ s/)?.[0] ?? "");
+      return since < part.from && since + length >= part.until;
+    };
+    const hasLine = total.reduce((sum, it) => sum + it, 0) >= part.until - part.from || lines.some(spansIt);
+    judge("a long part has a line", hasLine, place);
   }
 }
 

@@ -185,12 +185,17 @@ const CLAIMS = {
     return namesIn(text);
   },
 
-  harm({ text, tick, witness, told, judge }) {
+  harm({ text, tick, step, witness, told, judge }) {
     const [invariant] = invariantsIn(text);
     const found = witness.at(told.until).violations.filter((it) => it.property === invariant && it.tick === tick);
     if (invariant) judge("a violation was found", found.length > 0);
     else judge("data was lost", hasLoss(witness.at(tick)));
     const names = found.flatMap((it) => [...namesIn(`${it.text} ${it.words}`), ...it.replicas.map((id) => `R${id}`)]);
+    if (/\blost too\b/.test(text)) {
+      const isGone = ({ role, entry }) => role !== "primary" || !entry || entry.is_rival || entry.holding === "lost";
+      judge("the subject was lost too", witness.reply?.tick <= tick && step.cells.every(isGone));
+      names.push(...namesIn(`op ${witness.reply?.op} C${witness.reply?.client}`));
+    }
     return invariant ? names : namesIn(text);
   },
 
