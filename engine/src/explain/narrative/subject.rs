@@ -215,7 +215,7 @@ impl Subject {
         Some((request.began.tick..until, request.answer.is_some()))
     }
 
-    /// When its life began. A violation without a request or an entry has a fixed time before it.
+    /// When its request or entry began. For a violation with neither, a fixed time before the violation.
     pub(super) fn began_at(&self, survey: &Survey) -> Tick {
         match (self.wait(survey), self.target, &self.harm) {
             (Some((ticks, _)), ..) => ticks.start,
