@@ -6,6 +6,8 @@ import { secondsRangeText, secondsText } from "../../pure/format.js";
 import { cellKey, cellRow, hasEntries } from "./cells.js";
 
 /** @import { NarratedStep, WhatHappened } from "../../pure/types.js" */
+/** @typedef {{ reached: number, current: number }} Playhead how many steps it has reached, and the step to highlight */
+/** @typedef {(tick: number, index?: number) => void} GoTo index: of the step, if one was pressed */
 
 /** With more replicas, a cell has marks without words. */
 const WORDED_CELLS_MAX = 5;
@@ -24,10 +26,11 @@ function timeLabel({ tick, sentences: [first] }) {
 
 /**
  * @param {WhatHappened} result with at least one step
- * @param {{ reached: number, current: number }} playhead how many steps it has reached, and the step to highlight
- * @param {(tick: number) => void} goTo
+ * @param {Playhead} playhead
+ * @param {GoTo} goTo
+ * @param {unknown} ending more of the last step
  */
-export function stepTable({ steps, caption }, { reached, current }, goTo) {
+export function stepTable({ steps, caption }, { reached, current }, goTo, ending = nothing) {
   const hasTiles = hasEntries(steps);
   const { cells } = steps[0];
   const row = (/** @type {NarratedStep} */ step, /** @type {number} */ index) => {
@@ -35,7 +38,7 @@ export function stepTable({ steps, caption }, { reached, current }, goTo) {
     const time = secondsText(step.tick);
     // The whole row is the button's target, but its text can still be selected.
     const press = (/** @type {MouseEvent} */ { target }) => {
-      if (target instanceof HTMLButtonElement || getSelection()?.type !== "Range") goTo(step.tick);
+      if (target instanceof HTMLButtonElement || getSelection()?.type !== "Range") goTo(step.tick, index);
     };
     return html`<li class=${classMap({ later: isLater, current: index === current })}>
       ${step.waits.map((wait) => html`<p class="wait">${wait}</p>`)}
@@ -45,10 +48,11 @@ export function stepTable({ steps, caption }, { reached, current }, goTo) {
         <span id="step-${index}">${step.sentences.map(sentence)}</span>
         ${cellRow(step.cells, hasTiles)}
       </div>
+      ${index === steps.length - 1 ? ending : nothing}
     </li>`;
   };
   const classes = { table: true, tiled: hasTiles, marks: cells.length > WORDED_CELLS_MAX };
-  return html`<div class=${classMap(classes)}>
+  return html`<div class=${classMap(classes)} .style=${`--cells: ${cells.length}`}>
     <div class="columns">
       <p>${caption}</p>
       <div class="cells" aria-hidden="true">${cells.map((_, id) => html`<span class="cell">R${id}</span>`)}</div>

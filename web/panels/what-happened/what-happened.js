@@ -9,6 +9,7 @@ import { isSameSubject } from "../../state/what-happened/narrator.js";
 import { runLink } from "../../state/what-happened/shown.js";
 import { reveal } from "../controls/reveal.js";
 import { Panel, shared } from "../panel.js";
+import { foldedFaults, lengthClass, resultHeader } from "./narrative.js";
 import { stepTable } from "./steps.js";
 import { whatHappenedStyles } from "./styles.js";
 
@@ -16,16 +17,8 @@ import { whatHappenedStyles } from "./styles.js";
 /** @import { Answer, Subject } from "../../state/slices/what-happened.js" */
 /** @import { State } from "../panel.js" */
 
-/** From so many characters on, the type is smaller, so that more steps are on the first screen. */
-const LENGTHS = { long: 650, longer: 1000 };
 /** A card's disclosures stick to its bottom. */
 const DISCLOSURES_HEIGHT = 32;
-
-/** @param {WhatHappened} result @param {string} note */
-function lengthClass({ setup, steps }, note) {
-  const { length } = [note, ...setup, ...steps.flatMap(({ text, waits }) => [text, ...waits])].join("");
-  return Object.entries(LENGTHS).findLast(([, least]) => length >= least)?.[0] ?? "";
-}
 
 /** @param {string} note */
 function senderNote(note) {
@@ -118,7 +111,6 @@ export class WhatHappenedPanel extends Panel {
 
   /** @override */
   updated() {
-    this.style.setProperty("--cells", String(this.#answer?.result?.steps[0]?.cells.length ?? 0));
     // An embed has no headline for Watch, so the step itself must be in view.
     const { watch } = this.state.whatHappened;
     const step = watch && watch !== this.#revealed && this.renderRoot.querySelector(".current");
@@ -144,21 +136,17 @@ export class WhatHappenedPanel extends Panel {
 
   /** @param {WhatHappened} result */
   #result(result) {
-    const { headline, is_harm: isHarm, setup, steps } = result;
+    const { setup, steps } = result;
     const reached = this.#reached;
     const playhead = { reached, current: this.state.whatHappened.watch?.index ?? reached - 1 };
     const hint = html`<p class="soft">Inject a fault or send a write, and its steps appear here.</p>`;
+    const eyebrow = html`<p class="eyebrow num">${this.#outcomeLabel(result)}</p>`;
+    const goTo = (/** @type {number} */ tick) => this.#goTo(result, tick);
     return html`<div class="result">
-      <header>
-        <div>
-          <p class="eyebrow num">${this.#outcomeLabel(result)}</p>
-          <h2 class=${isHarm ? "harm" : ""}>${headline}</h2>
-        </div>
-        ${steps.length > 0 && this.#canWatch ? this.#watchButton(result) : nothing}
-      </header>
+      ${resultHeader(result, eyebrow, steps.length > 0 && this.#canWatch ? this.#watchButton(result) : nothing)}
       <p class="setup">${setup.join(" ")}</p>
-      ${steps.length > 0 ? stepTable(result, playhead, (tick) => this.#goTo(result, tick)) : hint}
-      ${this.#folded(result)} ${this.#offer(result)}
+      ${steps.length > 0 ? stepTable(result, playhead, goTo) : hint}
+      ${foldedFaults(result, goTo)} ${this.#offer(result)}
     </div>`;
   }
 
@@ -188,21 +176,6 @@ export class WhatHappenedPanel extends Panel {
   #goTo({ group }, tick) {
     showOutageGroup(this.app, group);
     void this.app.commands.seek({ tick, step: 0 });
-  }
-
-  /** @param {WhatHappened} result */
-  #folded(result) {
-    if (!result.folded_label) return nothing;
-    const fault = (/** @type {WhatHappened["folded"][number]} */ { tick, text }) =>
-      html`<li>
-        <button class="quiet" @click=${() => this.#goTo(result, tick)}>
-          <span class="when num">${secondsText(tick)}</span> ${text}
-        </button>
-      </li>`;
-    return html`<details>
-      <summary>${result.folded_label}</summary>
-      <ol>${result.folded.map(fault)}</ol>
-    </details>`;
   }
 
   /** @param {WhatHappened} result */
