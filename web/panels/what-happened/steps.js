@@ -2,8 +2,9 @@
 
 import { html, nothing } from "lit";
 import { classMap } from "lit/directives/class-map.js";
-import { secondsRangeText, secondsText } from "../../pure/format.js";
-import { cellKey, cellRow, hasEntries } from "./cells.js";
+import { secondsText } from "../../pure/format.js";
+import { hasEntries, timeLabel } from "../../pure/what-happened/table.js";
+import { cellKey, cellRow } from "./cells.js";
 
 /** @import { NarratedStep, WhatHappened } from "../../pure/types.js" */
 /** @typedef {{ reached: number, current: number }} Playhead how many steps it has reached, and the step to highlight */
@@ -11,18 +12,9 @@ import { cellKey, cellRow, hasEntries } from "./cells.js";
 
 /** With more replicas, a cell has marks without words. */
 const WORDED_CELLS_MAX = 5;
-/** A shorter step has only the time of its end. */
-const RANGE_TICKS_MIN = 3;
 
 /** @param {NarratedStep["sentences"][number]} sentence */
 const sentence = ({ text, kind }) => html`<span class=${kind}>${text}</span> `;
-
-/** Closing sentences are about the run so far, and the others can span a moment. @param {NarratedStep} step */
-function timeLabel({ tick, sentences: [first] }) {
-  const end = secondsText(tick);
-  if (first.kind === "summary") return `By ${end}`;
-  return tick - first.tick < RANGE_TICKS_MIN ? end : secondsRangeText(first.tick, tick);
-}
 
 /**
  * @param {WhatHappened} result with at least one step

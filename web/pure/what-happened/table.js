@@ -1,0 +1,64 @@
+/** What the page's table of What happened and its picture share: the labels of times, the marks of cells, and the key. */
+
+import { secondsRangeText, secondsText } from "../format.js";
+
+/** @import { CellEntry, NarratedStep, ReplicaCell } from "../types.js" */
+/** @typedef {ReplicaCell["role"] | "paused"} Mark */
+/** @typedef {{ meaning: string } & ({ cell: ReplicaCell } | { entry: CellEntry | null })} KeyItem with an example */
+
+/** A shorter step has only the time of its end. */
+const RANGE_TICKS_MIN = 3;
+
+/**
+ * `badge` is a role of the cluster drawing. `word` stands beside it where there is room, and `meaning` in the key.
+ * @type {Record<Mark, { badge?: string, hasView?: boolean, word?: string, meaning?: string }>}
+ */
+export const MARKS = {
+  primary: { badge: "primary", hasView: true, meaning: "primary, with its view" },
+  "stale-primary": { badge: "primary", hasView: true, meaning: "stale primary" },
+  abdicated: { badge: "primary", hasView: true, meaning: "abdicated" },
+  backup: { hasView: true, meaning: "backup" },
+  "view-change": { badge: "view change", hasView: true, meaning: "view change" },
+  recovering: { badge: "recovering", meaning: "recovering" },
+  spare: { word: "spare" },
+  down: { word: "down", meaning: "down" },
+  paused: { badge: "paused", word: "paused", meaning: "paused" },
+};
+
+/** @type {Record<CellEntry["holding"], string>} */
+const HOLDINGS = { stored: "in its log", committed: "committed", lost: "discarded or lost" };
+
+/** @param {ReplicaCell} cell @returns {Mark} */
+export const markOf = ({ role, is_paused: isPaused }) => (isPaused && role !== "down" ? "paused" : role);
+
+/** @param {NarratedStep[]} steps @returns {boolean} whether they follow a log entry, and not only the roles */
+export const hasEntries = (steps) => steps.some(({ cells }) => cells.some(({ entry }) => entry));
+
+/** Closing sentences are about the run so far, and the others can span a moment. @param {NarratedStep} step */
+export function timeLabel({ tick, sentences: [first] }) {
+  const end = secondsText(tick);
+  if (first.kind === "summary") return `By ${end}`;
+  return tick - first.tick < RANGE_TICKS_MIN ? end : secondsRangeText(first.tick, tick);
+}
+
+/** @param {NarratedStep[]} steps @returns {KeyItem[]} the marks that they use */
+export function keyOf(steps) {
+  const cells = steps.flatMap((step) => step.cells);
+  const entries = cells.flatMap(({ entry }) => entry ?? []);
+  const roles = Object.entries(MARKS).flatMap(([mark, { meaning }]) => {
+    const cell = cells.find((each) => markOf(each) === mark);
+    return cell && meaning ? { cell, meaning } : [];
+  });
+  const holdings = Object.entries(HOLDINGS).flatMap(([holding, meaning]) => {
+    const example = entries.find((entry) => entry.holding === holding);
+    return example ? { entry: { ...example, is_rival: false }, meaning } : [];
+  });
+  const rival = entries.find((entry) => entry.is_rival);
+  const isMissing = entries.length > 0 && cells.some(({ entry }) => !entry);
+  return [
+    ...roles,
+    ...holdings,
+    ...(rival ? [{ entry: rival, meaning: "another entry at that op" }] : []),
+    ...(isMissing ? [{ entry: null, meaning: "no copy" }] : []),
+  ];
+}
