@@ -1812,6 +1812,8 @@ export type NamedMarks = {
 
 /** A client's wait for the reply to the subject. */
 export type NarratedRequest = {
+  /** Asks a variant of the run about this request: the same action's, or else the client's nearest of its kind. */
+  question: string,
   client: ClientId,
   from: Tick,
   /** The tick of the reply, or else the end of the replay. */
@@ -1824,8 +1826,11 @@ export type NarratedRequest = {
 export type NarratedSentence = {
   text: string,
   kind: SentenceKind,
-  /** The tick of its first event. */
+  /** The ticks of its first and last event. */
   tick: Tick,
+  until: Tick,
+  /** The faults that it begins or ends, by their ids on the run strip. */
+  faults: Array<number>,
   /** The numbers of its events. Empty for a change that has none, such as the end of a clog. */
   events: Array<number>,
 };
@@ -1836,6 +1841,8 @@ export type NarratedStep = {
   tick: Tick,
   /** What the time before it was spent on, with a line for each part of over a second. */
   waits: Array<string>,
+  /** For each of those lines, the tick at which its longest wait ended. */
+  wait_ends: Array<Tick>,
   /** Its sentences, joined. */
   text: string,
   sentences: Array<NarratedSentence>,
@@ -2768,6 +2775,7 @@ export type SentenceKind = "fault"
   | "operation"
   | "request"
   | "prepare"
+  | "replicate"
   | "commit"
   | "reply"
   | "copy-lost"

@@ -6,13 +6,14 @@ use super::types::SentenceKind;
 use super::waits::LONG_TICKS;
 use super::words::Words;
 use crate::sim::roles::Role;
-use crate::trace::labels::count;
+
 use crate::vsr::ReplicaSet;
 
 impl Findings<'_> {
     pub(super) fn entry_sentences(&self) -> Vec<Candidate> {
         let mut candidates = self.lost_copies();
         self.tell_entries(&mut candidates);
+        candidates.extend(self.copies());
         self.tell_commits(&mut candidates);
         candidates
     }
@@ -49,7 +50,7 @@ impl Findings<'_> {
                 .follow
                 .copies
                 .iter()
-                .any(|it| it.0 == index && it.1 <= end);
+                .any(|it| it.0 == index && it.2.tick <= end);
             let is_alone = !has_spread
                 && end.0 > entry.at.tick.0 + LONG_TICKS
                 && self.follow.histories.len() > 1;
@@ -66,6 +67,31 @@ impl Findings<'_> {
                 text,
             ));
         }
+    }
+
+    /// The backups that received an entry of the subject before its client had a reply.
+    fn copies(&self) -> Vec<Candidate> {
+        let entries = &self.follow.followed.entries;
+        let answer = self.subject.request(self.survey).and_then(|it| it.answer);
+        let end = answer.map_or(self.outcome_at(), |it| it.at.tick);
+        let copies = self
+            .follow
+            .copies
+            .iter()
+            .filter(|it| !entries[it.0].is_rival && it.2.tick <= end);
+        let candidates = copies.map(|&(index, by, at)| {
+            let verb = format!("received op {}", entries[index].entry.op);
+            Candidate {
+                events: vec![at.event],
+                ..Candidate::new(
+                    SentenceKind::Replicate,
+                    Rank::Background,
+                    at.tick,
+                    Words::about(ReplicaSet::one(by), &verb),
+                )
+            }
+        });
+        merged(candidates.collect())
     }
 
     fn tell_commits(&self, candidates: &mut Vec<Candidate>) {
@@ -87,11 +113,15 @@ impl Findings<'_> {
                 .at(commit.at.tick)
                 .role
                 == Role::Backup;
-            let acks = commit
-                .acks
-                .filter(|_| self.subject.harm.is_some() && !is_backup);
+            let acks = Some(commit.acks).filter(|it| !it.is_empty() && !is_backup);
             let acks = acks
-                .map(|it| format!(", with {}", count(it.into(), "ack")))
+                .map(|it| match it == ReplicaSet::one(by) {
+                    true => ", with only its own ack".to_owned(),
+                    false => format!(
+                        ", with {} from {it}",
+                        if it.len() == 1 { "an ack" } else { "acks" }
+                    ),
+                })
                 .unwrap_or_default();
             let (rank, text) = if is_backup && commit.has_effect {
                 (
@@ -135,7 +165,7 @@ impl Findings<'_> {
                     ),
                 )
             } else if is_answered && self.subject.harm.is_none() {
-                continue;
+                (Rank::Background, format!("R{by} committed op {op}{acks}"))
             } else {
                 let rank = if is_answered || answer.is_none() {
                     Rank::Useful

@@ -24,8 +24,8 @@ pub(super) struct Commit {
     pub(super) entry: usize,
     pub(super) at: Stamp,
     pub(super) by: ReplicaId,
-    /// The acks that its primary had counted.
-    pub(super) acks: Option<u8>,
+    /// The replicas whose acks its primary had counted.
+    pub(super) acks: ReplicaSet,
     /// False if it was skipped as a duplicate.
     pub(super) has_effect: bool,
 }
@@ -49,7 +49,7 @@ pub(super) struct SubjectReplay {
     pub(super) waits: Waits,
     pub(super) commits: Vec<Commit>,
     /// When a backup got an entry.
-    pub(super) copies: Vec<(usize, Tick)>,
+    pub(super) copies: Vec<(usize, ReplicaId, Stamp)>,
     /// The events in which a replica truncated an entry.
     pub(super) truncations: Vec<(usize, ReplicaId, Stamp)>,
     /// The packets of the request and of its reply that ended during the wait.
@@ -62,8 +62,8 @@ pub(super) struct SubjectReplay {
     pub(super) hits: Hits,
     /// Whether the client has lost its session in the wait, and so waits for another request.
     is_given_up: bool,
-    /// The last count of acks at a followed op, by primary.
-    acks: Vec<(ReplicaId, Op, u8)>,
+    /// Each ack of a followed op: the primary that counted it, and its sender.
+    acks: Vec<(ReplicaId, Op, ReplicaId)>,
 }
 
 impl SubjectReplay {
@@ -233,10 +233,10 @@ impl SubjectReplay {
         index: Option<usize>,
     ) {
         match (note, index) {
-            (&ProtocolEvent::AckCounted { op, have, .. }, _)
+            (&ProtocolEvent::AckCounted { op, from, .. }, _)
                 if self.followed.entries.iter().any(|it| it.entry.op == op) =>
             {
-                self.acks.push((by, op, have));
+                self.acks.push((by, op, from));
             }
             (ProtocolEvent::ViewEntered { .. } | ProtocolEvent::Booted { .. }, _) => {
                 self.acks.retain(|it| it.0 != by)
@@ -270,13 +270,14 @@ impl SubjectReplay {
                     acks: self
                         .acks
                         .iter()
-                        .rfind(|it| (it.0, it.1) == (by, op))
-                        .map(|it| it.2),
+                        .filter(|it| (it.0, it.1) == (by, op))
+                        .map(|it| it.2)
+                        .collect(),
                     has_effect: effect,
                 });
             }
             (ProtocolEvent::Appended { .. } | ProtocolEvent::Filled { .. }, Some(entry)) => {
-                self.copies.push((entry, at.tick))
+                self.copies.push((entry, by, at))
             }
             (ProtocolEvent::EntryDropped { .. }, Some(entry)) => {
                 self.truncations.push((entry, by, at))

@@ -19,6 +19,16 @@ pub(super) enum Purpose {
 }
 
 impl Purpose {
+    pub(super) const ALL: [Self; 4] = [Self::Write, Self::Read, Self::Other, Self::Registration];
+
+    /// Its name in a question.
+    pub(super) fn key(self) -> &'static str {
+        match self {
+            Self::Registration => "registration",
+            _ => self.noun(),
+        }
+    }
+
     fn of(body: &[u8], group: GroupId) -> Self {
         match Command::decode(body) {
             _ if group == crate::ids::GROUP_METADATA => Self::Other,

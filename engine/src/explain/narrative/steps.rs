@@ -6,6 +6,7 @@ use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
 use super::fault_words::beginning_words;
 use super::faults::is_scripted;
 use super::harm::Fate;
+use super::subject::Question;
 use super::types::{
     FoldedFault, NarratedRequest, NarratedSentence, NarratedStep, ReplicaCell, SentenceKind,
 };
@@ -165,6 +166,8 @@ impl Findings<'_> {
                 ),
                 kind: candidate.kind,
                 tick: candidate.tick,
+                until: candidate.last_tick,
+                faults: [&candidate.faults[..], &candidate.ended].concat(),
                 events: candidate.events.clone(),
             }
         };
@@ -184,6 +187,8 @@ impl Findings<'_> {
                 text,
                 kind: SentenceKind::Summary,
                 tick: now,
+                until: now,
+                faults: Vec::new(),
                 events: Vec::new(),
             };
             match told.last_mut().filter(|it| it.0 == now) {
@@ -194,9 +199,13 @@ impl Findings<'_> {
         let (waits, mut previous) = (wait_lines::merge(&self.follow.waits.intervals), None);
         let steps = told.into_iter().map(|(tick, sentences)| {
             let previous = previous.replace(tick);
+            let (waits, wait_ends) = wait_lines::between(&waits, previous, tick)
+                .into_iter()
+                .unzip();
             NarratedStep {
                 tick,
-                waits: wait_lines::between(&waits, previous, tick),
+                waits,
+                wait_ends,
                 text: Vec::from_iter(sentences.iter().map(|it| it.text.as_str())).join(" "),
                 sentences,
                 cells: self.cells(previous.unwrap_or(tick), tick),
@@ -234,8 +243,10 @@ impl Findings<'_> {
             .intervals
             .iter()
             .filter(|it| it.client.is_some() && it.length() > 0);
+        let request = self.subject.request(self.survey)?;
         Some(NarratedRequest {
-            client: self.subject.request(self.survey)?.client,
+            question: Question::about(request).text(),
+            client: request.client,
             from: ticks.start,
             until: ticks.end,
             is_answered,

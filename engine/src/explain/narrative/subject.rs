@@ -3,10 +3,10 @@
 use std::ops::Range;
 
 use super::harm::{Harm, SubjectRef};
-use super::requests::{Entry, Request};
+use super::requests::{Entry, Purpose, Request};
 use super::survey::Survey;
 use crate::error::InputError;
-use crate::ids::{GROUP_PARTITION_0, GroupId, Tick};
+use crate::ids::{ClientId, GROUP_PARTITION_0, GroupId, Tick};
 use crate::machine::codec::escaped;
 use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
@@ -27,6 +27,8 @@ pub(super) enum Question {
     Write(u32),
     /// The longest outage of a group that includes this tick.
     Outage(GroupId, Tick),
+    /// The client's request of this kind that began nearest to the tick.
+    Request(GroupId, ClientId, Purpose, Tick),
 }
 
 impl Question {
@@ -39,6 +41,7 @@ impl Question {
             }
             Some(("write", id)) => id.parse().ok().map(Self::Write),
             Some(("outage", tick)) => tick.parse().ok().map(|it| Self::Outage(group, Tick(it))),
+            Some(("request", rest)) => Self::parse_request(rest),
             Some(_) => None,
         };
         question.ok_or_else(|| {
@@ -48,6 +51,31 @@ impl Question {
                 "run, loss, an invariant such as I4, write.ID or outage.TICK",
             )
         })
+    }
+
+    fn parse_request(text: &str) -> Option<Self> {
+        let [group, client, purpose, tick] = Vec::from_iter(text.split('.'))[..] else {
+            return None;
+        };
+        let purpose = Purpose::ALL.into_iter().find(|it| it.key() == purpose)?;
+        Some(Self::Request(
+            GroupId(group.parse().ok()?),
+            ClientId(client.parse().ok()?),
+            purpose,
+            Tick(tick.parse().ok()?),
+        ))
+    }
+
+    pub(super) fn about(request: &Request) -> Self {
+        match &request.scripted {
+            Some(scripted) => Self::Write(scripted.id),
+            None => Self::Request(
+                request.group,
+                request.client,
+                request.purpose,
+                request.began.tick,
+            ),
+        }
     }
 
     /// Only the checks at the end of a run find some violations of these two invariants.
@@ -65,6 +93,9 @@ impl Question {
             Self::Loss => "loss".into(),
             Self::Write(id) => format!("write.{id}"),
             Self::Outage(_, tick) => format!("outage.{tick}"),
+            Self::Request(group, client, purpose, tick) => {
+                format!("request.{}.{}.{}.{tick}", group.0, client.0, purpose.key())
+            }
         }
     }
 }
@@ -100,7 +131,13 @@ impl Subject {
             Question::Write(id) => {
                 let is_it = |it: &Request| it.scripted.as_ref().is_some_and(|it| it.id == id);
                 let index = survey.requests.all.iter().position(is_it);
-                index.and_then(|it| Self::of_scripted(survey, it))
+                index.map(|it| Self::of_request(survey, it))
+            }
+            Question::Request(group, client, purpose, tick) => {
+                let all = survey.requests.all.iter().enumerate();
+                all.filter(|(_, it)| (it.group, it.client, it.purpose) == (group, client, purpose))
+                    .min_by_key(|(_, it)| it.began.tick.0.abs_diff(tick.0))
+                    .map(|(index, _)| Self::of_request(survey, index))
             }
             Question::Outage(group, tick) => Self::of_longest_outage(survey, &|it| {
                 it.group == group && it.from <= tick && tick <= it.until()
@@ -117,7 +154,9 @@ impl Subject {
         let typed = || {
             let waited = |it: &Request| it.ended().unwrap_or(survey.now()).0 - it.began.tick.0;
             let typed = survey.requests.typed.iter().rev();
-            Self::of_scripted(survey, *typed.max_by_key(|&&it| waited(&requests[it]))?)
+            typed
+                .max_by_key(|&&it| waited(&requests[it]))
+                .map(|&it| Self::of_request(survey, it))
         };
         (harm.map(Self::of_harm))
             .or_else(typed)
@@ -149,7 +188,7 @@ impl Subject {
         }
     }
 
-    fn of_scripted(survey: &Survey, index: usize) -> Option<Self> {
+    fn of_request(survey: &Survey, index: usize) -> Self {
         let (request, target) = (
             &survey.requests.all[index],
             Some(SubjectRef::Request(index)),
@@ -162,13 +201,13 @@ impl Subject {
         let harm = harms
             .filter(|it| it.target == target)
             .min_by_key(|it| it.fate.is_none());
-        Some(Self {
-            question: Question::Write(request.scripted.as_ref()?.id),
+        Self {
+            question: Question::about(request),
             group: request.group,
             target,
             harm: harm.cloned(),
             outage: None,
-        })
+        }
     }
 
     fn of_longest_outage(survey: &Survey, is_candidate: &dyn Fn(&Wait) -> bool) -> Option<Self> {

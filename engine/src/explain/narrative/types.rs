@@ -10,7 +10,8 @@ use crate::sim::roles::Role;
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct WhatHappened {
-    /// The question that asks for this subject again: `run`, an invariant's code, `loss`, `write.ID` or `outage.TICK`.
+    /// The question that asks for this subject again: `run`, an invariant's code, `loss`, `write.ID`, `outage.TICK`
+    /// or that of a request.
     pub subject: String,
     /// The group that the steps and cells are about.
     pub group: GroupId,
@@ -47,6 +48,8 @@ pub struct NarratedStep {
     pub tick: Tick,
     /// What the time before it was spent on, with a line for each part of over a second.
     pub waits: Vec<String>,
+    /// For each of those lines, the tick at which its longest wait ended.
+    pub wait_ends: Vec<Tick>,
     /// Its sentences, joined.
     pub text: String,
     pub sentences: Vec<NarratedSentence>,
@@ -60,8 +63,11 @@ pub struct NarratedStep {
 pub struct NarratedSentence {
     pub text: String,
     pub kind: SentenceKind,
-    /// The tick of its first event.
+    /// The ticks of its first and last event.
     pub tick: Tick,
+    pub until: Tick,
+    /// The faults that it begins or ends, by their ids on the run strip.
+    pub faults: Vec<u32>,
     /// The numbers of its events. Empty for a change that has none, such as the end of a clog.
     pub events: Vec<u64>,
 }
@@ -82,6 +88,8 @@ pub enum SentenceKind {
     Request,
     /// A primary gave the subject, or a rival entry, its op.
     Prepare,
+    /// Backups received the subject.
+    Replicate,
     /// The subject was committed or executed.
     Commit,
     /// The client got its reply, or read the data.
@@ -162,6 +170,8 @@ pub struct FoldedFault {
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct NarratedRequest {
+    /// Asks a variant of the run about this request: the same action's, or else the client's nearest of its kind.
+    pub question: String,
     pub client: ClientId,
     pub from: Tick,
     /// The tick of the reply, or else the end of the replay.

@@ -80,8 +80,13 @@ fn waits_before<'a>(
     found
 }
 
-/// One line for each kind of wait that took over a second between two steps, in the words of its longest.
-pub(super) fn between(waits: &[MergedWait], previous: Option<Tick>, tick: Tick) -> Vec<String> {
+/// One line for each kind of wait that took over a second between two steps, in the words of its longest,
+/// and the tick at which that one ended.
+pub(super) fn between(
+    waits: &[MergedWait],
+    previous: Option<Tick>,
+    tick: Tick,
+) -> Vec<(String, Tick)> {
     let waits = waits_before(waits, previous, tick);
     let total: u64 = waits.iter().map(|it| it.length()).sum();
     let (mut lines, mut kinds) = (Vec::new(), Vec::new());
@@ -122,7 +127,7 @@ pub(super) fn between(waits: &[MergedWait], previous: Option<Tick>, tick: Tick) 
         if first.kind == WaitPartKind::RetryTimeout && drops > 0 {
             line += &format!(" The network dropped {drops} of its requests or replies.");
         }
-        lines.push(line);
+        lines.push((line, longest.ticks.end));
     }
     lines
 }
