@@ -54,11 +54,18 @@ const styles = css`
   }
   ol {
     display: grid;
-    gap: 8px;
-    max-width: 720px;
+    gap: 4px;
     margin: 0 auto;
     padding-left: 24px;
-    font-size: clamp(14px, 1.3vw, 17px);
+    font-size: clamp(13.5px, 1.15vw, 16px);
+    line-height: 1.3;
+  }
+  .decision,
+  .harm {
+    font-weight: 600;
+  }
+  .harm {
+    color: var(--bad);
   }
 `;
 
@@ -110,10 +117,11 @@ export class CardFuzz extends Task {
     const stage = cardFuzz(this.state)?.stage;
     const { sweep } = this.#planter;
     const failure = sweep && this.state.jobs.selected.bug;
-    if (stage === "steps" && failure?.replay) {
+    if (stage === "steps" && failure?.whatHappened) {
+      const { steps } = failure.whatHappened;
       return html`<p role="status">Seed ${failure.number}, shrunk</p>
-        ${failure.shrunk ? numberedStrip(failure.shrunk, failure.replay.steps) : nothing}
-        <ol>${failure.replay.steps.map(({ title, text }) => html`<li><b>${title}.</b> ${text}</li>`)}</ol>`;
+        ${failure.shrunk ? numberedStrip(failure.shrunk, steps) : nothing}
+        <ol>${steps.map(stepItem)}</ol>`;
     }
     if (failure && (stage === "shrink" || stage === "steps")) {
       return html`<vsr-selected-run .app=${this.app} task="bug" bare></vsr-selected-run>`;
@@ -126,6 +134,11 @@ export class CardFuzz extends Task {
       </p>
       ${sweep ? seedField(sweep, undefined, undefined) : emptyField()}`;
   }
+}
+
+/** @param {import("../../pure/types.js").NarratedStep} step */
+function stepItem({ sentences }) {
+  return html`<li>${sentences.map(({ kind, text }) => html`<span class=${kind}>${text}</span> `)}</li>`;
 }
 
 /** @param {import("../../pure/bugs/strips.js").Summary} run @param {{ tick: number }[]} steps */

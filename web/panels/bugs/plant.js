@@ -10,10 +10,11 @@ import { exerciseOf } from "../../pure/rule/exercise.js";
 import { Planter } from "../../state/analysis/planter.js";
 import "./card-fuzz.js";
 import { emptyField, seedField } from "./field.js";
+import "./plant-comparison.js";
 import { plantStyles } from "./plant-styles.js";
 import "./rule-picker.js";
 import "./selected-run.js";
-import { Task } from "./task.js";
+import { openRun, Task } from "./task.js";
 
 /** @import { Bug } from "../../pure/bugs/ladder.js" */
 /** @import { Mutation } from "../../pure/types.js" */
@@ -42,7 +43,7 @@ export class Plant extends Task {
 
   /** @override @param {Readonly<State>} state */
   watched({ playback, jobs }) {
-    return [playback.figure, jobs.planted, jobs.plantedSweep, jobs.selected.bug];
+    return [playback.figure, jobs.planted, jobs.plantedSweep, jobs.selected.bug, jobs.comparison];
   }
 
   /** @override */
@@ -132,10 +133,9 @@ export class Plant extends Task {
    * @param {Planted} planted
    */
   #buttons({ first, seeds, found, isRunning, isChoosing }, { bug, isFixed }) {
-    const { audience, course, places, store } = this.app;
+    const { course, places, store } = this.app;
     const planter = this.#planter;
-    const { preset } = planter;
-    const { replay, shrinking } = this.state.jobs.selected.bug ?? {};
+    const { comparison, selected } = this.state.jobs;
     /** @type {Action} */
     const more = ["Try other seeds", () => planter.plant(bug, first + seeds)];
 
@@ -144,11 +144,12 @@ export class Plant extends Task {
     else if (isFixed) second = ["Plant it again", () => planter.plant(bug, first)];
     else if (found.length > 0) second = ["Fix it, and run the same seeds", () => store.jobs.plant({ bug, isFixed: true })];
 
+    const isPending = isRunning || isChoosing || selected.bug?.shrinking || second === more;
     let main = more;
     if (isFixed && course.isInProgress) main = ["Back to the course", () => course.show()];
     else if (isFixed) main = ["Go on to free play", () => places.go("free")];
-    else if (preset && replay) main = ["Watch it happen", () => audience.replayBug(replay.markdown, preset.rule)];
-    else if (preset && (isRunning || isChoosing || shrinking || second === more)) main = ["Watch it happen", null];
+    else if (comparison) main = ["Watch it happen", () => openRun(this.app, comparison.broken.link)];
+    else if (isPending) main = ["Watch it happen", null];
 
     const button = (/** @type {string} */ kind, /** @type {Action} */ [label, work]) =>
       html`<button class=${kind} aria-disabled=${!work} @click=${() => work?.()}>${label}</button>`;

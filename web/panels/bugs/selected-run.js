@@ -216,19 +216,19 @@ export class SelectedRun extends Panel {
  * @param {boolean} isLast
  * @param {boolean} hasTagRows
  */
-function strip({ whole, shrunk, replay, reproduction, hasFailed }, summary, isLast, hasTagRows) {
+function strip({ whole, shrunk, whatHappened, reproduction, hasFailed }, summary, isLast, hasTagRows) {
   const replicas = summary?.strip.replicas ?? 3;
   const lane = innerHeight < (hasTagRows ? CARD_ROOMY_HEIGHT : ROOMY_HEIGHT) || replicas > 5 ? 14 : 20;
   const until = Math.max(1, whole?.strip.now ?? 0, shrunk?.strip.now ?? 0);
   const form = { lane, until, hasKey: isLast || !hasFailed, hasTagRows, colours: COLOURS };
-  const harm = isLast && !reproduction ? replay : null;
+  const harm = isLast && !reproduction ? whatHappened : null;
   const draw = (/** @type {{ width: number }} */ { width }) => (summary ? drawRun(summary, { ...form, width }, harm) : "");
   const height = runHeight(replicas, lane, isLast) + (hasTagRows && summary ? tagRowsHeight(summary.strip) : 0);
   return html`<vsr-picture .minHeight=${height} .draw=${draw}></vsr-picture>`;
 }
 
 /** @param {Selected} run */
-function shrinkText({ name, whole, shrunk, shrinking, reproduction, replay }) {
+function shrinkText({ name, whole, shrunk, shrinking, reproduction }) {
   if (reproduction) {
     const { steps, isMinimal } = reproduction;
     const outcome = steps.length === 0 ? "fails with these settings alone" : `shrank to ${counted(steps.length, "step")}`;
@@ -239,8 +239,7 @@ function shrinkText({ name, whole, shrunk, shrinking, reproduction, replay }) {
   if (!smallest) return nothing;
   const count = faultCount(smallest.strip);
   if (shrinking) return html`<b>Shrinking:</b> ${counted(count, "fault")} left…`;
-  const harm = replay ? html`<span class="unseen">Op ${replay.write.op} is ${replay.outcome}.</span>` : "This one has no replay in steps.";
-  return html`<b>Shrunk:</b> ${counted(count, "fault")} ${count === 1 ? "is" : "are"} enough. ${harm}`;
+  return html`<b>Shrunk:</b> ${counted(count, "fault")} ${count === 1 ? "is" : "are"} enough.`;
 }
 
 customElements.define("vsr-selected-run", SelectedRun);

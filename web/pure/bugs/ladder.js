@@ -114,3 +114,12 @@ export const seedCount = ({ embedSeeds }, isEmbed) => (isEmbed && embedSeeds) ||
 
 /** @param {Bug} bug @param {import("../types.js").Finding} finding */
 export const hasHarm = ({ invariants }, { property }) => invariants.includes(property?.[0] ?? "");
+
+/**
+ * Whether a failure is a clear example: its steps follow a request, and include the wrong decision and the harm.
+ * @param {import("../types.js").WhatHappened} result
+ */
+export function isClearExample({ request, steps }) {
+  const kinds = steps.flatMap(({ sentences }) => sentences.map(({ kind }) => kind));
+  return request !== null && kinds.includes("decision") && kinds.includes("harm");
+}

@@ -1,4 +1,4 @@
-/** Draws a failing run and its shrunk form as run strips on one time axis, with the violation and the write that it harms. */
+/** Draws a failing run and its shrunk form as run strips on one time axis, with the violation and its outcome. */
 
 import { at, BOLD, line, tag, text, textWidth } from "../draw/svg.js";
 import { isBand, isOnLane, TAG_HEIGHT } from "../strip/bands.js";
@@ -57,11 +57,11 @@ function stepNumbers(xs, width, { ink, on }) {
 /**
  * @param {Summary} summary
  * @param {Form} form
- * @param {import("./story.js").Replay | null} [replay]
- * @param {number[]} [steps] the ticks to number, in place of the replay's note
+ * @param {import("../types.js").WhatHappened | null} [outcome] its headline is written above the strip
+ * @param {number[]} [steps] the ticks to number, in place of that headline
  * @returns {string} SVG markup
  */
-export function drawRun({ strip, violator }, { width, lane, until, hasKey, hasTagRows, colours }, replay, steps) {
+export function drawRun({ strip, violator }, { width, lane, until, hasKey, hasTagRows, colours }, outcome, steps) {
   // The violator's halt would look like one more injected crash, and it has the violation's mark.
   const faults = strip.faults.filter((fault) => {
     return fault.by !== null || fault.until !== null || !fault.replicas.includes(violator ?? -1);
@@ -80,17 +80,15 @@ export function drawRun({ strip, violator }, { width, lane, until, hasKey, hasTa
     markup += at({ x: end, y: laneCentre(violator) }, mark);
   }
   if (steps) return at({ x: 0, y: STEPS_HEIGHT }, markup + stepNumbers(steps.map(x), width, colours));
-  if (replay && violator !== null) {
-    const { op, acknowledged, executed } = replay.write;
-    const isAcknowledged = acknowledged !== null && acknowledged <= strip.now;
-    const start = x((isAcknowledged ? acknowledged : executed) ?? 0);
-    const words = `op ${op} ${isAcknowledged ? "acknowledged" : "executed"}, then ${replay.outcome}`;
-    const room = textWidth(words, NOTE_SIZE) * 0.92;
+  if (outcome && violator !== null) {
+    // A bracket leads from the request to the violation.
+    const start = outcome.request ? x(outcome.request.from) : end;
+    const room = textWidth(outcome.headline, NOTE_SIZE);
     const left = Math.max(0, Math.min((start + end - room) / 2, width - room));
-    markup +=
-      line(`M${start.toFixed(1)} ${laneCentre(-1)}V-1H${end.toFixed(1)}V${laneCentre(violator) - 8}`, colours.bad, 1.3) +
-      at({ x: start, y: laneCentre(-1) }, tag("circle", { r: 3.5, fill: colours.bad })) +
-      label(left, -NOTES_HEIGHT / 2 - 1, words, NOTE_SIZE, colours.bad, BOLD);
+    const rise = outcome.request ? `M${start.toFixed(1)} ${laneCentre(-1)}V-1H` : `M${end.toFixed(1)} -1H`;
+    markup += line(`${rise}${end.toFixed(1)}V${laneCentre(violator) - 8}`, colours.bad, 1.3);
+    if (outcome.request) markup += at({ x: start, y: laneCentre(-1) }, tag("circle", { r: 3.5, fill: colours.bad }));
+    if (room <= width) markup += label(left, -NOTES_HEIGHT / 2 - 1, outcome.headline, NOTE_SIZE, colours.bad, BOLD);
   }
   return at({ x: 0, y: hasKey ? NOTES_HEIGHT : 0 }, markup);
 }

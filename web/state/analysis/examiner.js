@@ -4,14 +4,14 @@ import { parsePosition, valueIn } from "../../pure/link.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { trapText, WorkerPool } from "../../sim/jobs.js";
 import { replayTo, startRun } from "../../sim/replay.js";
+import { whatHappenedIn } from "../../sim/what-happened.js";
 import { linkOf } from "../branches.js";
 import { messageOf } from "../errors.js";
 import { branchOf, liveOf } from "../store.js";
 
-/** @import { Replay } from "../../pure/bugs/story.js" */
 /** @import { Summary } from "../../pure/bugs/strips.js" */
 /** @import { BugTask } from "../../pure/routes.js" */
-/** @import { Shrunk } from "../../pure/types.js" */
+/** @import { Shrunk, WhatHappened } from "../../pure/types.js" */
 /** @import { State, Store } from "../store.js" */
 
 /**
@@ -31,12 +31,12 @@ import { branchOf, liveOf } from "../store.js";
  * @property {Summary | null} [shrunk] the smallest run so far
  * @property {{ stage: string, left: number } | null} [shrinking] the progress; only a full shrink has stages
  * @property {Shrunk | null} [reproduction] the result of a full shrink
- * @property {Replay | null} [replay]
+ * @property {string} [shrunkLink] where shrinking ended
+ * @property {WhatHappened | null} [whatHappened] in that run
  * @property {string} [error]
  */
 
 /** @typedef {Result & Analysis} Selected */
-/** @typedef {(link: string, isWanted: () => boolean) => Promise<Replay | null>} Narrator */
 
 /** After this long, shrinking returns the smallest run found so far. */
 const SHRINK_SECONDS = { faults: 30, full: 60 };
@@ -89,9 +89,9 @@ export class Examiner {
   /**
    * Shrinks a task's selected failure. Resolves when that has ended or was stopped.
    * @param {BugTask} task
-   * @param {Narrator} [narrate] writes a replay of the result. Only faults are then removed, so that the cluster stays the same
+   * @param {{ isFaultsOnly?: boolean }} [options] isFaultsOnly: the cluster and its load stay the same
    */
-  async shrink(task, narrate) {
+  async shrink(task, { isFaultsOnly = false } = {}) {
     const selected = this.#selected(task);
     if (!selected?.invariant) return;
     this.#shrinks.get(task)?.abort();
@@ -99,12 +99,14 @@ export class Examiner {
     this.#shrinks.set(task, controller);
     const isWanted = () => !controller.signal.aborted;
     const update = (/** @type {Analysis} */ change) => isWanted() && this.#update(task, change);
-    update({ shrinking: { stage: narrate ? "" : "replaying", left: 0 }, shrunk: null, reproduction: null, error: "" });
+    const shrinking = { stage: isFaultsOnly ? "" : "replaying", left: 0 };
+    update({ shrinking, shrunk: null, reproduction: null, shrunkLink: "", whatHappened: null, error: "" });
     try {
-      const smallest = await shrinkRun(selected, Boolean(narrate), controller.signal, update);
+      const smallest = await shrinkRun(selected, isFaultsOnly, controller.signal, update);
       if (!smallest) return;
-      const outcome = narrate ? { replay: await narrate(smallest.link, isWanted) } : { reproduction: smallest };
-      update({ ...outcome, shrinking: null });
+      const { link } = smallest;
+      const whatHappened = await whatHappenedIn(link, lastTick(smallest), { question: selected.invariant }, isWanted);
+      update({ reproduction: isFaultsOnly ? null : smallest, shrunkLink: link, whatHappened, shrinking: null });
     } catch (error) {
       update({ shrinking: null, error: messageOf(error) });
     }

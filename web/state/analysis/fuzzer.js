@@ -32,7 +32,7 @@ import { Examiner } from "./examiner.js";
  * @property {Finding[]} found
  * @property {Survival} [survival] of the seeds that passed
  * @property {boolean} isRunning
- * @property {boolean} [isChoosing] a planted bug's failure is being examined for a replay
+ * @property {boolean} [isChoosing] a planted bug's failure is being examined as its example
  * @property {string} error why it ended early
  */
 

@@ -1,17 +1,26 @@
 /** “Plant a bug”: starts the sweep that `jobs.planted` asks for, and meanwhile picks a failure to shrink and explain. */
 
-import { BUGS, bugRun, hasHarm, seedCount, TICKS } from "../../pure/bugs/ladder.js";
-import { lessonOf, replayOf } from "../../pure/bugs/story.js";
+import { BUGS, bugRun, hasHarm, isClearExample, seedCount, TICKS } from "../../pure/bugs/ladder.js";
 import { mergeLink } from "../../pure/link.js";
 import { randomSeed } from "../../pure/new-run.js";
-import { playCourse } from "./bug-course.js";
-import { Examiner } from "./examiner.js";
+import { whatHappenedIn } from "../../sim/what-happened.js";
+import { messageOf } from "../errors.js";
+import { Examiner, lastTick } from "./examiner.js";
 import { Fuzzer, seedResult } from "./fuzzer.js";
+import { withoutBug } from "./without-bug.js";
 
 /** @import { Finding } from "../../pure/types.js" */
 /** @import { Planted } from "../slices/jobs.js" */
 /** @import { Store } from "../store.js" */
 /** @import { Jobs } from "./jobs.js" */
+/** @import { ToldRun } from "./without-bug.js" */
+
+/**
+ * @typedef {object} Comparison a shrunk failure, and the same run without the bug
+ * @property {ToldRun} broken
+ * @property {ToldRun | null} fixed null until it has been played
+ * @property {string} error why it could not be played
+ */
 
 const OTHER_RULE = { embedSeeds: 120 };
 
@@ -34,7 +43,7 @@ export class Planter {
     this.#examiner = jobs.get(Examiner);
   }
 
-  /** Acts on requests from now on, also while a replay is shown. @param {boolean} isEmbed an embed runs fewer seeds */
+  /** Acts on requests from now on, also while another screen is shown. @param {boolean} isEmbed an embed runs fewer seeds */
   follow(isEmbed) {
     const check = () => queueMicrotask(() => this.#check());
     this.#isEmbed = isEmbed;
@@ -42,7 +51,7 @@ export class Planter {
     check();
   }
 
-  /** The planted bug, if it is one of those that have their own faults and a replay. */
+  /** The planted bug, if it is one of those that have their own faults and a diff. */
   get preset() {
     return BUGS.find(({ id }) => id === this.#store.state.jobs.planted?.bug);
   }
@@ -86,6 +95,7 @@ export class Planter {
   #check() {
     const { jobs, run } = this.#store.state;
     if (jobs.planted && jobs.planted !== this.#started && run.frame) return this.#start(jobs.planted);
+    void this.#compare();
     const { sweep, preset } = this;
     const tried = this.#tried;
     if (!tried || !sweep || sweep.isChoosing) return;
@@ -94,20 +104,42 @@ export class Planter {
   }
 
   /** A preset needs a failure that shows its harm, which is quicker to see than to shrink. @param {Finding} finding @param {Set<number>} tried */
-  async #consider({ seed, link }, tried) {
+  async #consider({ seed, link, property }, tried) {
     const { preset } = this;
     if (!preset) return this.choose(seed);
     const { jobs } = this.#store;
     const isWanted = () => this.#tried === tried;
     tried.add(seed);
     jobs.update("plantedSweep", { isChoosing: true });
-    const lesson = await lessonOf(preset, link, (run, ticks) => playCourse(run, ticks, isWanted)).catch(() => null);
-    if (lesson && isWanted()) await this.#select(seed);
+    const question = property?.[0] ?? "run";
+    const whole = await whatHappenedIn(link, lastTick({ link }), { question }, isWanted).catch(() => null);
+    const isPromising = whole !== null && isClearExample(whole);
+    if (isPromising && isWanted()) await this.#select(seed);
     if (!isWanted()) return;
-    const { replay, shrunk, error } = jobs.value.selected.bug ?? {};
-    const wasStopped = lesson && !shrunk && !error;
-    if (replay || wasStopped) this.#tried = null;
+    const { whatHappened, error } = jobs.value.selected.bug ?? {};
+    const isChosen = whatHappened && isClearExample(whatHappened);
+    const wasStopped = isPromising && !whatHappened && !error;
+    if (isChosen || wasStopped) this.#tried = null;
     jobs.update("plantedSweep", { isChoosing: false });
+  }
+
+  /** Keeps the comparison in step with the selected failure, which the visitor can also shrink further. */
+  async #compare() {
+    const { jobs } = this.#store;
+    const { selected, planted, comparison } = jobs.value;
+    const { whatHappened: result = null, shrunkLink: link = "", invariant = "" } = selected.bug ?? {};
+    if (result === (comparison?.broken.result ?? null)) return;
+    if (!result) return jobs.set({ comparison: null });
+    const broken = { link, result };
+    jobs.set({ comparison: { broken, fixed: null, error: "" } });
+    // A seed that fails with the fix has no bug to leave out.
+    if (planted?.isFixed) return;
+    const isWanted = () => jobs.value.comparison?.broken === broken;
+    const outcome = await withoutBug(broken, invariant, isWanted).then(
+      (fixed) => ({ fixed, error: "" }),
+      (error) => ({ fixed: null, error: messageOf(error) }),
+    );
+    if (isWanted()) jobs.set({ comparison: { broken, ...outcome } });
   }
 
   /** @param {Planted} request */
@@ -137,9 +169,8 @@ export class Planter {
     const { sweep, preset } = this;
     if (!sweep) return;
     const result = seedResult(sweep, seed);
-    // A preset's headline and replay say what went wrong.
+    // A preset's headline says what went wrong.
     void this.#examiner.select("bug", preset ? { ...result, text: "" } : result);
-    if (!preset) return this.#examiner.shrink("bug");
-    await this.#examiner.shrink("bug", (link, isWanted) => replayOf(preset, link, (run, ticks) => playCourse(run, ticks, isWanted)));
+    await this.#examiner.shrink("bug", { isFaultsOnly: Boolean(preset) });
   }
 }

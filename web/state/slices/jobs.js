@@ -11,6 +11,7 @@ import { Slice } from "./slice.js";
 /** @import { ExperimentState } from "../analysis/experimenter.js" */
 /** @import { Estimate } from "../analysis/failure-estimator.js" */
 /** @import { Sweep } from "../analysis/fuzzer.js" */
+/** @import { Comparison } from "../analysis/planter.js" */
 /** @import { RuleCheck } from "../analysis/rule-checker.js" */
 /** @import { SearchState } from "../analysis/search.js" */
 
@@ -25,6 +26,7 @@ import { Slice } from "./slice.js";
  * @typedef {object} JobsState
  * @property {Planted | null} planted what “Plant a bug” is asked to run
  * @property {Sweep | null} plantedSweep
+ * @property {Comparison | null} comparison of its selected failure, once that is shrunk
  * @property {Exercise} exercise what “Write a rule” shows
  * @property {Map<string, string>} ruleDrafts by exercise, also of a story's cards
  * @property {Map<string, RuleCheck>} ruleChecks the latest of each exercise
@@ -43,6 +45,7 @@ import { Slice } from "./slice.js";
 const initial = () => ({
   planted: null,
   plantedSweep: null,
+  comparison: null,
   exercise: FIRST_EXERCISE,
   ruleDrafts: new Map(),
   ruleChecks: new Map(),

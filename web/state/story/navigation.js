@@ -164,7 +164,7 @@ export class StoryNavigation {
   }
 
   /**
-   * Opens a found bug's replay at its first step, which may be late in the run.
+   * Opens the story that an earlier release wrote of a found bug at its first step, which may be late in the run.
    * @param {string} markdown
    * @param {string | null} rule the disabled one; null for the run with the fix
    */

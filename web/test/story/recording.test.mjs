@@ -5,9 +5,7 @@ import { test } from "node:test";
 import { QUICK } from "../../e2e/person.mjs";
 import { composeStory } from "../../pure/editor/compose.js";
 import { proposeSteps, storyOfSteps } from "../../pure/figure/steps.js";
-import { Sim } from "../../sim/engine.js";
 import { replayRun } from "../../sim/replay.js";
-import { playCourse } from "../../state/analysis/bug-course.js";
 import { recordSamples } from "../../state/editor/record.js";
 import "../sim/node-engine.mjs";
 
@@ -45,11 +43,4 @@ test("a late figure skips from action to action, and is the same as if it had no
   assert.deepEqual(late.copied.slice(-2), [2499, 4999]);
   assert.match(storyOf(late), /2500\.restart\.2.*R1 took over/s);
   assert.equal(storyOf(late), storyOf(whole));
-});
-
-test("the course of a run finds its writes without a frame for each tick", async (t) => {
-  const { mock } = t.mock.method(Sim.prototype, "frame");
-  const { writes } = await playCourse(`v=1&${QUICK}`, 300);
-  assert.ok(writes[0].prepared < writes[0].executed && writes[0].executed < writes[0].acknowledged);
-  assert.equal(mock.callCount(), 1);
 });
