@@ -41,6 +41,12 @@ test("the element gets the frame's options as attributes", () => {
   );
 });
 
+test("for VitePress, the element comes without its script", () => {
+  const [script, element] = codeFor("element", FIGURE).split("\n");
+  assert.match(script, /^<script /);
+  assert.equal(codeFor("vue", FIGURE), element);
+});
+
 test("in Markdown, the caption stays the text of the link to the run", () => {
   const markdown = new MarkdownIt({ html: true });
   const embed = { ...FIGURE, page: "https://example.org/a)/#v=1", caption: "a *b* _c_ `d` ](e) <f> &amp; \\" };

@@ -15,7 +15,7 @@ export async function openFigureEditor(site, path = "") {
     sentence: dialog.getByLabel("Sentence of step 1", { exact: true }),
     async savePoster() {
       const [download] = await Promise.all([page.waitForEvent("download"), person.button("Save poster").click()]);
-      await dialog.getByText(`Put ${download.suggestedFilename()} beside your page.`).waitFor();
+      await dialog.getByText(`Put ${download.suggestedFilename()} `).waitFor();
       return download;
     },
     /** Call it once after an edit. */

@@ -47,6 +47,27 @@ test("each view has its own poster, which outlasts an edit, and the figure outla
   await person.close();
 });
 
+test("the code takes its script from the author's copy and its poster from their folder, and still links to the full site", async () => {
+  const { person, dialog, savePoster } = await openFigureEditor(host.site);
+  const code = () => dialog.getByLabel("Code", { exact: true }).inputValue();
+  const name = (await savePoster()).suggestedFilename();
+  await dialog.getByText(`Put ${name} beside your page.`).waitFor();
+  await dialog.getByLabel("Address of your copy").fill("/blog/vsr");
+  await dialog.getByLabel("Poster folder").fill("images/");
+  await dialog.getByText("Enter a path from your site’s root, such as /posters/").waitFor();
+  await poll(code).toContain(`poster="${name}"`);
+  await dialog.getByLabel("Poster folder").fill("/images/");
+  await dialog.getByText(`Put ${name} in /images/.`).waitFor();
+  const parts = ['<script src="/blog/vsr/embed.js">', `poster="/images/${name}"`, `<img src="/images/${name}"`, `href="${host.site.url}`];
+  for (const part of parts) await poll(code).toContain(part);
+
+  await person.page.reload();
+  await person.at(900);
+  await person.share("Figure");
+  for (const part of parts) await poll(code).toContain(part);
+  await person.close();
+});
+
 /** @returns {Promise<string[]>} the code of each part of Share, rendered as a Markdown post */
 async function postsOf(link, parts) {
   const person = await Person.shared(host.site);

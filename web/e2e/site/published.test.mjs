@@ -9,6 +9,7 @@ import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { unzipSync } from "fflate";
 import { dist, serve } from "../../tools/server.mjs";
+import { poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { openEmbedTab, pressPlay, replica } from "../host-page.mjs";
 import { Person, QUICK } from "../person.mjs";
@@ -40,7 +41,10 @@ test("a visitor opens the site, crashes the primary, and shares the failover", a
 test("Share offers the copy for embeds, which plays on another site", async (context) => {
   const author = await Person.calm(site);
   await author.open(CRASHED);
-  const code = await (await openEmbedTab(author.page))();
+  const readCode = await openEmbedTab(author.page);
+  await author.page.getByLabel("Address of your copy").fill("/vsr/");
+  await poll(readCode).toMatch(/^<iframe src="\/vsr\/embed\.html/);
+  const code = await readCode();
   const link = author.page.getByRole("link", { name: "download the copy for embeds" });
   const [download] = await Promise.all([author.page.waitForEvent("download"), link.click()]);
   const files = unzipSync(readFileSync(await download.path()));
@@ -48,7 +52,7 @@ test("Share offers the copy for embeds, which plays on another site", async (con
 
   const root = mkdtempSync(join(tmpdir(), "vsr-blog-"));
   context.after(() => rmSync(root, { recursive: true }));
-  const post = `<!doctype html><meta charset="utf-8">${code.replaceAll(site.url, "/vsr/")}`;
+  const post = `<!doctype html><meta charset="utf-8">${code}`;
   for (const [path, content] of Object.entries({ ...files, "index.html": post })) {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), content);

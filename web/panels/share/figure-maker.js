@@ -23,8 +23,9 @@ import { FigureDraft } from "../../state/editor/figure-draft.js";
 import { messageOf } from "../../state/errors.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
-import { embedsCopyNote } from "./embeds-copy.js";
+import "./embeds-copy.js";
 import { exportStyles } from "./export-styles.js";
+import { frameUrl, posterPlace, posterUrl } from "./own-copy.js";
 import "./public-address.js";
 import "./range-strip.js";
 
@@ -228,7 +229,8 @@ export class FigureMaker extends Panel {
         ${isStepped ? html`<p><button ?disabled=${steps.length === STEPS_MAX} @click=${() => this.#addStep(widestGap(steps, recording.axis))}>Add a step</button></p>` : nothing}
       </div>
       ${this.#fields()} ${alert}
-      <p class="soft">${FORMATS[format].hint} ${embedsCopyNote}</p>
+      <p class="soft">${FORMATS[format].hint}</p>
+      <vsr-embeds-copy posters @change=${() => this.requestUpdate()}></vsr-embeds-copy>
       <textarea class="code" readonly aria-label="Code" .value=${this.#code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
       </div></div>
       <div class="row copy">
@@ -361,7 +363,7 @@ export class FigureMaker extends Panel {
     if (!this.#made || !isElement(this.#draft.edits.format)) return "";
     if (!this.#savedPoster) return "Save the poster first, for print and reader modes.";
     const isCurrent = this.#savedPoster === this.#made.poster.name;
-    return isCurrent ? `Put ${this.#savedPoster} beside your page.` : "The figure has changed. Save its poster again.";
+    return isCurrent ? `Put ${this.#savedPoster} ${posterPlace()}.` : "The figure has changed. Save its poster again.";
   }
 
   get #code() {
@@ -372,9 +374,9 @@ export class FigureMaker extends Panel {
     page.search = String(screenQuery(viewsIn(query.get("show"), false)));
     return figureCode(edits.format, {
       changes,
-      address: embedUrl(new URL(`embed.html?${query}#${link}`, location.href).href),
+      address: frameUrl(new URL(`embed.html?${query}#${link}`, location.href).href),
       page: embedUrl(page.href),
-      image: this.#savedPoster,
+      image: posterUrl(this.#savedPoster),
       caption: this.#draft.caption,
       markdown: story?.words ?? "",
       height,

@@ -32,8 +32,9 @@ import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import { shownCue, shownMarks } from "../stage/pointing.js";
 import { imageName } from "./portrait.js";
-import { embedsCopyNote } from "./embeds-copy.js";
+import "./embeds-copy.js";
 import { exportStyles } from "./export-styles.js";
+import { frameUrl } from "./own-copy.js";
 import "./public-address.js";
 import { sceneOf } from "./scenes.js";
 
@@ -42,7 +43,7 @@ import { sceneOf } from "./scenes.js";
 const HEIGHT = { min: 240, usual: 420, combined: 560, max: 900 };
 const CAPTION_MAX = 200;
 /** The formats that can hold a story as Markdown. @type {Partial<Record<FileKind, keyof typeof FORMATS>>} */
-const STORY_FORMATS = { element: "element", markdown: "element", mdbook: "element", mdx: "mdx", hugo: "hugo" };
+const STORY_FORMATS = { element: "element", markdown: "element", mdbook: "element", mdx: "mdx", vue: "vue", hugo: "hugo" };
 const THEMES = { auto: "Reader's setting", light: "Light", dark: "Dark" };
 
 export class Post extends Panel {
@@ -137,7 +138,7 @@ export class Post extends Panel {
       this.#views.length > 1 || this.#views.some((view) => view === "executor" || VIEWS[view].hidesRun) || this.state.story.caption?.step === "challenge";
     const height = this.#height ?? (isTall ? HEIGHT.combined : HEIGHT.usual);
     const embed = {
-      address: embedUrl(address),
+      address: frameUrl(address),
       page: embedUrl(shareUrl(this.app)),
       image: imageName(this.state, "png"),
       caption: this.#caption,
@@ -152,7 +153,8 @@ export class Post extends Panel {
     return html`<vsr-public-address @change=${this.#edit(() => {})}></vsr-public-address>
       ${this.#isImage ? nothing : keyed(address, html`<iframe class="preview" name=${frameName(address)} src=${address} title="Preview" height=${height}></iframe>`)}
       ${this.#fields(height)}
-      <p class="soft">${format ? FORMATS[format].hint : FILE_KINDS[this.#kind].hint} ${embedsCopyNote}</p>
+      <p class="soft">${format ? FORMATS[format].hint : FILE_KINDS[this.#kind].hint}</p>
+      <vsr-embeds-copy ?hidden=${this.#isImage} @change=${this.#edit(() => {})}></vsr-embeds-copy>
       <textarea class="code" readonly aria-label="Code" .value=${code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
       <div class="row copy">
         <button class="main" @click=${() => this.#copy(code)}>Copy code</button>
@@ -214,7 +216,7 @@ export class Post extends Panel {
           ${Object.entries(THEMES).map(([theme, label]) => html`<option value=${theme}>${label}</option>`)}
         </select>
       </label>
-      <label ?hidden=${this.#kind === "element" || this.#kind === "url" || this.#isImage}>Height
+      <label ?hidden=${["element", "vue", "url"].includes(this.#kind) || this.#isImage}>Height
         <input type="number" min=${HEIGHT.min} max=${HEIGHT.max} step="10" .value=${live(String(height))}
           @change=${this.#edit((value) => (this.#height = Math.min(HEIGHT.max, Math.max(HEIGHT.min, Number(value) || HEIGHT.usual))))} />
       </label>

@@ -13,6 +13,7 @@ import { codeFor, escaped, FILE_KINDS, inline, scriptUrl } from "../share/snippe
 export const FORMATS = {
   element: { name: "HTML or Markdown", hint: "In Markdown, leave a blank line before and after it." },
   mdx: { name: "MDX", hint: "If your site does not run script tags in MDX, load the script in its layout." },
+  vue: FILE_KINDS.vue,
   hugo: { name: "Hugo", hint: "Save the first line as layouts/shortcodes/vsr-figure.html, and paste the rest." },
   html: { name: "Plain iframe", hint: "It needs no script, but has no poster, and its sentences cannot be edited." },
   url: FILE_KINDS.url,
@@ -31,9 +32,9 @@ export function figureCode(format, figure) {
   const script = format === "mdx" ? "script async" : "script";
   // Markdown does not know that the element is a block, and would split it into paragraphs without the `<div>`.
   const code = [
-    `<${script} src="${escaped(scriptUrl(figure.address))}"></script>`,
+    ...(format === "vue" ? [] : [`<${script} src="${escaped(scriptUrl(figure.address))}"></script>`]),
     `<div><vsr-playground ${attributesOf(figure)}>`,
-    fallbackOf(figure),
+    fallbackOf(format, figure),
     `${story}</vsr-playground></div>`,
   ].join("\n");
   return format === "hugo" ? `{{ .Inner }}\n\n{{< vsr-figure >}}\n${code}\n{{< /vsr-figure >}}` : code;
@@ -54,10 +55,12 @@ function attributesOf({ address, markdown, image, changes = {} }) {
   return [...options].map(([key, value]) => (SWITCHES.includes(key) ? key : `${key}="${escaped(value)}"`)).join(" ");
 }
 
-/** Reader modes and feeds see only the element's children. @param {Figure} figure */
-function fallbackOf({ page, image, caption }) {
+/** Reader modes and feeds see only the element's children. @param {Format} format @param {Figure} figure */
+function fallbackOf(format, { page, image, caption }) {
   const name = caption.trim() || "VSR Playground";
-  const content = image ? `<img src="${escaped(image)}" alt="${escaped(name)}" loading="lazy" />` : inline(name);
+  // Vue imports a plain `src` as a module, which fails the build if the site has a base path or lacks the file.
+  const source = format === "vue" ? `:src="'${escaped(image.replaceAll("'", "%27"))}'"` : `src="${escaped(image)}"`;
+  const content = image ? `<img ${source} alt="${escaped(name)}" loading="lazy" />` : inline(name);
   return `<a slot="fallback" href="${escaped(page)}">${content}</a>`;
 }
 

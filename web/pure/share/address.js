@@ -26,3 +26,13 @@ export function parseSiteAddress(text) {
     return null;
   }
 }
+
+/**
+ * As `parseSiteAddress`, for a folder of the author's own site. There, `images/` is a relative path and not a host.
+ * @param {string} text
+ * @returns {string | null} null for a relative path too, since it would depend on each post's URL
+ */
+export function parseFolder(text) {
+  const isRelative = /^[^/.:]+(\/|$)/.test(text.trim());
+  return isRelative ? null : parseSiteAddress(text);
+}

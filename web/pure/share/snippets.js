@@ -8,7 +8,7 @@
  * @property {string} caption
  * @property {number} height
  */
-/** @typedef {"html" | "element" | "markdown" | "mdx" | "hugo" | "mdbook" | "url" | "image-markdown" | "image-html"} FileKind */
+/** @typedef {"html" | "element" | "markdown" | "mdx" | "vue" | "hugo" | "mdbook" | "url" | "image-markdown" | "image-html"} FileKind */
 
 const OWN_PARAGRAPH = "Paste it on its own line, with a blank line before and after.";
 const SAVE_IMAGE = "For pages that allow no frames, such as a README. Save the image beside your page, or upload it and change its path.";
@@ -19,6 +19,7 @@ export const FILE_KINDS = {
   element: { name: "HTML element", hint: "The element sets its own height and can be scripted. Include the script once per page." },
   markdown: { name: "Markdown", hint: OWN_PARAGRAPH },
   mdx: { name: "MDX", hint: "For Docusaurus, Astro, Next.js and other MDX sites." },
+  vue: { name: "VitePress", hint: "A Vue template cannot hold a script. Load embed.js in your site’s config, as the manual’s recipe does." },
   hugo: { name: "Hugo", hint: "Save the first line once as layouts/shortcodes/vsr.html. Paste the second line into your post." },
   mdbook: { name: "mdBook", hint: OWN_PARAGRAPH },
   url: { name: "Embed URL", hint: "For editors that ask for a URL to embed and make the frame themselves." },
@@ -59,11 +60,12 @@ export function codeFor(kind, { address, page, image, caption, height }) {
       return `[![${text}](${image})](${page.replaceAll("(", "%28").replaceAll(")", "%29")})`;
     case "image-html":
       return `<a href="${href}"><img src="${escaped(image)}" alt="${title}" width="600"></a>`;
-    case "element": {
+    case "element":
+    case "vue": {
       const { hash, searchParams } = new URL(address, "file:///");
       const attributes = [["link", hash.slice(1)], ...searchParams].map(([key, value = ""]) => `${key}="${escaped(value)}"`);
-      const script = `<script src="${escaped(scriptUrl(address))}"></script>`;
-      return `${script}\n<vsr-playground ${attributes.join(" ")}><a slot="fallback" href="${href}">${text}</a></vsr-playground>`;
+      const script = kind === "vue" ? "" : `<script src="${escaped(scriptUrl(address))}"></script>\n`;
+      return `${script}<vsr-playground ${attributes.join(" ")}><a slot="fallback" href="${href}">${text}</a></vsr-playground>`;
     }
     case "mdx":
       return withLink(`<iframe ${frame} style={{ border: 0, borderRadius: 8 }} allow="clipboard-write" />`, href, text);

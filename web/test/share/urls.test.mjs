@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { isLocal, parseSiteAddress } from "../../pure/share/address.js";
+import { isLocal, parseFolder, parseSiteAddress } from "../../pure/share/address.js";
 import { openPage } from "../state/node-page.mjs";
 
 globalThis.location = new URL("https://example.org/vsr/index.html");
@@ -62,4 +62,9 @@ test("local and public addresses are told apart, however they are typed", () => 
   for (const text of ["/vsr", "/vsr/embed.js", "/.//vsr/"]) assert.equal(parseSiteAddress(text), "/vsr/", text);
   for (const text of ["", "//example.org", "/a b", "./vsr", "javascript:alert(1)", "ftp://example.org", "https:/example.org", "a b"])
     assert.equal(parseSiteAddress(text), null, text);
+});
+
+test("a folder of the author's site is a path from its root or a URL, and never a relative path", () => {
+  assert.deepEqual(["/posters", " /blog/vsr/embed.js", "cdn.example.org/img"].map(parseFolder), ["/posters/", "/blog/vsr/", "https://cdn.example.org/img/"]);
+  for (const text of ["", "vsr", "images/", "./images/", "../vsr/", "my posters"]) assert.equal(parseFolder(text), null, text);
 });

@@ -7,6 +7,8 @@ import { join } from "node:path";
 export function embedCopy(site) {
   const read = (/** @type {string} */ path) => readFileSync(join(site, path));
   const marked = Buffer.from(read("embed.html").toString().replace("<html ", "<html data-embeds-only "));
-  const files = /** @type {string[]} */ (JSON.parse(read("embed-files.json").toString()));
+  const served = /** @type {string[]} */ (JSON.parse(read("embed-files.json").toString()));
+  // No browser asks for the types, but JSX in TypeScript does not compile without them.
+  const files = [...served, "embed.d.ts"];
   return [{ path: "index.html", bytes: read("embeds-only.html") }, ...files.map((path) => ({ path, bytes: path === "embed.html" ? marked : read(path) }))];
 }
