@@ -40,6 +40,7 @@ const OPTIONS = [
   "rule",
   "expr",
   "attack",
+  "subject",
 ];
 const SWITCHES = ["autoplay", "figure", "loop", "steps"];
 const PROPERTIES = [...KEYS, ...OPTIONS, "link", "theme", "site", "width", "height", "autoplay", "poster"];
@@ -332,10 +333,12 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         .replace(/^[\d.]+$/, "$&px")
         .replace(/[;{}]/g, "");
     const isFigure = this.#isOn("figure");
-    const height = length("height") || (this.matches("[rule]") && "600px") || (isFigure ? `${this.#isOn("steps") ? 440 : 320}px` : "");
+    const given = length("height") || (this.matches("[rule]") && "600px") || (isFigure ? `${this.#isOn("steps") ? 440 : 320}px` : "");
+    // What happened needs more lines on a phone than in the author's column.
+    const height = given && this.matches("[show*=what-happened]") ? `max(${given},${this.#neededHeight}px)` : given;
     // Reserve space for each extra view, a story's logs and a challenge's card, so that Play does not change the height.
     const extras =
-      (this.getAttribute("show")?.match(/\b(?!cl)\w/g)?.length ?? Number(this.matches(":not([show]):is([table],[ops])"))) +
+      (this.getAttribute("show")?.match(/\b(?!cl|ha)\w/g)?.length ?? Number(this.matches(":not([show]):is([table],[ops])"))) +
       1.5 * Number(!this.matches("[show],[table],[ops]") && TABLE_STORIES.split(" ").includes(/story=([\w-]+)/.exec(this.#applied.run)?.[1] ?? "")) +
       Number(/challenge=|Goal:/.test(this.#applied.run));
     const size = height

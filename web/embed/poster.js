@@ -32,7 +32,7 @@ export function drawPoster(box, { views, still, look, note, replicas, clients, m
         .split("_")
         .map((mark) => markOf(mark, posterColours(palette), palette.on))
         .join("")}</svg>`;
-    } else pane.textContent = note || `Press Play to ${view === "rule" ? "write" : "see"} the ${view}`;
+    } else pane.textContent = note || `Press Play to ${view === "rule" ? "write" : "see"} the ${view}`.replace("the what-", "what ");
     Object.assign(pane.firstElementChild ?? {}, { role: "img", ariaLabel: label });
   }
 }

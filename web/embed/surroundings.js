@@ -20,7 +20,7 @@ const FRAME_HEIGHT_MIN = 400;
  * @returns {number[]} the room above the views, and the room for the status lines
  */
 export function surroundingsOf(views, options, story) {
-  if (innerHeight < FRAME_HEIGHT_MIN || /^(experiment|bug|rule|crashes)$/.test(`${views}`)) return [0, 0];
+  if (innerHeight < FRAME_HEIGHT_MIN || /^(experiment|bug|rule|crashes|what-happened)$/.test(`${views}`)) return [0, 0];
   // These are typical, since only the engine knows a challenge's tools and terms.
   if (story?.isChallenge) return innerWidth < 640 ? [218, 68] : [164, 14];
   const isFree = !story && !views.includes("compare");

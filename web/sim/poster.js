@@ -23,6 +23,8 @@ import { planCardPicture } from "../pure/story/card-picture.js";
 import { cueAt } from "../pure/story/playback.js";
 import { cuedTable, parseTable } from "../pure/table/choice.js";
 import { parseRange } from "../pure/timeline/range.js";
+import { drawWhatHappened, whatHappenedHeight } from "../pure/what-happened/picture.js";
+import { requestOf, subjectError } from "../pure/what-happened/request.js";
 import { withCacheFaults } from "./frames.js";
 import { packetsOf } from "./packets.js";
 import { replayCardPicture, replayPicture } from "./pictures.js";
@@ -30,6 +32,7 @@ import { replayCardPicture, replayPicture } from "./pictures.js";
 /**
  * @typedef {import("./engine.js").Glue} Glue
  * @typedef {import("../pure/types.js").Playground} Playground
+ * @typedef {import("../pure/types.js").WhatHappened} WhatHappened
  * @typedef {import("../pure/share/figure-poster.js").Pane} Pane
  * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, marks: import("../pure/story/marks.js").Marks | null, step?: import("../pure/share/figure-poster.js").Step, cue?: ReturnType<typeof cueAt>, cued?: ReturnType<typeof cuedTable>, plan?: ReturnType<typeof planCardPicture> }} Moment
  * @typedef {Moment & { glue: Glue, link: string, options: URLSearchParams, figure: import("../pure/share/figure.js").Figure }} Subject
@@ -37,6 +40,7 @@ import { replayCardPicture, replayPicture } from "./pictures.js";
 
 /** About three hours of cluster time, which take a few seconds. */
 const TICKS_MAX = 1_000_000;
+const TOO_LONG = "a poster can show only the first 1,000,000 ticks";
 const STORY_TICKS_MAX = 100_000;
 /** The live crash grid keeps this much room for the result of a pressed cell. */
 const CRASH_RESULT_HEIGHT = 60;
@@ -45,7 +49,7 @@ const EDITOR_HEIGHT = 600;
 const LOOKAHEAD_EVENTS = 10_000;
 
 /** @type {Partial<Record<import("../pure/share/embed-views.js").ViewName, (subject: Subject) => Pane[]>>} */
-const PANES = { cluster: clusters, compare: () => [], experiment, crashes };
+const PANES = { cluster: clusters, compare: () => [], experiment, crashes, "what-happened": whatHappened };
 
 /**
  * @param {Glue} glue
@@ -66,12 +70,15 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   if (theirs !== null && theirs !== ours)
     throw new Error(`the URL is from epoch ${theirs}, and this engine is epoch ${ours}. Save an image from Share instead`);
   const views = figureViews(options);
+  if (views.join() === "what-happened") {
+    const result = tell({ glue, link, options, figure }, at);
+    return posterOf([whatHappenedPane(result)], null, { ...form, height: fittedHeight(result, options, form) });
+  }
   const drawn = views.flatMap((view) => (isPicture(view) ? picture.bind(null, view) : (PANES[view] ?? [])));
   const known = Object.keys({ ...PANES, ...PICTURES }).join(", ");
   if (drawn.length === 0) throw new Error(`there is no poster of ${views.join(" or ")}. Show one of ${known}`);
   const moment = figure.hasSteps ? stepOf(glue, link, story, options) : momentOf(figure, at, options, views.includes("experiment"));
-  if (Math.max(moment.tick, Number.isFinite(moment.range.to) ? moment.range.to : 0) > TICKS_MAX)
-    throw new Error("a poster can show only the first 1,000,000 ticks");
+  if (Math.max(moment.tick, Number.isFinite(moment.range.to) ? moment.range.to : 0) > TICKS_MAX) throw new Error(TOO_LONG);
   const subject = { ...moment, glue, link, options, figure };
   return posterOf(
     drawn.flatMap((panes) => panes(subject)),
@@ -202,6 +209,37 @@ function picture(view, subject) {
   const paint = painterOf(view, scene, runs, names);
   const { hidesNames, hidesExtras, hidesSessions, countsTicks } = figure;
   return [{ draw: (form) => paint({ ...form, hidesNames, hidesExtras, hidesSessions, countsTicks }) }];
+}
+
+/** @param {Pick<Subject, "glue" | "link" | "options" | "figure">} subject @param {number | null} at the tick in its URL */
+function tell({ glue, link, options, figure }, at) {
+  const { groups } = withRun(glue, link, 0, (run) => run.frame());
+  const position = Number(options.get("at")) > 0 ? Number(options.get("at")) : (at ?? 0);
+  const { until, question, group, looksAhead } = requestOf(options, figure.to, position, groups);
+  if (until > TICKS_MAX) throw new Error(TOO_LONG);
+  const replay = new glue.WhatHappenedReplay(link, question, group, looksAhead);
+  try {
+    let result = replay.advance(until);
+    while (!result) result = replay.advance(until);
+    const error = subjectError(question, result);
+    if (error) throw new Error(error);
+    return result;
+  } finally {
+    replay.free();
+  }
+}
+
+/** @param {WhatHappened} result @returns {Pane} */
+const whatHappenedPane = (result) => ({ draw: (form) => drawWhatHappened(result, form) });
+
+/** @param {Subject} subject @returns {Pane[]} */
+function whatHappened(subject) {
+  return [whatHappenedPane(tell(subject, subject.tick))];
+}
+
+/** @param {WhatHappened} result @param {URLSearchParams} options @param {{ width: number, height: number }} size */
+function fittedHeight(result, options, { width, height }) {
+  return options.has("height") ? height : whatHappenedHeight(result, width);
 }
 
 /** @param {Subject} subject @returns {Pane[]} */

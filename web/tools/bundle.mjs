@@ -24,7 +24,7 @@ const EMBED_CHUNKS = {
   card: /story\/card-picture\.js$/,
   story: /(challenge\/open|figure-answers|stage\/(quorums|pair)|data\/send|logs\/logs|story\/[\w-]+)\.js$/,
   rule: /write-rule\.js$/,
-  figures: /figure-views\.js$/,
+  figures: /(figure-views|what-happened-view)\.js$/,
   messages: /timeline\/messages\.js$/,
   tasks: /timeline\/tasks\.js$/,
 };

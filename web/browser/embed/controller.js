@@ -15,6 +15,7 @@ import { preparsed } from "../../sim/stories.js";
 import { branchOf, challengeOf } from "../../state/store.js";
 import { cardFollow } from "../../state/story/cued-history.js";
 import { goOn, goToCard } from "../../state/story/moves.js";
+import { runLink } from "../../state/what-happened/shown.js";
 import { showExercise, showExperiment, showPlanted } from "../view-query.js";
 import { actForHost } from "./act.js";
 import { ArchivedEmbed, FIRST_EMBED_EPOCH } from "./archived.js";
@@ -46,6 +47,8 @@ export class EmbedController {
   exactReplay = "";
   /** Whether the first run has opened with its views, or has failed to. */
   hasOpened = false;
+  /** The run as its author gave it, and the tick at which it opened. @type {{ link: string, tick: number } | null} */
+  opened = null;
 
   #app;
   #onChange;
@@ -102,10 +105,10 @@ export class EmbedController {
     return this.views.includes("compare") || this.options.has("compare");
   }
 
-  /** Whether its only view is about many runs, so that it does not play the run. */
+  /** Whether its only view is about many runs or is What happened, so that it does not play the run. */
   get hidesRun() {
     const { views } = this;
-    return views.length === 1 && VIEWS[views[0]].hidesRun === true;
+    return views.length === 1 && (VIEWS[views[0]].hidesRun === true || views[0] === "what-happened");
   }
 
   /** An embed runs for as long as its document exists, so nothing is unsubscribed. */
@@ -288,6 +291,7 @@ export class EmbedController {
         this.exactReplay = earlier.link;
         await commands.open(mergeLink(earlier.link, { epoch: null, hash: null }), { isCalm: true });
       }
+      if (!isRestored || !this.opened) this.opened = { link: runLink(store.state), tick: store.state.run.shown.tick };
       const group = store.state.run.frame?.groups.find(({ name }) => name === this.options.get("group"));
       if (group) now.showGroup(group.name);
       if (this.#hasSecondRun) await openComparison(this.#app, this.options.get("compare") ?? "");

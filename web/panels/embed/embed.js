@@ -46,8 +46,18 @@ import { embedStyles } from "./styles.js";
 /** The names in `PICTURES`, which only a figure downloads. */
 const PICTURE_VIEWS = ["clients", "charts", "messages", "executor", "logs"];
 const figureView = lazy("the figure", () => import("./figure-views.js"));
+const whatHappened = lazy("What happened", () => import("./what-happened-view.js"));
 /** @type {Record<string, typeof figureView | undefined>} */
-const LAZY_VIEWS = { messages: timeline, charts: timeline, executor: timeline, clients: timeline, experiment, bug: plant, rule: writeRule };
+const LAZY_VIEWS = {
+  messages: timeline,
+  charts: timeline,
+  executor: timeline,
+  clients: timeline,
+  experiment,
+  bug: plant,
+  rule: writeRule,
+  "what-happened": whatHappened,
+};
 
 export class Embed extends Panel {
   /** @override */
@@ -211,11 +221,11 @@ export class Embed extends Panel {
     const editor = cardEditor(app);
     const pictures = this.#views().map((view) => view.render(app, controls, views.includes("logs")));
     // A picture takes no press, key or swipe from its host.
-    const isPicture = !controller.hidesRun && !editor && controls.length === 0;
-    const description = options.get("caption") || (state.run.frame ? pictureText(clusterOf(state.run.frame)) : "");
+    const isPicture = !controller.hidesRun && !editor && controls.length === 0 && !views.includes("what-happened");
+    const description = options.get("caption") || (isPicture && state.run.frame ? pictureText(clusterOf(state.run.frame)) : "");
     return html`<vsr-banners .app=${app}></vsr-banners>
       ${state.playback.figure?.error ? html`<p class="note" role="alert">${failureOf(state)}</p>` : nothing}
-      <p class="unseen">${isPicture ? description : nothing}</p>
+      <p class="unseen">${isPicture || views.includes("what-happened") ? description : nothing}</p>
       <main class="views" ?inert=${isPicture}>${editor ?? pictures}</main>
       ${controller.hidesRun ? nothing : this.#writtenRules()}
       ${this.#details(controls)}
@@ -250,6 +260,7 @@ export class Embed extends Panel {
     const followsCards = !figure && !names.includes("logs") && branchOf(this.state)?.telling?.alternatives?.length;
     return shown.map((name) => {
       const { height } = VIEWS[name];
+      if (name === "what-happened") return this.#whatHappened();
       if (name === "cluster" && followsCards && showsTable(this.state, false)) return { height, render: RENDER.logs };
       /** @type {(typeof RENDER)[typeof name]} */
       const picture = (app) => figureView(html`<vsr-figure-view .app=${app} view=${name}></vsr-figure-view>`);
@@ -257,20 +268,33 @@ export class Embed extends Panel {
     });
   }
 
+  /** Its height is known once it has been drawn. */
+  #whatHappened() {
+    const { options, opened } = /** @type {EmbedController} */ (this.#controller);
+    const view = html`<vsr-what-happened-view .app=${this.app} .query=${String(options)} .opened=${opened}
+      @measured=${() => this.#reportHeight()}></vsr-what-happened-view>`;
+    /** @type {import("./what-happened-view.js").WhatHappenedView | null} */
+    const drawn = this.renderRoot.querySelector("vsr-what-happened-view");
+    return { height: () => drawn?.neededHeight ?? 0, render: () => whatHappened(view) };
+  }
+
   /** Reports the minimum height to the host. Within one run it never shrinks, so the host's text does not jump with each card. */
   #reportHeight() {
     const grid = this.renderRoot.querySelector(".views, .guided-editor");
-    if (!grid || innerWidth === 0 || this.#hasCard || this.#controller?.isFigure) return;
+    // Other figures fit any height.
+    const isFixed = this.#controller?.isFigure && !this.#controller.views.includes("what-happened");
+    if (!grid || innerWidth === 0 || this.#hasCard || isFixed) return;
     const rows = new Set([...grid.querySelectorAll(":scope > :not(.inset)")].map((view) => view.getBoundingClientRect().top)).size;
     const views = cardExercise(this.state) ? [VIEWS.rule] : this.#views();
     const rowHeight = Math.max(...views.map(({ height }) => height?.(this.state.run.frame?.replica_count ?? 0, innerWidth) ?? 0));
     const table = this.renderRoot.querySelector(".rows:not([hidden])");
     const heightOf = (/** @type {Element | null} */ element) => element?.getBoundingClientRect().height ?? 0;
-    const whole = [...this.renderRoot.children].reduce((sum, child) => sum + (child.matches("vsr-notices") ? 0 : heightOf(child)), 0);
+    const whole = [...this.renderRoot.children].reduce((sum, child) => sum + (child.matches("vsr-notices, .unseen, .toggle") ? 0 : heightOf(child)), 0);
     const fixed = whole - heightOf(grid) - heightOf(table);
     // Fractions of a pixel must not round the sum up.
     const needed = Math.ceil(fixed - 0.1 + rows * rowHeight + (table ? Number.parseFloat(getComputedStyle(table).minHeight) : 0));
-    const key = [innerWidth, branchOf(this.state)?.cluster, this.#controller?.options].join();
+    const isStill = `${this.#controller?.views}` === "what-happened";
+    const key = [innerWidth, branchOf(this.state)?.cluster, this.#controller?.options, isStill && needed].join();
     if (key === this.#reported.key && needed <= this.#reported.needed) return;
     this.#reported = { key, needed };
     report({ type: "height", height: Math.max(needed, preferredHeight()), needed });

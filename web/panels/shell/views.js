@@ -7,6 +7,7 @@ import "../stage/stage.js";
 import { cardPicture, experiment, freePlay, plant, timeline, writeRule } from "./secondary.js";
 
 /** @typedef {import("../panel.js").App} App */
+/** @import { ViewName } from "../../pure/share/embed-views.js" */
 
 /** An embed's scrubber is in its footer. @param {App} app @param {import("../../pure/routes.js").Level} level */
 function fixedTimeline(app, level, charts = false) {
@@ -15,7 +16,8 @@ function fixedTimeline(app, level, charts = false) {
 
 /**
  * `controls` are the fault tools that an embed allows, and `hasTable` says that the logs picture is shown too.
- * @type {Record<import("../../pure/share/embed-views.js").ViewName, (app: App, controls: string[] | null, hasTable?: boolean) => unknown>}
+ * What happened needs the embed's options, so `embed.js` renders it.
+ * @type {Record<Exclude<ViewName, "what-happened">, (app: App, controls: string[] | null, hasTable?: boolean) => unknown>}
  */
 export const RENDER = {
   cluster(app, controls, hasTable) {

@@ -26,6 +26,7 @@ const TABLE = /** @satisfies {Record<string, View>} */ (
     crashes: { label: "A crash at every step", height: () => 420, hidesRun: true },
     clients: { label: "Overview", height: (/** @type {number} */ replicas) => 130 + 14 * replicas },
     summary: { label: "Summary", height: () => 120 },
+    "what-happened": { label: "What happened", height: () => 200 },
     logs: { label: "Logs" },
   })
 );
@@ -36,7 +37,9 @@ const TABLE = /** @satisfies {Record<string, View>} */ (
 export const VIEWS = TABLE;
 
 /** In the order of an embed's layout. It is not read from the table, which an unstarted embed does not download. */
-export const EMBEDDABLE = /** @type {ViewName[]} */ ("cluster compare messages charts executor experiment bug rule crashes clients summary logs".split(" "));
+export const EMBEDDABLE = /** @type {ViewName[]} */ (
+  "cluster compare messages charts executor experiment bug rule crashes clients summary what-happened logs".split(" ")
+);
 
 /**
  * Unknown names are ignored, as in HTML's own token lists.
@@ -45,8 +48,8 @@ export const EMBEDDABLE = /** @type {ViewName[]} */ ("cluster compare messages c
  * @returns {ViewName[]} `compare` is the second cluster, so it always comes with the first
  */
 export function viewsIn(show, hasSecondRun) {
-  const words = `${show} ${hasSecondRun ? "compare" : ""}`.toLowerCase().replace("compare", "cluster $&").split(/\W+/);
-  const views = EMBEDDABLE.filter((name) => words.includes(name));
+  const words = `${show} ${hasSecondRun ? "compare" : ""}`.toLowerCase().replace("compare", "cluster $&");
+  const views = EMBEDDABLE.filter((name) => new RegExp(`\\b${name}\\b`).test(words));
   return views.length > 0 ? views : ["cluster"];
 }
 
@@ -60,7 +63,7 @@ export function figureViews(options) {
 export function screenQuery(views) {
   const query = new URLSearchParams();
   const [first] = views;
-  if (!/cluster|clients|summary|logs|compare/.test(first)) query.set("view", first);
+  if (!/cluster|clients|summary|logs|compare|what/.test(first)) query.set("view", first);
   if (views.includes("summary")) query.set("panels", "invariants");
   if (views.includes("logs")) query.set("table", "logs");
   return query;

@@ -4,6 +4,7 @@ import { withDecision } from "../decisions/choice.js";
 import { controlsIn, isOn } from "../embed-options.js";
 import { focusedStill } from "../focus/still.js";
 import { KINDS } from "../message-kinds.js";
+import { figureViews } from "./embed-views.js";
 import { stillOf } from "./still.js";
 import { lastOp } from "../stage/logs.js";
 import { isSession } from "../stage/subject.js";
@@ -58,6 +59,7 @@ export function figureOf(options) {
   if (from !== null && to !== null && to < from) errors.push(`to (${to}) must not be before from (${from})`);
   const hasSteps = isOn(options, "steps");
   if (hasSteps && (to !== null || isOn(options, "loop"))) errors.push("steps cannot be combined with to or loop");
+  if (hasSteps && figureViews(options).includes("what-happened")) errors.push('steps cannot be combined with show="what-happened"');
   const hidden = [...(options.get("hide")?.toLowerCase().match(/\w+/g) ?? [])];
   for (const name of hidden) if (![...LAYERS, "cards"].includes(name)) errors.push(`hide has no layer "${name}". Use ${LAYERS.join(", ")}`);
   const controls = controlsIn(options.get("controls"), false);

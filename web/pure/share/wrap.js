@@ -4,7 +4,7 @@ const WIDE = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\u3000-\u30f
 const UNSPACED = /[\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/u;
 
 /** Older Firefox has no segmenter, and breaks between code points. @param {string} text @param {"word" | "grapheme"} granularity */
-const segments = (text, granularity) =>
+export const segments = (text, granularity) =>
   Intl.Segmenter ? Array.from(new Intl.Segmenter(undefined, { granularity }).segment(text), ({ segment }) => segment) : [...text];
 
 /** @param {string} character @returns {number} in em */
@@ -21,7 +21,7 @@ function characterWidth(character) {
 const widthOf = (text) => [...text].reduce((sum, character) => sum + characterWidth(character), 0);
 
 /** @param {string} text @returns {string[]} the pieces between which a line may break */
-function unbreakables(text) {
+export function unbreakables(text) {
   /** @type {string[]} */
   const pieces = [];
   for (const word of segments(text, "word")) {

@@ -1,0 +1,139 @@
+/** Draws the cells of What happened and their key as SVG, with the marks of the cluster drawing. */
+
+import { at, line, tag } from "../draw/svg.js";
+import { segments } from "../share/wrap.js";
+import { FAULT, hueIndex } from "../stage/palette.js";
+import { badgePath, crossPath } from "../stage/shapes.js";
+import { shortViewText } from "../views.js";
+import { drawText, widthIn } from "./paragraph.js";
+import { keyOf, MARKS, markOf } from "./table.js";
+
+/** @import { CellEntry, NarratedStep, ReplicaCell } from "../types.js" */
+/** @import { Colours } from "../strip/marks.js" */
+/** @import { Style } from "./paragraph.js" */
+/** @import { Mark } from "./table.js" */
+
+const ROLE_HEIGHT = 14;
+const TILE_HEIGHT = 18;
+const GAP = 2;
+const ICON_WIDTH = 11;
+const LABEL_SIZE = 11.5;
+/** A narrower cell has marks without words. */
+export const WORDED_WIDTH_MIN = 34;
+const KEY = { size: 12.5, line: 19, gap: 12, tile: { width: 18, height: 12 } };
+
+/** @param {boolean} hasTiles */
+export const cellHeight = (hasTiles) => ROLE_HEIGHT + (hasTiles ? GAP + TILE_HEIGHT : 0);
+
+/** @param {string} content @param {Style} style centred on the origin */
+export const centred = (content, style) => drawText(content, style, -widthIn(content, style) / 2, 0);
+
+/** @param {number} width @param {number} height @param {import("../draw/svg.js").Attributes} look */
+const box = (width, height, look) => tag("rect", { x: -width / 2, y: -height / 2, width, height, ...look });
+
+/** @param {Mark} mark @param {string} colour @returns {string} centred on the origin; empty if it has none */
+function iconOf(mark, colour) {
+  if (mark === "down") return tag("circle", { r: 5.2, fill: colour }) + line(crossPath(2), FAULT.fill, 1.4);
+  const badge = badgePath(MARKS[mark].badge ?? "", 4.6);
+  if (!badge) return "";
+  return badge.isOpen ? line(badge.d, colour, 1.5) : tag("path", { d: badge.d, fill: colour });
+}
+
+/**
+ * @param {Mark} mark
+ * @param {string} hue
+ * @param {Colours} colours
+ * @returns {{ colour: string, pill?: import("../draw/svg.js").Attributes }}
+ */
+function lookOf(mark, hue, { on, soft }) {
+  if (mark === "primary") return { colour: on, pill: { fill: hue } };
+  if (mark === "stale-primary") return { colour: hue, pill: { fill: "none", stroke: hue, "stroke-dasharray": "3 2" } };
+  if (mark === "abdicated") return { colour: soft, pill: { fill: "none", stroke: soft } };
+  if (mark === "down" || mark === "paused") return { colour: FAULT.ink, pill: { fill: FAULT.fill } };
+  return { colour: mark === "recovering" || mark === "spare" ? soft : hue };
+}
+
+/** @param {ReplicaCell} cell @param {number} room @param {Colours} colours @param {boolean} [hasWord] */
+function drawRole(cell, room, colours, hasWord = true) {
+  const mark = markOf(cell);
+  const { hasView, word = "" } = MARKS[mark];
+  const { colour, pill } = lookOf(mark, colours.views[hueIndex(cell.view)], colours);
+  const style = { size: LABEL_SIZE, colour, isBold: mark !== "backup" && mark !== "spare" };
+  const [icon, view] = [iconOf(mark, colour), shortViewText(cell.view)];
+  const padding = pill ? 6 : 0;
+  const prefix = room + GAP >= WORDED_WIDTH_MIN ? "v" : "";
+  const withViews = [prefix + view, view].map((label) => ({ icon, label }));
+  const withWords = hasWord ? [icon, ""].map((each) => ({ icon: each, label: word })) : [];
+  const forms = [...(hasView ? withViews : withWords), { icon, label: "" }];
+  const widthOf = (/** @type {(typeof forms)[number]} */ form) => (form.icon ? ICON_WIDTH : 0) + widthIn(form.label, style);
+  // The view says more than the pill's padding does.
+  const form = forms.find((each) => widthOf(each) + (each.label === view ? 0 : padding) <= room) ?? forms[forms.length - 1];
+  const left = -widthOf(form) / 2;
+  const width = Math.min(room, widthOf(form) + padding);
+  const parts = [
+    pill ? box(width, ROLE_HEIGHT - 1, { rx: Math.min(6.5, width / 4), ...pill }) : "",
+    form.icon && at({ x: left + ICON_WIDTH / 2, y: 0 }, form.icon),
+    form.label && drawText(form.label, style, left + (form.icon ? ICON_WIDTH : 0), 0),
+  ];
+  return { markup: parts.join(""), width };
+}
+
+/** The caption has the whole text of a write. @param {string} label @param {Style} style @param {number} room */
+function shortened(label, style, room) {
+  const letters = segments(label, "grapheme");
+  let shown = label;
+  while (letters.length > 0 && widthIn(shown, style) > room) {
+    letters.pop();
+    shown = `${letters.join("")}…`;
+  }
+  return shown;
+}
+
+/** @param {CellEntry | null} entry @param {{ width: number, height: number }} size @param {Colours} colours */
+function drawTile(entry, { width, height }, colours) {
+  const outline = (/** @type {import("../draw/svg.js").Attributes} */ look) => box(width - 1.5, height - 1.5, { rx: 3.5, ...look });
+  if (!entry) return outline({ fill: "none", stroke: colours.edge, "stroke-dasharray": "1 2" });
+  const hue = colours.views[hueIndex(entry.view)];
+  const [isCommitted, isLost] = [entry.holding === "committed", entry.holding === "lost"];
+  const opacity = { stored: 0.12, committed: 1, lost: 0 }[entry.holding];
+  const look = { fill: hue, "fill-opacity": opacity, stroke: hue, "stroke-width": 1.5, "stroke-dasharray": isLost && "3 2" };
+  const style = { size: LABEL_SIZE, colour: isCommitted ? colours.on : hue, isBold: true };
+  const words = (entry.is_rival ? "≠" : "") + (width + GAP >= WORDED_WIDTH_MIN ? entry.label : "");
+  // Smaller type is better than a number that is cut short.
+  if (widthIn(words, style) > width - 4) style.size = 10;
+  const label = words && centred(shortened(words, style, width - 4), style);
+  return outline(look) + label + (isLost ? line(`M${2 - width / 2} 0H${width / 2 - 2}`, hue, 1) : "");
+}
+
+/**
+ * @param {ReplicaCell[]} cells
+ * @param {{ width: number, hasTiles: boolean, colours: Colours }} form width: of one cell
+ * @returns {string} with its top left corner at the origin
+ */
+export function drawCells(cells, { width, hasTiles, colours }) {
+  const tile = { width: width - GAP, height: TILE_HEIGHT };
+  const drawn = cells.map((cell, id) => {
+    const x = (id + 0.5) * width;
+    const role = at({ x, y: ROLE_HEIGHT / 2 }, drawRole(cell, width - GAP, colours).markup);
+    return hasTiles ? role + at({ x, y: ROLE_HEIGHT + GAP + TILE_HEIGHT / 2 }, drawTile(cell.entry, tile, colours)) : role;
+  });
+  return drawn.join("");
+}
+
+/** @param {NarratedStep[]} steps @param {number} width @param {Colours} colours its top left corner is at the origin */
+export function drawKey(steps, width, colours) {
+  const style = { size: KEY.size, colour: colours.soft };
+  let [markup, x, row] = ["", 0, 0];
+  for (const item of keyOf(steps)) {
+    const mark =
+      "cell" in item
+        ? drawRole(item.cell, Number.POSITIVE_INFINITY, colours, false)
+        : { markup: drawTile(item.entry, KEY.tile, colours), width: KEY.tile.width };
+    const itemWidth = mark.width + 4 + widthIn(item.meaning, style);
+    if (x > 0 && x + itemWidth > width) [x, row] = [0, row + 1];
+    const y = (row + 0.5) * KEY.line;
+    markup += at({ x: x + mark.width / 2, y }, mark.markup) + drawText(item.meaning, style, x + mark.width + 4, y);
+    x += itemWidth + KEY.gap;
+  }
+  return { markup, height: (row + 1) * KEY.line };
+}
