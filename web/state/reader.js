@@ -69,7 +69,7 @@ export class Reader {
    */
   read(sim, id, isMoving) {
     const { group, branches } = this.#store.state.run;
-    const { isPlaying } = this.#store.state.playback;
+    const { isPlaying, figure } = this.#store.state.playback;
     // A restored memory shows what was chosen when it was kept.
     if (group !== null) sim.selectGroup(group);
     const acts = actsUpTo(branchWith(branches, id).acts, sim.tick());
@@ -81,7 +81,7 @@ export class Reader {
     const fresh = this.#recorder.collect(sim, frame, isMoving && isPlaying);
     const marks = this.#recorder.collectMarks(sim, id, frame);
     this.#store.batch(() => {
-      this.#store.run.set({ frame, packets, shown, isTickOpen: sim.isTickOpen() });
+      this.#store.run.set({ frame, packets, ...figure?.filter?.(frame, packets), shown, isTickOpen: sim.isTickOpen() });
       this.#store.selection.selectPoll(cursorOf(this.#store.state));
     });
     this.#recorder.extend(frame, id);

@@ -1,14 +1,14 @@
-/** A written rule's decision in a failed run: the values that it read, what it gave, and the harm. */
+/** A written rule's decision in a failed run: the values that it read, and what it gave. */
 
 import { html, nothing } from "lit";
-import { counted } from "../../pure/format.js";
+import { secondsText } from "../../pure/format.js";
 import { drawRuleTiles, tilesText } from "../../pure/rule/draw.js";
 import { isRaftChoice, opsBeyond } from "../../pure/rule/explain.js";
 import { PAGE_COLOURS } from "../../pure/strip/bar.js";
 import "../picture.js";
 
 /** @import { Form } from "../../pure/figure/forms.js" */
-/** @import { RuleDecision, RuleFailure, RuleRow } from "../../pure/types.js" */
+/** @import { NarratedStep, RuleDecision, RuleRow } from "../../pure/types.js" */
 
 export const PAGE_PALETTE = { ...PAGE_COLOURS, faint: "var(--soft)", ok: "var(--ok)", quorum: "var(--quorum)" };
 const TILES_HEIGHT = 50;
@@ -16,24 +16,24 @@ const RAFT_NOTE =
   "Raft can rank by the last op, because its leader commits an old entry only along with one of its own term " +
   "(Figure 8 of its paper). A VSR primary commits an old op as it is, so a later view’s log can end in an older op.";
 
-/** @param {RuleFailure} failure */
-export function wrongDecision({ decision, harm_text: harm, steps }) {
-  return html`${decision ? values(decision) : nothing}
-    <p class="harm">${harm}</p>
-    ${decision ? html`<p class="conclusion">${decision.conclusion}</p>` : nothing}
-    ${decision && isRaftChoice(decision) ? html`<p>${RAFT_NOTE}</p>` : nothing}
-    <details ?hidden=${steps.length === 0} open>
-      <summary>This run, in ${counted(steps.length, "step")} (a tick is 10 ms)</summary>
-      <ol>${steps.map((step) => html`<li>${step}</li>`)}</ol>
-    </details>`;
+/** @param {RuleDecision} decision @param {NarratedStep[]} steps @returns {boolean} whether a sentence tells it */
+function isTold({ tick }, steps) {
+  const step = steps.find((each) => each.tick >= tick);
+  return step?.sentences.some(({ kind }) => kind === "decision") ?? false;
 }
 
-/** @param {RuleDecision} decision */
-function values(decision) {
-  const { situation, text, rows } = decision;
-  return html`<p class="soft">${situation}</p>
-    <p class="quoted soft"><code translate="no">${text}</code> gives</p>
-    <ul class="rows" aria-label="What your rule read and gave">${rows.map((row) => rowOf(row, decision))}</ul>`;
+/** @param {RuleDecision} decision @param {NarratedStep[]} steps of what happened, which it does not repeat */
+export function wrongDecision(decision, steps) {
+  const { situation, text, rows, tick, conclusion } = decision;
+  return html`<div class="decision" role="group" aria-label="The decision">
+      <div class="situation">
+        <p><b class="num">Your rule’s decision at ${secondsText(tick)}.</b> ${situation}</p>
+        <p class="quoted soft"><code translate="no">${text}</code> gives</p>
+      </div>
+      <ul class="rows" aria-label="What your rule read and gave">${rows.map((row) => rowOf(row, decision))}</ul>
+      ${isTold(decision, steps) ? nothing : html`<p>${conclusion}</p>`}
+      ${isRaftChoice(decision) ? html`<p class="soft raft">${RAFT_NOTE}</p>` : nothing}
+    </div>`;
 }
 
 /** @param {RuleRow} row @param {RuleDecision} decision */

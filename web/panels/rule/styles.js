@@ -44,7 +44,7 @@ const frame = css`
     position: relative;
     flex: 1;
     display: grid;
-    grid-template: minmax(0, 1fr) / minmax(0, 5fr) minmax(0, 6fr);
+    grid-template: minmax(0, 1fr) / minmax(0, 2fr) minmax(0, 3fr);
     gap: var(--gap);
     min-height: 0;
     padding: 0 max(var(--gap), 50% - 700px) calc(var(--gap) * 0.7);
@@ -175,12 +175,46 @@ const result = css`
     gap: clamp(3px, 0.9cqh, 8px);
     line-height: 1.3;
   }
-  vsr-rule-replay {
+  /* The steps' highlight reaches into this padding. */
+  .body:has(vsr-failure) {
+    margin: calc(var(--inset) * -0.4) -6px;
+    padding-inline: 6px;
+  }
+  vsr-failure[watching] {
     flex: 1;
   }
+  .source {
+    font-size: 13px;
+    & :is(a, button) {
+      margin-inline: 6px;
+    }
+    & button.link {
+      padding: 0;
+    }
+  }
+  .decision {
+    display: grid;
+    gap: 4px;
+    margin-inline: -6px;
+    padding: 6px 8px;
+    border: 1px solid var(--edge);
+    border-radius: 10px;
+    background: var(--sheet);
+    font-size: 14px;
+    container: decision / inline-size;
+  }
+  .situation {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 2px 16px;
+    align-items: baseline;
+  }
+  .raft {
+    font-size: 13px;
+  }
   .quoted {
-    padding-right: 12px;
-    text-align: end;
+    margin-left: auto;
+    padding-right: 8px;
   }
   .quoted code {
     margin-right: 4px;
@@ -194,10 +228,10 @@ const result = css`
   }
   .rows li {
     display: grid;
-    grid-template: "name tiles gives" "name reads reads" / 28px minmax(0, 1fr) 23%;
+    grid-template: "name tiles gives" "name reads reads" / 24px minmax(0, 1fr) auto;
     gap: 0 8px;
     align-items: center;
-    padding: clamp(2px, 1cqh, 10px) 10px;
+    padding: 0 6px;
     border: 2px solid transparent;
     border-radius: 10px;
     background: var(--wash);
@@ -234,16 +268,15 @@ const result = css`
     justify-items: end;
     min-width: 52px;
   }
-  .gives code,
+  .gives code {
+    font-size: 15px;
+  }
   .accepted,
   .harm {
     font-size: clamp(15px, min(2.6cqh, 2cqw), 20px);
   }
   .gives b {
     font-size: 13px;
-  }
-  .harm {
-    margin-top: 1cqh;
   }
   .conclusion {
     font-size: clamp(15px, min(2.2cqh, 2cqw), 17px);
@@ -254,17 +287,6 @@ const result = css`
     border: 2px solid var(--quorum);
     border-radius: 9px;
   }
-  details {
-    color: var(--soft);
-  }
-  summary {
-    padding-block: 3px;
-    cursor: pointer;
-    outline-offset: -2px;
-  }
-  details ol {
-    margin: 0;
-  }
   .actions {
     display: flex;
     gap: 8px;
@@ -273,8 +295,34 @@ const result = css`
   .actions button {
     flex: 1;
   }
-  .back {
+  .back,
+  .of-failure {
     display: none;
+  }
+  @container decision (width >= 640px) {
+    .rows li:has(vsr-picture) {
+      grid-template: "name tiles reads gives" / 24px minmax(0, 1fr) 290px 14%;
+    }
+    .rows vsr-picture + .reads {
+      display: grid;
+      grid-template-columns: auto auto;
+      justify-content: start;
+      gap: 0 10px;
+      font-size: 13px;
+    }
+  }
+  /* With room for both, the steps scroll behind the decision. */
+  @container (width >= 1000px) and (height >= 480px) {
+    .decision {
+      position: sticky;
+      bottom: 0;
+      box-shadow: 0 -8px 8px var(--sheet);
+    }
+  }
+  @container (width < 1000px) or (height < 740px) {
+    vsr-failure[watching] + .decision {
+      display: none;
+    }
   }
 `;
 
@@ -294,23 +342,19 @@ const small = css`
       display: none;
     }
   }
-  @container (width < 1000px) {
-    .rows li:has(vsr-picture) {
-      grid-template: "name gives" "tiles tiles" "reads reads" / auto minmax(0, 1fr);
-      padding-inline: 6px;
-    }
-    .gives {
-      display: flex;
-      flex-direction: row-reverse;
-      gap: 8px;
-      align-items: baseline;
-    }
-  }
-  @container (height < 480px) {
-    .harm,
-    .harm + .conclusion {
-      order: -1;
-      margin: 0;
+  /* Here half of the box is too little for a failure. Its steps and its decision take the place of both cards. */
+  @container (width >= 660px) and ((width < 1000px) or (height < 480px)) {
+    .reading {
+      grid-template-columns: minmax(0, 1fr);
+      & .editor {
+        display: none;
+      }
+      & .back,
+      & .of-failure {
+        display: flex;
+        justify-content: center;
+        align-items: center;
+      }
     }
   }
   /* A short box has its headline beside the buttons, where an open hint takes its place. */
@@ -326,23 +370,6 @@ const small = css`
     }
     .cards {
       padding-top: 6px;
-    }
-    .cards:has(vsr-rule-replay) {
-      grid-template-columns: minmax(0, 1fr);
-      .editor {
-        display: none;
-      }
-      .result {
-        display: grid;
-        grid-template: "top actions" auto "body body" minmax(0, 1fr) / minmax(0, 1fr) auto;
-        gap: 4px 12px;
-      }
-      .body {
-        grid-area: body;
-      }
-      .actions {
-        margin: 0;
-      }
     }
   }
   @container (width < 660px) {
@@ -368,6 +395,9 @@ const small = css`
     }
     .back {
       display: block;
+    }
+    .of-failure {
+      display: flex;
     }
     footer {
       flex-wrap: wrap;

@@ -16,8 +16,8 @@ import { messageOf } from "../../state/errors.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
 import { Panel, shared } from "../panel.js";
 import { UrlCopier } from "../story/url-copier.js";
+import "../what-happened/failure.js";
 import { wrongDecision } from "./decision.js";
-import { ReplayView } from "./replay.js";
 import "./rule-input.js";
 import { stageList } from "./stages.js";
 import { writeRuleStyles } from "./styles.js";
@@ -45,8 +45,8 @@ export class WriteRule extends Panel {
   #loadError = "";
   /** How many hints are open. The answer follows the last. */
   #hints = 0;
-  /** @type {ReplayView | null} */
-  #replay = null;
+  /** In a small box, a new failure covers the editor until the visitor goes back to it. */
+  #isReading = false;
   #wasRunning = false;
   /** Of several rules, the one that is being edited. @type {number | null} */
   #line = null;
@@ -106,9 +106,10 @@ export class WriteRule extends Panel {
   /** @override */
   willUpdate() {
     const exercise = this.#exercise;
+    if (this.#wasRunning && !this.#isRunning) this.#isReading = this.#checker.checkOf(exercise)?.outcome?.kind === "failed";
     if (exercise.id === this.#id || !this.#checker.infoOf(this.#edited)) return;
     this.#line = null;
-    [this.#id, this.#hints, this.#replay, this.#wasRunning] = [exercise.id, 0, null, false];
+    [this.#id, this.#hints, this.#isReading, this.#wasRunning] = [exercise.id, 0, false, false];
     // The draft came from either the URL or storage, and the other needs it too.
     this.#checker.setDraft(exercise, this.#checker.draftOf(exercise));
   }
@@ -137,14 +138,14 @@ export class WriteRule extends Panel {
         <h2>${headline}</h2>
         <p class="soft num">${sentence}</p>
       </header>
-      <div class="cards">
+      <div class="cards ${this.#isReading && current?.outcome ? "reading" : ""}">
         <div class="card editor">
           <div class="top" ?hidden=${!hasTabs}><h3>Your rule</h3>${hasTabs ? this.#tabs(info) : nothing}</div>
           ${this.#isTogether ? this.#allRules(input) : keyed(exercise.id, input)}
           ${this.#isTogether ? togetherStages(checker.catalog, current) : stageList(info, exercise, current)}
         </div>
         <div class="card result ${check?.outcome ? "" : "empty"}" role="group" aria-label="Result">
-          ${check?.outcome ? this.#outcome(check.outcome, check.text, !current) : pending(current)}
+          ${check?.outcome ? this.#outcome(check.outcome, check, !current) : pending(current)}
         </div>
       </div>
       ${this.#footer(info, current)}
@@ -198,8 +199,8 @@ export class WriteRule extends Panel {
     this.app.store.jobs.openExercise(exerciseOf(name));
   }
 
-  /** It stays while the rule is corrected. @param {RuleOutcome} outcome @param {string} text @param {boolean} isStale */
-  #outcome(outcome, text, isStale) {
+  /** It stays while the rule is corrected. @param {RuleOutcome} outcome @param {RuleCheck} check @param {boolean} isStale */
+  #outcome(outcome, { text, whatHappened }, isStale) {
     const stale = isStale ? html`<span class="tag soft">Before your edit</span>` : nothing;
     const back = html`<button class="back" @click=${this.#backToRule}>Edit the rule</button>`;
     if (outcome.kind === "passed") {
@@ -213,10 +214,14 @@ export class WriteRule extends Panel {
     const { failure } = outcome;
     const run = failure.stage === "attack" ? this.#exercise.attack?.name : failure.title;
     const title = this.exercise ? `${failure.headline} · ${run}` : run;
-    const watch = this.#replay ? "Back to the decision" : "Watch it happen";
-    return html`<div class="top"><h3>${title}</h3>${stale}${this.#replay ? this.#openButton(failure) : nothing}</div>
-      <div class="body" tabindex="0">${this.#replay ?? wrongDecision(failure)}</div>
-      <div class="actions">${back}<button @click=${() => this.#toggleReplay(failure)}>${watch}</button></div>`;
+    const source = html`<p class="source soft">${title} ${this.#openButton(failure)} ${stale}</p>`;
+    const steps = html`<vsr-failure .link=${failure.link} .result=${whatHappened} .isCalm=${this.state.preferences.isCalm}
+      @toggle=${() => this.#scrollTo(".result")}>${source}</vsr-failure>`;
+    return html`<div class="body" tabindex="0">
+        ${whatHappened ? steps : html`${source}<p class="harm">${failure.harm_text}</p>`}
+        ${failure.decision ? wrongDecision(failure.decision, whatHappened?.steps ?? []) : nothing}
+      </div>
+      <div class="actions of-failure">${back}</div>`;
   }
 
   #nextRule() {
@@ -227,7 +232,7 @@ export class WriteRule extends Panel {
       this.#choose(next.name);
       await this.updateComplete;
       await this.#input.updateComplete;
-      this.#backToRule();
+      await this.#backToRule();
     };
     return html`<button @click=${open}>Write the next rule</button>`;
   }
@@ -280,25 +285,17 @@ export class WriteRule extends Panel {
   }
 
   async #check() {
-    if (this.#checker.start(this.#exercise)) {
-      this.#replay = null;
-      return;
-    }
+    if (this.#checker.start(this.#exercise)) return;
     const isWrong = (/** @type {Exercise} */ single) => this.#checker.compile(single) === null;
     if (this.#isTogether) await this.#editLine(singleRules(this.#exercise).findIndex(isWrong));
     this.#scrollTo(".editor");
     this.#input.selectError();
   }
 
-  /** @param {RuleFailure} failure */
-  async #toggleReplay(failure) {
-    this.#replay = this.#replay ? null : new ReplayView(failure, this.state.preferences.isCalm);
+  async #backToRule() {
+    this.#isReading = false;
     this.requestUpdate();
     await this.updateComplete;
-    this.#scrollTo(".result");
-  }
-
-  #backToRule() {
     this.#scrollTo(".editor");
     this.#input?.focus();
   }

@@ -42,6 +42,7 @@ export function foldedFaults({ folded, folded_label: label }, goTo) {
 /**
  * Fires `go-to` when a step or a folded fault is pressed. Its detail has the `tick`, and for a step its `index`.
  * The slot `eyebrow` is above the headline, `button` beside it, and `last` in the last step. Other children follow the table.
+ * With the attribute `collapsed`, it shows only its header.
  */
 export class Narrative extends LitElement {
   /** @override */

@@ -13,8 +13,8 @@ import { cellKey, cellRow } from "./cells.js";
 /** With more replicas, a cell has marks without words. */
 const WORDED_CELLS_MAX = 5;
 
-/** @param {NarratedStep["sentences"][number]} sentence */
-const sentence = ({ text, kind }) => html`<span class=${kind}>${text}</span> `;
+/** @param {NarratedStep} step */
+export const sentenceSpans = ({ sentences }) => sentences.map(({ text, kind }) => html`<span class=${kind}>${text}</span> `);
 
 /**
  * @param {WhatHappened} result with at least one step
@@ -37,7 +37,7 @@ export function stepTable({ steps, caption }, { reached, current }, goTo, ending
       <div class="step" @click=${press}>
         <button class="when num" aria-label="Go to ${time}${isLater ? ", later in the run" : ""}"
           aria-describedby="step-${index}" aria-current=${index === current ? "step" : nothing}>${timeLabel(step)}</button>
-        <span id="step-${index}">${step.sentences.map(sentence)}</span>
+        <span id="step-${index}">${sentenceSpans(step)}</span>
         ${cellRow(step.cells, hasTiles)}
       </div>
       ${index === steps.length - 1 ? ending : nothing}

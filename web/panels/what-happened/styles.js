@@ -5,7 +5,28 @@ import { FAULT } from "../../pure/stage/palette.js";
 
 const [faultFill, faultInk] = [unsafeCSS(FAULT.fill), unsafeCSS(FAULT.ink)];
 
+export const sentenceStyles = css`
+  .fault {
+    padding-inline: 3px;
+    border-radius: 3px;
+    background: ${faultFill};
+    color: ${faultInk};
+    -webkit-box-decoration-break: clone;
+    box-decoration-break: clone;
+  }
+  .reply, .decision, .harm {
+    font-weight: 600;
+  }
+  .harm {
+    color: var(--bad);
+  }
+`;
+
 export const whatHappenedStyles = css`
+  ${sentenceStyles}
+  :host([collapsed]) section > :not(header) {
+    display: none;
+  }
   :host {
     position: relative;
     container: told / inline-size;
@@ -86,10 +107,6 @@ export const whatHappenedStyles = css`
     /* A wait that is counted up must not wrap and unwrap. */
     font-variant-numeric: tabular-nums lining-nums;
     text-wrap: pretty;
-  }
-  .harm {
-    color: var(--bad);
-    font-weight: 600;
   }
   .watch {
     flex: none;
@@ -191,17 +208,6 @@ export const whatHappenedStyles = css`
     font-size: 12.5px;
     font-weight: 600;
     line-height: 1;
-  }
-  .fault {
-    padding-inline: 3px;
-    border-radius: 3px;
-    background: ${faultFill};
-    color: ${faultInk};
-    -webkit-box-decoration-break: clone;
-    box-decoration-break: clone;
-  }
-  .reply, .decision {
-    font-weight: 600;
   }
   .wait {
     margin: 2px 6px 0 16px;

@@ -30,6 +30,7 @@ import { marksInText } from "../story/prose-marks.js";
  * @property {boolean} isGuided whether it follows one write, which needs the logs
  * @property {(frame: import("../types.js").Frame, packets: import("../types.js").Packet[], now: number, marks?: import("../story/marks.js").Marks | null, cue?: import("../focus/types.js").Cue) => Still} draw with the author's layers. It emphasises what their highlight and the marks name
  * @property {(packet: import("./still.js").StillPacket) => boolean} shows
+ * @property {import("../what-happened/step-faults.js").FrameFilter} [filter] leaves things out before any panel sees them
  * @property {string} error empty if the options are valid
  */
 

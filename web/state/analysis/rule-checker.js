@@ -4,9 +4,10 @@ import { mergeLink } from "../../pure/link.js";
 import { RULE_NAMES, singleRules } from "../../pure/rule/exercise.js";
 import { Engine } from "../../sim/engine.js";
 import { trapText, WorkerPool } from "../../sim/jobs.js";
+import { whatHappenedIn } from "../../sim/what-happened.js";
 
 /** @import { Exercise } from "../../pure/rule/exercise.js" */
-/** @import { RuleInfo, RuleOutcome, RuleProgress } from "../../pure/types.js" */
+/** @import { RuleInfo, RuleOutcome, RuleProgress, WhatHappened } from "../../pure/types.js" */
 /** @import { Store } from "../store.js" */
 
 /**
@@ -15,6 +16,7 @@ import { trapText, WorkerPool } from "../../sim/jobs.js";
  * @property {string | undefined} attack the link of its first stage
  * @property {RuleProgress | null} progress null until the worker has started
  * @property {RuleOutcome | null} outcome
+ * @property {WhatHappened | null} [whatHappened] in the run that failed; null if its replay failed
  * @property {boolean} isRunning
  * @property {string} error
  */
@@ -32,6 +34,8 @@ export class RuleChecker {
   /** The exercise that was checked last. */
   #id = "";
   #storesDrafts = false;
+  /** Rises whenever a check is stopped or replaced. */
+  #stops = 0;
 
   /** @param {Store} store */
   constructor(store) {
@@ -115,14 +119,27 @@ export class RuleChecker {
       if (report.kind === "refused") this.stop(report.text);
       if (report.kind === "trapped") this.stop(trapText(report));
       if (report.kind === "rule-progress") this.#update({ progress: report.progress });
-      if (report.kind !== "rule-checked") return;
-      this.#update({ progress: report.progress, outcome: report.outcome, isRunning: false });
+      if (report.kind === "rule-checked") void this.#finish(report.progress, report.outcome);
     });
     return true;
   }
 
+  /** A failure is published with what happened, so that it appears at once. @param {RuleProgress} progress @param {RuleOutcome} outcome */
+  async #finish(progress, outcome) {
+    const stops = this.#stops;
+    const isWanted = () => stops === this.#stops;
+    let whatHappened = null;
+    if (outcome.kind !== "passed") {
+      const { link, tick, invariant } = outcome.failure;
+      // Without it, the verdict and the decision are still worth showing.
+      whatHappened = await whatHappenedIn(link, tick, { question: invariant ?? "run" }, isWanted).catch(() => null);
+    }
+    if (isWanted()) this.#update({ progress, outcome, whatHappened, isRunning: false });
+  }
+
   /** Keeps the progress so far. */
   stop(error = "") {
+    this.#stops += 1;
     this.#pool.cancel();
     this.#update({ isRunning: false, error });
   }

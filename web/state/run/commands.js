@@ -168,8 +168,8 @@ export class Commands {
   }
 
   /** Plays the steps of What happened. @type {Watch["start"]} */
-  watch(steps, link) {
-    return this.#watch.start(steps, link);
+  watch(steps, link, index) {
+    return this.#watch.start(steps, link, index);
   }
 
   stopWatching() {

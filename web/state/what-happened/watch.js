@@ -34,16 +34,21 @@ export class Watch {
     });
   }
 
-  /** @param {NarratedStep[]} steps @param {string} link their run. If another is shown by then, nothing happens */
-  start(steps, link) {
+  /**
+   * @param {NarratedStep[]} steps
+   * @param {string} link their run. If another is shown by then, nothing happens
+   * @param {number} [index] of the first step to play. The run must then be between the step before and this one
+   */
+  start(steps, link, index = 0) {
     return this.#commands.send("move", async (controls) => {
       const { store } = controls;
       if (steps.length === 0 || link !== runLink(store.state) || !controls.seeker.sim) return;
       store.takeOver();
-      if (!(await this.#approach(controls, steps[0], Number.NEGATIVE_INFINITY))) return;
+      const played = index === 0 ? Number.NEGATIVE_INFINITY : store.state.run.shown.tick;
+      if (!(await this.#approach(controls, steps[index], played))) return;
       store.batch(() => {
         store.playback.play();
-        this.#show({ steps, index: 0, link });
+        this.#show({ steps, index, link });
       });
     });
   }
