@@ -16,8 +16,15 @@ export function contentOf(element) {
     return contentOf(stray);
   }
   if (element.querySelector("h1")) return element.innerHTML.replace(/^.*?(?=<h1)| style="[^"]*"/gs, "");
+  // Unless a blank line comes before `<pre>`, Markdown renders what follows the first blank line inside it.
+  const [source, ...rendered] = element.querySelector("pre:has(>p,>h2,>pre)")?.childNodes ?? [];
+  if (source) return `${dedent(textOf(source))}\n\n${rendered.map(textOf).join("")}`.trim();
   // Generators put language labels, copy buttons and line numbers around a code block. The code comes last.
-  const text = textOf([...element.querySelectorAll("pre,pre code")].pop() ?? element);
+  return dedent(textOf([...element.querySelectorAll("pre,pre code")].pop() ?? element));
+}
+
+/** @param {string} text */
+function dedent(text) {
   const indent = /^[ \t]*(?=\S)/m.exec(text)?.[0].length ?? 0;
   return text.replace(new RegExp(`^[ \t]{0,${indent}}`, "gm"), "").trim();
 }
@@ -31,5 +38,6 @@ function textOf(node) {
   // A site may put its Copy button inside the code block.
   if (node instanceof Element && node.matches("button,[role=button]")) return "";
   const text = node instanceof Text ? node.data : [...node.childNodes].map(textOf).join("");
+  if (/^H\d$/.test(node.nodeName)) return `${"#".repeat(Number(node.nodeName[1]))} ${text}\n`;
   return /^(BR|DIV|P)$/.test(node.nodeName) && !text.endsWith("\n") ? `${text}\n` : text;
 }

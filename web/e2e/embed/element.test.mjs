@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after } from "node:test";
+import MarkdownIt from "markdown-it";
 import { sized, sweep, test } from "../../test/soak.mjs";
 import { expect, poll } from "../expect.mjs";
 import { frameOf, openHost, pressPlay, passFrames, replica, STORY, stoppedTick } from "../host-page.mjs";
@@ -83,6 +84,24 @@ test("a story that MDX rendered to HTML plays", async () => {
   await replica(embed, 0, "crashed").waitFor();
   await page.waitForFunction('v.status.title === "Crash" && v.state.includes("retry=100")');
   await close();
+});
+
+test("a story plays although Markdown rendered all of its <pre> after the first blank line", async () => {
+  const cases = ["", "    "].flatMap((indent) => [
+    { indent, renderer: new MarkdownIt({ html: true }) },
+    // As Eleventy configures it.
+    { indent, renderer: new MarkdownIt({ html: true }).disable("code") },
+  ]);
+  for (const { indent, renderer } of cases) {
+    const post = renderer.render(`<vsr-playground id="v">\n<pre>\n${STORY.replace(/^(?=.)/gm, indent)}\n</pre>\n</vsr-playground>`);
+    assert.match(post, /Slow backup\n<p/);
+    const { page, embed, close } = await host.shared(post);
+    await embed.getByText("Slow backup", { exact: true }).waitFor();
+    await page.evaluate("v.step(2)");
+    await page.waitForFunction('v.status?.title === "Committed" && /load=0.*do=0.warm.1_a0.write.c0_when/.test(v.state)');
+    await embed.getByRole("button", { name: "Two of three" }).waitFor();
+    await close();
+  }
 });
 
 test("an unknown story or challenge is reported before Play", async () => {
