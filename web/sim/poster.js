@@ -208,7 +208,8 @@ function picture(view, subject) {
   const runs = links.map((link) => replayPicture(new glue.Playground(link), view, scene, options.get("group")));
   const paint = painterOf(view, scene, runs, names);
   const { hidesNames, hidesExtras, hidesSessions, countsTicks } = figure;
-  return [{ draw: (form) => paint({ ...form, hidesNames, hidesExtras, hidesSessions, countsTicks }) }];
+  const followed = figure.hidesOthers ? subject.marks : null;
+  return [{ draw: (form) => paint({ ...form, followed, hidesNames, hidesExtras, hidesSessions, countsTicks }) }];
 }
 
 /** @param {Pick<Subject, "glue" | "link" | "options" | "figure">} subject @param {number | null} at the tick in its URL */

@@ -9,7 +9,7 @@ import { PictureReader } from "../../state/analysis/picture-reader.js";
 import { tableChoice } from "../../state/store.js";
 import { Panel } from "../panel.js";
 import "../picture.js";
-import { shownCue } from "../stage/pointing.js";
+import { shownCue, shownMarks } from "../stage/pointing.js";
 
 /** @import { Form, PictureName } from "../../pure/share/pictures.js" */
 /** @import { State } from "../panel.js" */
@@ -55,7 +55,8 @@ export class FigureView extends Panel {
     const scene = { tick: polled ?? state.run.shown.tick, range, choice: tableChoice(state), focus: focusOf(shownCue(state)) };
     const paint = this.#reader.painter(app, view, scene) ?? this.#reader.latest;
     const { hidesNames, hidesExtras, hidesSessions, countsTicks } = figure;
-    const look = { colours, hidesNames, hidesExtras, hidesSessions, countsTicks };
+    const followed = figure.hidesOthers ? shownMarks(state) : null;
+    const look = { colours, followed, hidesNames, hidesExtras, hidesSessions, countsTicks };
     const draw = (/** @type {Form} */ form) => paint?.({ ...form, ...look }) ?? "";
     return html`<vsr-picture aria-busy=${!paint && this.#reader.isReading} .draw=${draw}></vsr-picture>`;
   }

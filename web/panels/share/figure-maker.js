@@ -274,8 +274,8 @@ export class FigureMaker extends Panel {
   }
 
   /** @param {import("../../pure/figure/steps.js").Recording} recording @returns {[string, string][]} the replicas and the latest writes, as values and labels */
-  #subjects({ strip, samples }) {
-    const writes = samples[samples.length - 1].summary.writes.filter(({ op }) => op).slice(-WRITES_OFFERED);
+  #subjects({ strip, writes: all }) {
+    const writes = all.filter(({ op }) => op).slice(-WRITES_OFFERED);
     const replicas = Array.from({ length: strip.replicas }, (_, id) => /** @type {[string, string]} */ ([`R${id}`, `R${id}`]));
     return [
       ...replicas,

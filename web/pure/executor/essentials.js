@@ -14,9 +14,11 @@ import { placesOf, polledTaskAfter } from "./schedule.js";
 import { itemLabels, pollLabels } from "./text.js";
 
 /**
- * @import { StripFault } from "../engine-types.js"
+ * @import { Arrow, StripFault } from "../engine-types.js"
  * @import { Form } from "../figure/forms.js"
  * @import { Traced } from "./trace.js"
+ * @typedef {ReturnType<typeof placesOf>[number]} Place
+ * @typedef {Pick<import("../story/marks.js").Marks, "writes" | "ops">} Followed
  * @typedef {object} WritePoll
  * @property {number} tick
  * @property {number} replica
@@ -39,10 +41,69 @@ const LANE_HEIGHTS = { pump: 34, append: 26, fault: 22 };
 const SCALE_MIN = 0.65;
 /** A longer await says how long it took. */
 const SLOW_TICKS = 4;
+/** Room for a fault that begins or ends after the last poll. */
+const LATE_FAULT_WIDTH = 110;
 
-/** @param {Traced[]} ticks @returns the first write that is prepared in them */
-function writeIn(ticks) {
-  const places = placesOf(ticks);
+/**
+ * @param {Place[]} places
+ * @param {Arrow[]} carriers the Requests and Prepares of typed writes
+ * @param {Followed} followed
+ * @returns {Place[]} the polls that gave the followed write an op
+ */
+function preparesOf(places, carriers, { writes, ops }) {
+  const own = carriers.filter(({ word }) => word !== null && writes.includes(word));
+  return places.filter(({ entry: { decision } }) => {
+    if (decision?.kind !== "prepared") return false;
+    if (writes.length === 0) return ops.includes(decision.op ?? 0);
+    return own.some(({ kind, op, from, to }) => op === decision.op && decision.lane === (kind === "Request" ? to : from));
+  });
+}
+
+/**
+ * Each entry of the write has a page, which also has the latest view change so far.
+ * @param {Place[]} places
+ * @param {Place[]} prepares
+ * @param {number} now
+ */
+function followedWrite(places, prepares, now) {
+  const prepare = prepares.findLast(({ traced }) => traced.tick <= now) ?? prepares.at(0);
+  if (!prepare) return null;
+  const start = places.indexOf(prepare);
+  const later = places.slice(start);
+  /** @param {string} kind */
+  const next = (kind) => later.slice(1).find(({ entry: { decision } }) => decision?.kind === kind && decision.op === prepare.entry.decision?.op);
+  // The op of a truncated entry is used again.
+  const [reuse, commit] = [next("prepared"), next("commit")];
+  const end = Math.max(now, commit?.traced.tick ?? Infinity);
+  const write = writeIn(later.slice(0, reuse && later.indexOf(reuse)).filter(({ traced }) => traced.tick <= end));
+  if (!write) return null;
+  const past = places.slice(prepare === prepares[0] ? 0 : start).filter(({ traced, entry }) => {
+    return traced.tick <= now && entry.poll && entry.rows.some(({ group }) => group === write.group);
+  });
+  /** @param {string} kind */
+  const decided = (kind) => past.filter(({ entry }) => entry.decision?.kind === kind);
+  const merge = decided("merge").at(-1);
+  const truncations = decided("truncation").filter((place) => later.includes(place));
+  const milestones = [decided("timeout").at(0), merge, ...truncations].flatMap((place) => {
+    if (!place?.entry.poll) return [];
+    const { traced, entry } = place;
+    const item = entry.took ? itemLabels([entry.took])[0] : "";
+    const { replica } = place.entry.poll.task;
+    return { tick: traced.tick, replica, kind: "pump", item, words: pollLabels(entry).at(-1) ?? "", x: 0 };
+  });
+  const polls = [...milestones, ...write.polls].sort((a, b) => a.tick - b.tick);
+  const isBefore = now < prepare.traced.tick;
+  const firstPrimary = isBefore && !merge && followsMerge(places, prepare) ? null : write.primary;
+  return { ...write, polls, primary: merge ? Number(merge.entry.decision?.lane) : firstPrimary };
+}
+
+/** @param {Place[]} places @param {Place} prepare @returns {boolean} whether a view change came first */
+const followsMerge = (places, prepare) => {
+  return places.slice(0, places.indexOf(prepare)).some(({ entry }) => entry.decision?.kind === "merge");
+};
+
+/** @param {Place[]} places @returns the first write that is prepared in them */
+function writeIn(places) {
   const first = places.find(({ entry }) => entry.decision?.kind === "prepared");
   const append = first?.entry.changed.find(({ kind }) => kind === "append");
   if (!first || !append) return null;
@@ -64,7 +125,7 @@ function writeIn(ticks) {
     if (isAside && !entry.changed.some((it) => it.kind === "append" && it.op === op)) return [];
     return { ...poll, item: itemLabels([entry.took])[0], words: pollLabels(entry).at(-1) ?? "" };
   });
-  return { op, primary, view: first.traced.context.views[primary], polls };
+  return { op, group, primary, view: first.traced.context.views[primary], polls };
 }
 
 /** @param {WritePoll[]} polls @param {WriteLane} lane */
@@ -108,17 +169,22 @@ function lanesOfReplica(polls, faults, replica) {
 }
 
 /**
- * @param {{ ticks: Traced[], faults: StripFault[] }} run
- * @param {Form & { now: number }} form
+ * @param {{ ticks: Traced[], faults: StripFault[], carriers: Arrow[] }} run
+ * @param {Form & { now: number, followed?: Followed | null }} form
  * @returns {string} SVG markup; empty if the ticks have no write, or if it does not fit the box
  */
-export function writeTasksPicture({ ticks, faults }, { now, colours, ...box }) {
-  const write = writeIn(ticks);
+export function writeTasksPicture({ ticks, faults: all, carriers }, { now, colours, followed, ...box }) {
+  const places = placesOf(ticks);
+  const write = followed ? followedWrite(places, preparesOf(places, carriers, followed), now) : writeIn(places);
   if (!write) return "";
   const { polls, op, view, primary } = write;
+  const [start, last] = [Math.min(now, polls[0].tick), polls[polls.length - 1].tick];
+  const faults = followed ? all.filter(({ from, until }) => from <= now && (until ?? Infinity) > start) : all;
   const lanes = ticks[0].context.views.flatMap((_, replica) => lanesOfReplica(polls, faults, replica));
   const lanesHeight = lanes.reduce((sum, { kind }) => sum + LANE_HEIGHTS[kind], 0);
-  const [pollsWidth, fixedHeight] = [placePolls(polls), HEIGHTS.head + HEIGHTS.key];
+  const hasLateEdge = faults.some(({ from, until }) => [from, until ?? 0].some((tick) => tick <= now && tick > last));
+  const pollsWidth = placePolls(polls) + (followed && hasLateEdge ? LATE_FAULT_WIDTH : 0);
+  const fixedHeight = HEIGHTS.head + HEIGHTS.key;
   const scale = Math.min(1, box.width / (GUTTER + pollsWidth), box.height / (fixedHeight + lanesHeight));
   if (scale < SCALE_MIN) return "";
   const right = box.width / scale - 1;
@@ -139,14 +205,20 @@ export function writeTasksPicture({ ticks, faults }, { now, colours, ...box }) {
   };
   /** @param {StripFault} fault @param {number} y */
   const drawFault = ({ from, until, icon, word, label: name }, y) => {
-    const xOf = (/** @type {number} */ tick) => (polls.find((poll) => poll.tick >= tick)?.x ?? right + 7) - 7;
-    const bar = { left: xOf(from), right: xOf(until ?? Infinity), y, height: HEIGHTS.bar };
+    const xOf = (/** @type {number} */ tick) => {
+      const late = followed ? right - LATE_FAULT_WIDTH * (tick === from ? 1 : 0.2) : right;
+      return (polls.find((poll) => poll.tick >= tick)?.x ?? late + 7) - 7;
+    };
+    const hasEnded = until !== null && (!followed || until <= now);
+    const end = hasEnded ? xOf(until) : right;
+    const bar = { left: xOf(from), right: end, y, height: HEIGHTS.bar };
     const words = fitLabel(bar, [], [name, word], SIZE, 8)?.text ?? "";
     return faultBox(icon, bar, colours) + label(bar.left + 5, y, words, SIZE, faultColours(icon, colours).ink, BOLD);
   };
 
   const past = polls.filter(({ tick }) => tick <= now);
-  const title = `The polls that handle op ${op} in view ${viewText(view)}, in order. Time is not to scale.`;
+  const name = followed?.writes.length === 1 ? "the write" : `op ${op} in view ${viewText(view)}`;
+  const title = `The polls that handle ${name}, in order. Time is not to scale.`;
   const parts = [label(0, 10, title, 14, colours.ink), drawTimes(past, right, colours)];
   let top = HEIGHTS.head;
   for (const [index, lane] of lanes.entries()) {

@@ -1,9 +1,13 @@
 /**
  * Reduces a recording to what its decisions counted, for a figure that hides extras. A failover has two pages, since
- * their labels do not fit on one: the view change, and then the write of the last reply.
+ * their labels do not fit on one: the view change, and then the write of the last reply. A figure that follows a typed
+ * write has a page for each view change, and one for each stretch between them.
  */
 
+import { within } from "./read.js";
+
 /** @import { Arrow, LaneDecision, LaneWait } from "../engine-types.js" */
+/** @import { Marks } from "../story/marks.js" */
 /** @import { Range } from "../timeline/types.js" */
 /** @import { Mark } from "./subject.js" */
 /** @import { Recording } from "./types.js" */
@@ -13,8 +17,18 @@ const TICKS_AFTER_START = 4;
 /** Room before a write, as a share of its length, so that its request misses the labels of roles and faults. */
 const LEAD_IN = 0.35;
 
-/** @param {Recording} run @param {Range} range @param {number} now @returns {{ runs: Recording[], range: Range }} */
-export function essentialsOf(run, range, now) {
+/** A step that names a replica or another client shows what reached it in this time. */
+const RECENT_TICKS = 60;
+
+/**
+ * @param {Recording} run
+ * @param {Range} range
+ * @param {number} now
+ * @param {Marks | null} followed
+ * @returns {{ runs: Recording[], range: Range }}
+ */
+export function essentialsOf(run, range, now, followed = null) {
+  if (followed && followed.writes.length > 0) return pageOfWrite(run, range, now, followed);
   const replies = run.waits.filter(({ kind, until }) => kind === "reply" && until !== null && until <= range.to);
   const reply = replies.sort((a, b) => (a.until ?? 0) - (b.until ?? 0)).at(-1);
   const merge = run.decisions.findLast(({ kind }) => kind === "merge");
@@ -32,6 +46,104 @@ export function essentialsOf(run, range, now) {
   const sent = Math.min(now, ...write.arrows.map((arrow) => arrow.sent));
   const from = Math.max(Math.min(sent - 1, first.sent), sent - Math.ceil((range.to - sent) * LEAD_IN));
   return { runs: [write], range: { ...range, from } };
+}
+
+/** @param {Recording} run @param {Range} range @returns {(Range & { merge: LaneDecision })[]} from first vote to new log */
+function viewChangesIn({ decisions, arrows }, range) {
+  let free = range.from;
+  return decisions.flatMap((merge) => {
+    if (merge.kind !== "merge" || merge.tick < free) return [];
+    const opening = decisions.find(({ topic, kind, tick }) => topic === "view-change" && kind !== "truncation" && tick >= free);
+    const starts = arrows.filter(({ kind, sent, view }) => kind === "StartView" && view === merge.view && sent >= merge.tick);
+    const arrivals = starts.filter(({ sent }) => sent === starts[0].sent).map(({ ended }) => ended ?? range.to);
+    const to = Math.min(range.to, Math.max(merge.tick, ...arrivals) + TICKS_AFTER_START);
+    free = to + 1;
+    return { from: Math.min(merge.tick, (opening?.tick ?? merge.tick) + TICKS_AFTER_START), to, merge };
+  });
+}
+
+/** @param {Recording} run @param {Range} range @param {number} now @param {Marks} marks */
+function pageOfWrite(run, range, now, marks) {
+  const changes = viewChangesIn(run, range);
+  const index = changes.findLastIndex(({ from }) => from <= now);
+  const [change, next] = [changes[index], changes[index + 1]];
+  const own = writeMarked(run, marks, now);
+  const isAboutWrite = own.arrows.some(({ ended }) => ended === now);
+  if (change && now <= change.to && !isAboutWrite) {
+    const page = { from: changes[index - 1]?.to ?? range.from, to: change.to };
+    return { runs: [viewChangeOf(within(run, page), change.merge)], range: page };
+  }
+  const to = Math.max(now, next ? next.from - 1 : range.to);
+  if (!change) return { runs: [own], range: { from: range.from, to } };
+  const sent = Math.min(now, ...own.arrows.flatMap((arrow) => (arrow.sent >= change.merge.tick ? arrow.sent : [])));
+  const leadIn = Math.max(TICKS_AFTER_START, Math.ceil(Math.min(RECENT_TICKS, to - sent) * LEAD_IN));
+  const from = Math.max(range.from, sent - leadIn);
+  return { runs: [own], range: { from, to } };
+}
+
+/**
+ * @param {Recording} run
+ * @param {Marks} marks
+ * @param {number} now
+ * @returns {Recording} every entry that was made of the write, and what has just reached the marked nodes
+ */
+function writeMarked(run, { writes, nodes, ops }, now) {
+  const worded = run.arrows.filter(({ word }) => word !== null && writes.includes(word));
+  const requests = worded.filter(({ kind }) => kind === "Request");
+  const client = requests[0]?.from;
+  const answer = run.waits.find(({ kind, lane, from, until }) => {
+    return kind === "reply" && lane === client && from <= requests[0].sent && (until ?? Infinity) >= requests[0].sent;
+  });
+  const end = answer?.until ?? Infinity;
+  const prepares = worded.filter(({ kind }) => kind === "Prepare");
+  /** After a view change, its op may be another write's. @param {{ op: number | null, view: number | null }} mark */
+  const isOwn = ({ op, view }) => {
+    if (op === null) return false;
+    return op === answer?.op || prepares.some((prepare) => prepare.op === op && prepare.view === view);
+  };
+  const isRecent = (/** @type {number | null} */ tick) => tick !== null && tick <= now && tick > now - RECENT_TICKS;
+  const others = nodes.filter((node) => node !== client);
+  const otherReply = run.arrows.findLast(({ kind, to, ended }) => kind === "Reply" && others.includes(to) && isRecent(ended));
+  const isCatchingUp = (/** @type {string} */ lane) => now > end && others.includes(lane);
+  const isKept = (/** @type {Arrow} */ arrow) => {
+    const { kind, topic, effect, sent, to } = arrow;
+    // Retries that came to nothing would hide the rest.
+    if (kind === "Request") return requests.includes(arrow) && (arrow === requests[0] || arrow.op !== null);
+    if (kind === "Prepare") return prepares.includes(arrow) && sent <= end && isFirstOfItsKind(arrow, prepares);
+    if (topic === "repair") return effect === "counted" && isRecent(sent) && (isCatchingUp(to) || bringsLog(arrow));
+    if (kind === "Reply") return arrow === otherReply || (to === client && isOwn(arrow) && sent <= end);
+    return kind === "PrepareOk" && isOwn(arrow) && sent <= end && (effect === "counted" || effect === null);
+  };
+  const truncations = run.decisions.filter(({ kind, op, view }) => {
+    return kind === "truncation" && (isOwn({ op, view }) || ops.includes(op ?? 0));
+  });
+  /** @param {Arrow} arrow */
+  const bringsLog = ({ kind, to, ended }) => {
+    return kind === "StartView" && truncations.some(({ lane, tick }) => lane === to && tick === ended);
+  };
+  return {
+    ...run,
+    isEssential: true,
+    arrows: run.arrows.filter(isKept),
+    waits: run.waits.filter((wait) => {
+      const { kind, topic, lane, until } = wait;
+      if (kind === "reply") return wait === answer || (lane === otherReply?.to && until === otherReply.ended);
+      if (topic === "view-change") return kind === "timeout";
+      return topic === "commit" && kind !== "timeout" && isOwn(wait) && wait.from <= end;
+    }),
+    decisions: run.decisions.filter((decision) => {
+      const { kind, tick, lane, topic } = decision;
+      if (kind === "violation" || truncations.includes(decision)) return true;
+      if (topic === "repair") return isCatchingUp(lane) && isRecent(tick);
+      return kind === "commit" && isOwn(decision) && tick <= end;
+    }),
+  };
+}
+
+/** A Prepare that is resent in vain adds nothing. @param {Arrow} arrow @param {Arrow[]} prepares */
+function isFirstOfItsKind(arrow, prepares) {
+  const first = prepares.find(({ to, op, view }) => to === arrow.to && op === arrow.op && view === arrow.view);
+  return arrow === first || arrow.effect === "counted";
 }
 
 /** @param {Recording} run @param {LaneWait} reply @param {number} from a tick @returns {Recording} */

@@ -19,6 +19,7 @@ import { marksInText } from "../story/prose-marks.js";
  * @property {import("../figure/forms.js").Range} range the ticks that its picture has room for. Those of steps are known once the story is open
  * @property {number | null} axisFrom where the time axis of steps starts, if that is before the first
  * @property {boolean} hidesExtras whether Messages has only what was counted, Logs only the entries, and Tasks one write
+ * @property {boolean} hidesOthers whether Messages and Tasks, without extras, follow the write that each step marks
  * @property {boolean} togglesReplicas whether a press crashes or restarts one, instead of opening its card
  * @property {boolean} loops
  * @property {boolean} hidesNames of messages
@@ -34,7 +35,7 @@ import { marksInText } from "../story/prose-marks.js";
  * @property {string} error empty if the options are valid
  */
 
-export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names", "quorums", "minor", "details", "seconds", "extras"];
+export const LAYERS = ["views", "sessions", "heartbeats", "timers", "logs", "names", "quorums", "minor", "details", "seconds", "extras", "others"];
 
 /** About as many as fit beside a replica. */
 const TILES_SHOWN = 5;
@@ -81,6 +82,7 @@ export function figureOf(options) {
     axisFrom: hasSteps ? from : null,
     togglesReplicas: hidden.includes("cards") && canToggle,
     hidesExtras: hidden.includes("extras"),
+    hidesOthers: hidden.includes("others"),
     hidesNames: hidden.includes("names"),
     hidesSessions: hidden.includes("sessions"),
     hidesDetails: hidden.includes("details"),

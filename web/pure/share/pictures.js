@@ -26,6 +26,7 @@ import { AUTOMATIC } from "../table/choice.js";
  * @import { Palette } from "../stage/palette.js"
  * @import { TableChoice } from "../table/choice.js"
  * @import { Range } from "../figure/forms.js"
+ * @import { Marks } from "../story/marks.js"
  * @import { Frame } from "../types.js"
  */
 
@@ -33,7 +34,8 @@ import { AUTOMATIC } from "../table/choice.js";
  * @typedef {"clients" | "charts" | "messages" | "executor" | "logs"} PictureName as in an embed's `show`
  * @typedef {TaskSource & LogSource & MessageSource & Parameters<typeof readOverview>[0]} Source a `Sim` fits
  * @typedef {{ hidesNames?: boolean, hidesExtras?: boolean, hidesSessions?: boolean, countsTicks?: boolean }} Layers
- * @typedef {Layers & { width: number, height: number, colours: Palette }} Form
+ * @typedef {Layers & { width: number, height: number, colours: Palette, followed?: Marks | null }} Form
+ *   followed: the marks of the step, if the picture leaves out other writes
  *
  * @typedef {object} Scene
  * @property {number} tick nothing later is drawn
@@ -80,9 +82,9 @@ export const PICTURES = {
       // Heartbeats are all that an idle cluster has to show.
       return recording.arrows.length > 0 ? recording : readMessages(source, range, true);
     },
-    draw(runs, { range, names, divergence, hidesExtras = false, ...form }) {
+    draw(runs, { range, names, divergence, hidesExtras = false, followed = null, ...form }) {
       // Two runs share one axis, so they cannot turn their own pages.
-      const shown = hidesExtras && runs.length === 1 ? essentialsOf(runs[0], range, form.now) : { runs, range };
+      const shown = hidesExtras && runs.length === 1 ? essentialsOf(runs[0], range, form.now, followed) : { runs, range };
       return messagesPicture({ ...shown, names, divergence }, { ...form, hasTagRows: hidesExtras });
     },
   },
@@ -97,7 +99,8 @@ export const PICTURES = {
     read(source, { range: { from, to, isOnePage } }) {
       const ticks = readTasks(source, to);
       const { faults } = isOnePage ? source.strip(from, to, 1) : { faults: [] };
-      return { ticks, faults: faults.filter((it) => !isSetup(it) && it.from <= to && (it.until ?? Infinity) > from) };
+      const carriers = isOnePage ? source.sequence(from, to, false).arrows.filter(({ word }) => word !== null) : [];
+      return { ticks, carriers, faults: faults.filter((it) => !isSetup(it) && it.from <= to && (it.until ?? Infinity) > from) };
     },
     draw(/** @type {Parameters<typeof writeTasksPicture>[0][]} */ runs, context) {
       const { range, now, names } = context;

@@ -1,10 +1,9 @@
 /** The figure that an author is making in Share. It outlives the dialog and a reload, until another run opens. */
 
-import { MOMENT_KINDS } from "../../pure/figure/events.js";
-import { axisOf, defaultSteps, findFocus, posterStep, scaleOf, textAlternative } from "../../pure/figure/ranges.js";
+import { axisOf, defaultSteps, posterStep, scaleOf, textAlternative } from "../../pure/figure/ranges.js";
 import { intactStory } from "../../pure/figure/snippet.js";
 import { ordered, proposedSentence, proposeSteps, STEPS_MAX, storyOfSteps } from "../../pure/figure/steps.js";
-import { changedKeys, mergeLink, runOf, tickOf } from "../../pure/link.js";
+import { changedKeys, mergeLink, runOf } from "../../pure/link.js";
 import { figureOf } from "../../pure/share/figure.js";
 import { POSTER_SIZE, STEPS } from "../../pure/share/figure-poster.js";
 import { codeOf } from "../../pure/share/still-code.js";
@@ -19,11 +18,10 @@ import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 import { currentEpoch } from "./epoch.js";
 import { loadEdits, newEdits, saveEdits } from "./figure-edits.js";
-import { recordSamples } from "./record.js";
+import { recordFigure } from "./figure-recording.js";
 
 /**
  * @import { Range } from "../../pure/figure/forms.js"
- * @import { Focus } from "../../pure/figure/ranges.js"
  * @import { Recording, Step } from "../../pure/figure/steps.js"
  * @import { Telling } from "../../pure/types.js"
  * @typedef {object} Made
@@ -34,11 +32,8 @@ import { recordSamples } from "./record.js";
  * @property {{ name: string, options: URLSearchParams, link: string }} poster link: the run at the moment that it shows
  */
 
-/** How far the range can reach from the shown tick, and past the last action. */
-const REACH = { shown: 3000, action: 1100 };
 /** By view, the layers that a proposal hides. @type {Partial<Record<string, string>>} */
-const HIDDEN = { messages: "extras", logs: "extras", executor: "extras", clients: "sessions", charts: "sessions" };
-const STRIP_COLUMNS = 250;
+const HIDDEN = { messages: "extras others", logs: "extras", executor: "extras others", clients: "sessions", charts: "sessions" };
 const CRASH_GRID_HEIGHT = 470;
 /** The usual height fits three replicas. With more, labels would cover arrows and each other. */
 const LARGE_CLUSTER = { replicas: 3, extraHeight: 120 };
@@ -59,8 +54,6 @@ export class FigureDraft {
   #link = "";
   #cluster = "";
   #group = "";
-  /** @type {Focus | null} */
-  #focus = null;
 
   /** @param {import("../store.js").Store} store */
   static of(store) {
@@ -86,27 +79,20 @@ export class FigureDraft {
   async record({ store: { state }, copies }, isWanted) {
     const [branch, shown] = [branchOf(state), state.run.shown.tick];
     if (!branch || !state.run.frame) return;
-    const { cluster, acts, live } = branch;
+    const { groups, group } = state.run.frame;
+    const link = linkOf(branch, null);
     const kept = Object.values(this.edits.steps).flatMap((steps) => steps.map(({ tick }) => tick));
-    const ahead = Math.max(live.tick, Math.max(0, ...acts.map(tickOf)) + REACH.action);
-    const axis = { from: Math.max(1, Math.min(shown - REACH.shown, ...kept)), to: Math.max(Math.min(ahead, shown + REACH.shown), ...kept) };
-    const copyAt = (/** @type {number} */ tick) => copies.open(linkOf(branch, null), tick, isWanted);
-    const source = { copyAt, acts, from: axis.from, end: axis.to, group: state.run.frame.group, cards: [], stops: "" };
-    const [keys, recorded] = await Promise.all([callParser("story_settings", cluster), recordSamples(source, isWanted)]);
-    if (!recorded) return;
-    const { samples, sim } = recorded;
-    const strip = sim.strip(axis.from, axis.to, STRIP_COLUMNS);
+    const copyAt = (/** @type {number} */ tick) => copies.open(link, tick, isWanted);
     // Steps are at fixed ticks, which hold only for this epoch.
-    const recording = { settings: `epoch=${await currentEpoch()}&${keys}`, samples, axis, strip, moments: sim.moments(0, MOMENT_KINDS) };
-    const focus = await findFocus(recording, shown, async (tick) => {
-      const copy = await copyAt(tick);
-      copy?.selectGroup(source.group);
-      return copy;
-    });
-    if (!isWanted()) return;
-    [this.recording, this.#focus, this.openStory] = [focus.recording, focus, intactStory(branch)];
-    [this.#link, this.#group] = [mergeLink(linkOf(branch, null), { hash: null }), state.run.group ?? ""];
-    this.#cluster = runOf(cluster);
+    const settings = `epoch=${await currentEpoch()}&${await callParser("story_settings", branch.cluster)}`;
+    const position = { shown, live: branch.live.tick, groups, group, isGroupChosen: Boolean(state.run.group) };
+    const question = this.edits.subject || "run";
+    const recording = await recordFigure({ link, settings, copyAt, question, kept, ...position }, isWanted);
+    if (!recording) return;
+    [this.recording, this.openStory] = [recording, intactStory(branch)];
+    this.#link = mergeLink(link, { hash: null });
+    this.#group = recording.group === group ? (state.run.group ?? "") : recording.group;
+    this.#cluster = runOf(branch.cluster);
   }
 
   /** Keeps the edits for a reload of this tab. */
@@ -125,8 +111,8 @@ export class FigureDraft {
   get steps() {
     const { steps, options } = this.edits;
     const edited = steps[scaleOf(options.show)];
-    if (edited || !this.recording || !this.#focus) return edited ?? [];
-    const proposed = defaultSteps(this.#focus, options.show);
+    if (edited || !this.recording) return edited ?? [];
+    const proposed = defaultSteps(this.recording, options.show);
     const range = { from: proposed[0].tick, to: proposed[proposed.length - 1].tick };
     const typed = Object.values(steps).findLast((others) => others.some(({ sentence }) => sentence)) ?? [];
     return ordered([...within(typed, range).filter(({ sentence }) => sentence), ...proposed].slice(0, STEPS_MAX));
@@ -141,10 +127,10 @@ export class FigureDraft {
   get caption() {
     const { recording, steps, keptStory } = this;
     const { caption, show } = this.edits.options;
-    if (caption.trim() || !recording || !this.#focus) return caption.trim();
+    if (caption.trim() || !recording) return caption.trim();
     if (keptStory) return [keptStory.title, keptStory.hook].filter(Boolean).join(" – ");
     const sentences = steps.map((step) => proposedSentence(recording, step));
-    return textAlternative(this.#focus, show, sentences);
+    return textAlternative(recording, show, sentences);
   }
 
   /** The hidden layers. */
@@ -195,7 +181,7 @@ export class FigureDraft {
     const query = this.#query(more);
     if (this.keptStory) return makeOfStory(this.keptStory, this.#cluster, query);
     const poster = this.#planPoster(recording, query);
-    const story = this.isStepped ? await parseStory(storyOfSteps(recording, steps, caption.trim() || "Figure")) : null;
+    const story = this.isStepped ? await parseStory(storyOfSteps(recording, steps, caption.trim() || "Figure", show)) : null;
     if (story) checkStory(story, steps);
     const first = show === "cluster" && (await open(story?.link ?? this.#link, steps[0].tick, () => true));
     if (first) query.set("still", stillOf(first, query, story && marksAt(story, 1)));
@@ -208,7 +194,7 @@ export class FigureDraft {
     const range = edits.options.show === "experiment" ? {} : { from: steps[0].tick, to: steps[steps.length - 1].tick };
     const timing = this.isStepped ? { steps: 1, loop: "" } : range;
     const height = this.height === this.#elementHeight ? "" : this.height;
-    const axis = this.#focus && this.isStepped && !this.keptStory && axisOf(this.#focus, edits.options.show, steps);
+    const axis = this.recording && this.isStepped && !this.keptStory && axisOf(this.recording, edits.options.show, steps);
     // Otherwise the logs would give way to the table of a view change.
     const table = edits.options.show === "logs" && !this.keptStory && "logs";
     const proposed = { caption: this.caption, table, hide: this.hide, from: axis && String(axis.from) };

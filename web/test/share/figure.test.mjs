@@ -5,8 +5,7 @@ import { test } from "node:test";
 import MarkdownIt from "markdown-it";
 import { axisOf, defaultSteps } from "../../pure/figure/ranges.js";
 import { figureCode } from "../../pure/figure/snippet.js";
-import { storyOfSteps } from "../../pure/figure/steps.js";
-import { secondsText } from "../../pure/format.js";
+import { proposedSentence, proposeSteps, storyOfSteps } from "../../pure/figure/steps.js";
 import { figureOf, widened } from "../../pure/share/figure.js";
 import { sketchOf } from "../../pure/share/sketch.js";
 import { parse, record } from "./figures.mjs";
@@ -21,16 +20,105 @@ test("each view's poster shows the failover, and the crash grid has one write", 
   assert.ok(cells >= 20 && cells <= 80, `${cells} cells`);
 });
 
-test("a proposal runs from before the fault to the first reply, and each step states an event", () => {
-  const { focus, recording } = failover;
-  for (const view of ["cluster", "clients", "messages"]) {
-    const steps = defaultSteps(focus, view);
-    assert.ok((axisOf(focus, view, steps)?.from ?? steps[0].tick) < 300, view);
-    // The cluster shows the reply as it leaves the primary.
-    const served = view === "cluster" ? focus.incident.served.tick : recording.strip.outages[0].until;
-    assert.ok(steps.at(-1).tick >= served, view);
-    assert.match(steps.map(({ proposed }) => proposed).join(), /R0 crashed.*view 1.*(C0 got its reply|R1 committed)/);
+const FREE_PLAY = "clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
+const VIEWS = ["cluster", "logs", "clients", "charts", "messages", "executor"];
+const OWN = "extras others";
+const retried = await record(FREE_PLAY, "272.cut.0c0-12_623.send.c0.milk_797.heal", 923);
+const survived = await record(FREE_PLAY, "200.send.c0.milk_300.crash.0", 1300);
+
+const sentencesOf = ({ recording }) => recording.happened.steps.flatMap(({ sentences }) => sentences);
+/** @returns {number} from 1, the step that tells the last sentence of that kind */
+function stepTelling(run, view, kind) {
+  const { text } = sentencesOf(run).findLast((sentence) => sentence.kind === kind);
+  return defaultSteps(run.recording, view).findIndex(({ proposed }) => proposed.includes(text)) + 1;
+}
+
+test("every view has the engine's sentences in order, and no others, each once it has happened", async () => {
+  const lost = "114.lie.0_480.lie.1_554.lie.2_565.send.c0.hello_707.crash.0_1202.crash.1_1204.crash.2";
+  const stalled = await record(`${FREE_PLAY}&replicas=5`, "200.cut.01c0-234_300.send.c0.fig_1000.heal", 1500);
+  for (const run of [failover, retried, survived, stalled, await record(FREE_PLAY, lost, 2000)]) {
+    const { recording } = run;
+    const waits = recording.happened.steps.flatMap((step) => step.waits);
+    assert.ok(waits.length > 0);
+    for (const view of VIEWS) {
+      const steps = defaultSteps(recording, view);
+      const whole = steps.map(({ proposed }) => proposed).join(" ");
+      for (const line of waits) assert.ok(whole.includes(line), `${view}: ${line}`);
+      const rest = waits.reduce((text, line) => text.replace(`${line} `, ""), whole);
+      assert.equal(rest, recording.happened.steps.map(({ text }) => text).join(" "), view);
+      for (const { text, until } of sentencesOf(run)) {
+        assert.ok(steps.findLast(({ proposed }) => proposed.includes(text)).tick >= until, `${view}: ${text}`);
+      }
+      assert.ok(steps.every(({ tick }, index) => tick > (steps[index - 1]?.tick ?? 0) && tick <= recording.axis.to));
+      assert.ok((axisOf(recording, view, steps)?.from ?? 0) < steps[0].tick, view);
+      const story = parse(storyOfSteps(recording, steps, "Figure", view));
+      assert.deepEqual([story.cards.map(({ title }) => title), story.problems], [steps.map((it) => it.proposed), []]);
+    }
   }
+});
+
+test("the pictures follow a typed write through its truncation and its retry", async () => {
+  const shown = async (view, kind) => wordsOf(await retried.stepOf(view, OWN, stepTelling(retried, view, kind)));
+  assert.match(await shown("messages", "request"), /Request “milk”/);
+  assert.match(await shown("messages", "view-start"), /DoViewChange/);
+  assert.match(await shown("messages", "copy-lost"), /truncates “milk”/);
+  assert.match(await shown("messages", "reply"), /Reply 14/);
+  assert.doesNotMatch(await shown("messages", "reply"), /Prepare(Ok)? 13/);
+  assert.match(await shown("executor", "request"), /prepares “milk”/);
+  assert.match(await shown("executor", "view-start"), /prepares “milk”.*chooses the log/);
+  assert.match(await shown("executor", "reply"), /commits “milk”/);
+  assert.doesNotMatch(await shown("cluster", "prepare"), /op 13/);
+});
+
+test("a write that was acknowledged before a crash is drawn before the view change", async () => {
+  const commit = stepTelling(survived, "messages", "commit");
+  assert.ok(commit > 0 && commit < stepTelling(survived, "messages", "fault"));
+  assert.match(wordsOf(await survived.stepOf("messages", OWN, commit)), /commits “milk”/);
+  assert.doesNotMatch(wordsOf(await survived.stepOf("messages", "extras", commit)), /commits “milk”/, "it is opt-in");
+});
+
+test("a proposal reaches an outcome that is ahead of the playhead, or long past", async () => {
+  for (const shown of [10, 270, 20_000]) {
+    const { recording, stepOf } = await record(FREE_PLAY, "200.crash.0_260.send.c0.tea", shown);
+    const { request } = recording.happened;
+    const steps = defaultSteps(recording, "messages");
+    assert.ok(request.is_answered && steps.at(-1).tick >= request.until && steps.at(-1).tick < 4000, `at ${shown}`);
+    const step = steps.findIndex(({ tick }) => tick >= request.until) + 1;
+    assert.match(wordsOf(await stepOf("messages", OWN, step)), /commits “tea”/, `at ${shown}`);
+  }
+});
+
+test("of several typed writes, the figure follows the one that is asked for", async () => {
+  const script = "100.send.c0.one_200.crash.0_260.send.c0.two";
+  for (const [question, word] of Object.entries({ run: "two", "write.0": "one" })) {
+    const { recording } = await record(FREE_PLAY, script, 1000, question);
+    const story = storyOfSteps(recording, defaultSteps(recording, "messages"), "Figure", "messages");
+    assert.deepEqual([...new Set(story.match(/(?<=^Marks: .*“)\w+/gm))], [word]);
+  }
+});
+
+test("a step of the author's has the engine's words, and a new range keeps what they typed", () => {
+  const { recording } = retried;
+  const sentenceAt = (tick) => proposedSentence(recording, { tick, sentence: "" });
+  const [fault] = sentencesOf(retried);
+  assert.equal(sentenceAt(fault.until), fault.text);
+  assert.equal(sentenceAt(fault.until + 10), `100 ms earlier: ${fault.text}`);
+  const merge = recording.moments.find(({ kind }) => kind === "merge");
+  assert.equal(sentenceAt(merge.tick), merge.text);
+  const typed = { tick: 100, sentence: "Mine" };
+  const steps = proposeSteps(recording, { from: 700, to: 900 }, [typed, { tick: 300, sentence: "" }]);
+  const ticks = steps.map(({ tick }) => tick);
+  assert.deepEqual([steps[0], ticks[1], ticks.at(-1)], [typed, 700, 900]);
+  for (const { tick } of recording.happened.steps) assert.equal(ticks.includes(tick), tick > 700 && tick < 900);
+});
+
+test("a run without a fault or a typed write rests on the moments of a generated one", async () => {
+  const { recording, stepOf } = await record("load=0.2", "", 900);
+  const moments = defaultSteps(recording, "messages").map(({ tick, proposed }) => {
+    return recording.moments.find((moment) => moment.tick === tick && moment.text === proposed).kind;
+  });
+  assert.deepEqual(moments, ["prepared", "commit", "reply"]);
+  assert.match(wordsOf(await stepOf("executor", OWN)), /commits op/);
 });
 
 test("Logs names a partition, and Messages leaves out what was not counted", async () => {
@@ -53,60 +141,27 @@ test("a wider axis and a crash by one press are opt-in", () => {
   assert.deepEqual(effectsOf("from=10&hide=cards"), [10, true, ""]);
 });
 
-test("a proposal names faults of one tick, a lost quorum, and a replica that caught up", async () => {
-  const told = ({ focus }) => defaultSteps(focus, "logs").map(({ proposed }) => proposed);
-  const stall = await record("load=0.2", "300.crash.1_300.crash.2_500.restart.1", 900);
-  assert.equal(told(stall)[1], "R1 crashed. R2 crashed. No quorum was left.");
+test("Logs hides checkpoints with its extras", async () => {
   const lag = await record("load=0.2", "500.crash.2_650.restart.2", 900);
-  assert.equal(told(lag).at(-1), "R2 caught up with the primary R0.");
   assert.match(wordsOf(await lag.posterOf("logs")), /snapshot/);
   assert.doesNotMatch(wordsOf(await lag.posterOf("logs", "extras")), /checkpoint|snapshot/);
 });
 
-const toldIn = ({ focus }, view) => defaultSteps(focus, view).map(({ proposed }) => proposed);
-
-test("a proposal says that a view had not started, and where its primary was", async () => {
-  const stalled = await record("load=0.1&replicas=5", "180.cut.01-234_950.heal", 1200);
-  const fact = /View 1 had not started\. R1, its designated primary, was cut off from R[234]\./;
-  for (const view of ["cluster", "logs", "clients", "messages"]) assert.match(toldIn(stalled, view).join(), fact, view);
-  assert.doesNotMatch(toldIn(failover, "cluster").join(), /had not started/);
-  assert.match(toldIn(failover, "executor")[0], /^R0 was down\. The pump of the new primary, R1, added/);
-});
-
-test("Messages tells of a stall before the heal that ends it, and Tasks gives the commit its time", async () => {
-  const healed = await record("seed=72&clients=2&load=0.1&retry=50&ordered=yes&replicas=5", "200.cut.01-234_920.heal", 1200);
-  assert.match(toldIn(healed, "messages").join(), /voted.*had not started.*healed.*chose the log.*took over/);
-  const { focus, stepOf } = await record("seed=71&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes", "240.crash.0_950.restart.0", 1300);
-  assert.ok(wordsOf(await stepOf("executor", "extras")).includes(`|${secondsText(focus.incident.commit.tick)}|`));
-});
-
-test("a proposal introduces the author's word, and names the client that still waits", async () => {
-  const settings = "seed=45&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
-  const split = await record(settings, "140.cut.0c0-12_170.send.c0.fig_820.heal", 1100);
-  for (const view of ["cluster", "logs", "messages"]) assert.match(toldIn(split, view).join(), /C0 sent .*“fig”/);
-  assert.match(toldIn(split, "clients").join(), /C1 got its reply.*C0 was still waiting.*highest latency was .*, for C0/);
-  assert.match(toldIn(split, "logs").join(), /healed.*R0 truncated op 10/);
+test("Messages folds a wait, and leaves out a timeout that led to nothing", async () => {
+  const split = await record(`seed=45&${FREE_PLAY}`, "140.cut.0c0-12_170.send.c0.fig_820.heal", 1100);
   const messages = wordsOf(await split.posterOf("messages", "extras"));
   assert.match(messages, /\|C0\|.* s skipped/);
   assert.doesNotMatch(messages, /abdication|waiting for a commit/);
 });
 
-test("Messages tells of a lost quorum before the restart that ends it", async () => {
-  const told = toldIn(await record("load=0.1", "200.crash.1_260.crash.2_700.restart.2", 1300), "messages");
-  assert.match(told[0], /^R1 was down\. R2 was down\. No quorum was left\./);
-  assert.match(told[1], /^R2 restarted/);
-});
-
 test("Tasks follows one write to its commit, and simultaneous clogs are one fault", async () => {
   const clogs = await record("seed=65&load=0.1", "160.clog.0to1.300_160.clog.0to2.300", 800);
-  const told = toldIn(clogs, "executor").join();
-  assert.match(told, /^A clog held back messages from R0 to R1 and R2\. R0’s pump.*clog cleared.*committed op/);
-  const tasks = wordsOf(await clogs.stepOf("executor", "extras"));
+  const tasks = wordsOf(await clogs.stepOf("executor", OWN, stepTelling(clogs, "executor", "reply")));
   assert.match(tasks, /Request.*commits op.*fsync.*R0 → R1, R2 clogged.*acks op/);
   assert.doesNotMatch(tasks, /Commit|timers/);
   assert.match(wordsOf(await clogs.stepOf("executor", "")), /\|tick \d+/);
   assert.match(wordsOf(await clogs.posterOf("clients")), /R0 → R1, R2 clogged/);
-  assert.doesNotMatch(wordsOf(await clogs.stepOf("cluster", "", 2)), /\|0 queued/);
+  assert.doesNotMatch(wordsOf(await clogs.stepOf("cluster", "", 1)), /\|0 queued/);
 });
 
 test("the totals count the marks on the axis, and a log that is far behind says where it ends", async () => {
@@ -115,8 +170,7 @@ test("the totals count the marks on the axis, and a log that is far behind says 
   const totals = wordsOf(svg).matchAll(/(\d+) (?:write|read|expected error)/g);
   const sum = [...totals].reduce((sum, [, count]) => sum + Number(count), 0);
   assert.equal(/<path d="([^"]*)"[^>]*class="replies"/.exec(svg)[1].split("M").length - 1, sum);
-  const restart = toldIn(lag, "cluster").findIndex((sentence) => sentence.startsWith("R2 restarted"));
-  assert.match(wordsOf(await lag.stepOf("cluster", "", restart + 1)), /log ends at op \d+/);
+  assert.match(wordsOf(await lag.stepOf("cluster", "", stepTelling(lag, "cluster", "fault-end"))), /log ends at op \d+/);
   const young = await record("load=0", "20.crash.2", 100);
   assert.doesNotMatch(wordsOf(await young.posterOf("cluster")), /log ends|empty log/);
 });
