@@ -13,6 +13,7 @@ import { writeExperiment } from "../../pure/analysis/experiment.js";
 import { FORMATS, figureCode, isElement } from "../../pure/figure/snippet.js";
 import { proposedSentence, STEPS_MAX } from "../../pure/figure/steps.js";
 import { SANS } from "../../pure/fonts.js";
+import { secondsText } from "../../pure/format.js";
 import { written } from "../../pure/messages.js";
 import { screenQuery, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
 import { LAYERS } from "../../pure/share/figure.js";
@@ -31,7 +32,7 @@ import "./range-strip.js";
 
 /** @typedef {import("../../state/editor/figure-draft.js").Made} Made */
 
-const FIGURE_VIEWS = /** @type {const} */ (["cluster", "logs", "clients", "charts", "messages", "executor", "crashes", "experiment"]);
+const FIGURE_VIEWS = /** @type {const} */ (["what-happened", "cluster", "logs", "clients", "charts", "messages", "executor", "crashes", "experiment"]);
 const TOOLS = ["crash", "restart", "partition", "clog", "heal"];
 const TEXT_MAX = 160;
 const HEIGHT = { min: 200, max: 900 };
@@ -40,6 +41,7 @@ const WRITES_OFFERED = 4;
 /** The preview reloads once typing has paused for this long. */
 const TYPING_MS = 500;
 
+const quoted = (/** @type {string} */ text) => `“${[...text].slice(0, 12).join("")}”`;
 const typed = (/** @type {Event} */ { target }) => /** @type {HTMLInputElement} */ (target).value;
 
 /** @param {string} label @param {string[][]} choices @param {string} chosen @param {(value: string) => void} choose */
@@ -148,11 +150,18 @@ export class FigureMaker extends Panel {
   /** @override */
   connectedCallback() {
     super.connectedCallback();
-    const { options } = this.#draft.edits;
-    const picture = this.state.selection.table ? "logs" : "cluster";
+    const { edits } = this.#draft;
     const offered = (/** @type {unknown} */ name) => this.#views.find((view) => view === name);
-    options.show = offered(options.show) ?? offered(viewOf(this.state.route)) ?? picture;
-    this.#making = this.#draft.record(this.app, () => this.isConnected).catch(this.#fail);
+    const opened = offered(viewOf(this.state.route)) ?? (this.state.selection.table ? "logs" : undefined);
+    const isKept = !edits.isViewProposed || Object.keys(edits.steps).length > 0;
+    const chosen = (isKept ? offered(edits.options.show) : undefined) ?? (opened === "cluster" ? undefined : opened);
+    edits.isViewProposed = chosen === undefined;
+    edits.options.show = chosen ?? "cluster";
+    this.#record();
+  }
+
+  #record() {
+    this.#making = this.#making.then(() => this.#draft.record(this.app, () => this.isConnected)).catch(this.#fail);
     this.#edit(() => {});
   }
 
@@ -206,7 +215,7 @@ export class FigureMaker extends Panel {
 
   /** @override */
   render() {
-    const { recording, steps, isStepped, keptStory } = this.#draft;
+    const { recording, steps, isStepped, isStill, keptStory } = this.#draft;
     const { options, format } = this.#draft.edits;
     const alert = this.#error ? html`<p role="alert">${this.#error}</p>` : nothing;
     if (!recording) return this.#error ? alert : html`<p class="soft">Replaying the run…</p>`;
@@ -220,8 +229,9 @@ export class FigureMaker extends Panel {
       ${this.#viewFields()}
       ${this.#preview ? keyed(this.#preview, preview) : html`<div class="preview"></div>`}
       </div><div>
-      ${this.#storyFields()}
-      <div ?hidden=${options.show === "experiment" || keptStory !== null}>
+      ${this.#storyFields()} ${this.#subjectField(recording)}
+      ${isStill ? html`<p class="soft">One picture of the whole run. To choose and reword its steps, pick another view.</p>` : nothing}
+      <div ?hidden=${isStill || options.show === "experiment" || keptStory !== null}>
         <p class="soft">Drag over the strip to choose the range, or press it to add a step.</p>
         <vsr-range-strip .recording=${recording} .ticks=${steps.map(({ tick }) => tick)} @range=${setRange} @step=${addStep}></vsr-range-strip>
         ${options.show === "cluster" ? this.#toggles("Emphasise", "highlight", this.#subjects(recording)) : nothing}
@@ -252,6 +262,18 @@ export class FigureMaker extends Panel {
       ${cards ? html`<ol>${cards}</ol><p class="soft">The code holds them as Markdown, which you can reword in your post.</p>` : nothing}`;
   }
 
+  /** @param {import("../../pure/figure/steps.js").Recording} recording */
+  #subjectField({ writes }) {
+    const { edits, keptStory } = this.#draft;
+    const choices = writes.flatMap(({ id, text, tick }) => (text === null ? [] : [[`write.${id}`, `${quoted(text)} at ${secondsText(tick)}`]]));
+    if (choices.length < 2 || keptStory || ["crashes", "experiment"].includes(edits.options.show)) return nothing;
+    const follow = (/** @type {string} */ subject) => {
+      this.#draft.follow(subject);
+      this.#record();
+    };
+    return html`<div class="fields">${select("Follow", [["", "The most important"], ...choices], edits.subject, follow)}</div>`;
+  }
+
   /** @param {number} tick */
   #addStep(tick) {
     this.#edit(() => this.#draft.setSteps([...this.#draft.steps, { tick, sentence: "" }]));
@@ -279,7 +301,7 @@ export class FigureMaker extends Panel {
     const replicas = Array.from({ length: strip.replicas }, (_, id) => /** @type {[string, string]} */ ([`R${id}`, `R${id}`]));
     return [
       ...replicas,
-      ...writes.map(({ op, text }) => /** @type {[string, string]} */ ([`op${op}`, text ? `“${[...text].slice(0, 12).join("")}”` : `op ${op}`])),
+      ...writes.map(({ op, text }) => /** @type {[string, string]} */ ([`op${op}`, text ? quoted(text) : `op ${op}`])),
     ];
   }
 
@@ -300,6 +322,12 @@ export class FigureMaker extends Panel {
     this.#edit(() => Object.assign(this.#draft.edits.options, { [key]: value }));
   }
 
+  /** @param {string} view */
+  #chooseView(view) {
+    this.#draft.edits.isViewProposed = false;
+    this.#set("show", view);
+  }
+
   #viewFields() {
     const { edits, height } = this.#draft;
     const views = this.#views.map((view) => [view, VIEWS[view].label]);
@@ -308,7 +336,7 @@ export class FigureMaker extends Panel {
       this.#set("height", typed(event) && String(pixels));
     };
     return html`<div class="fields">
-      ${select("View", views, edits.options.show, (value) => this.#set("show", value))}
+      ${select("View", views, edits.options.show, (value) => this.#chooseView(value))}
       <label>Height
         <input type="number" min=${HEIGHT.min} max=${HEIGHT.max} step="10" .value=${String(height)} @change=${setHeight}
           @blur=${(/** @type {Event} */ { target }) => Object.assign(target ?? {}, { value: this.#draft.height })} />
@@ -326,7 +354,7 @@ export class FigureMaker extends Panel {
   }
 
   #fields() {
-    const { edits } = this.#draft;
+    const { edits, isStill } = this.#draft;
     const { options, format, hasSteps } = edits;
     const formats = Object.entries(FORMATS).map(([kind, { name }]) => [kind, name]);
     const named = (/** @type {string[]} */ names) => names.map((name) => /** @type {[string, string]} */ ([name, name]));
@@ -344,10 +372,12 @@ export class FigureMaker extends Panel {
             options.theme ?? "",
             (value) => this.#set("theme", value),
           )}
-          <label class="check"><input type="checkbox" .checked=${hasSteps} @change=${() => this.#edit(() => Object.assign(edits, { hasSteps: !hasSteps }))} />Rest on each step</label>
-          <label class="check" ?hidden=${hasSteps}><input type="checkbox" .checked=${Boolean(options.loop)} @change=${() => this.#set("loop", options.loop ? "" : "1")} />Loop</label>
+          <label class="check" ?hidden=${isStill}><input type="checkbox" .checked=${hasSteps} @change=${() => this.#edit(() => Object.assign(edits, { hasSteps: !hasSteps }))} />Rest on each step</label>
+          <label class="check" ?hidden=${hasSteps || isStill}><input type="checkbox" .checked=${Boolean(options.loop)} @change=${() => this.#set("loop", options.loop ? "" : "1")} />Loop</label>
         </div>
-        ${this.#toggles("Hide", "hide", named(LAYERS))} ${this.#toggles("The reader can", "controls", named(TOOLS))}
+        <div ?hidden=${isStill}>
+          ${this.#toggles("Hide", "hide", named(LAYERS))} ${this.#toggles("The reader can", "controls", named(TOOLS))}
+        </div>
       </details>
       <div class="fields">
         ${select("Format", formats, format, (value) => this.#edit(() => Object.assign(edits, { format: value })))}

@@ -42,6 +42,11 @@ export function scaleOf(view) {
   return SCALES.find((scale) => scale === view) ?? "cluster";
 }
 
+/** @param {Recording} recording @returns {boolean} whether What happened says more about it than a view would */
+export function hasOutcome({ happened, writes }) {
+  return happened.steps.length > 0 && (happened.is_harm || writes.some(({ text }) => text !== null));
+}
+
 /** @param {Recording["happened"]} happened @returns {Statement[]} without the totals of a run that went on for long */
 export function proposedStatements(happened) {
   const statements = statementsOf(happened);
@@ -174,8 +179,8 @@ export function axisOf({ moments, axis }, view, steps) {
 }
 
 /** @param {Recording} recording @param {string} view @param {string[]} sentences of its steps */
-export function textAlternative({ strip, happened }, view, sentences) {
-  if (view === "what-happened") return [`${happened.headline}.`, textOf(statementsOf(happened))].join(" ").trim();
+export function textAlternative({ strip, answer }, view, sentences) {
+  if (view === "what-happened") return [`${answer.headline}.`, ...answer.steps.map(({ text }) => text)].join(" ");
   const told = view === "crashes" || view === "experiment" ? [] : sentences;
   return [`${SUBJECTS[view]}, in a cluster of ${strip.replicas}.`, ...told].join(" ");
 }

@@ -15,7 +15,8 @@ import { MOMENT_KINDS, NOTABLE_KINDS, ROUTINE_KINDS, statementsOf, subjectPrepar
  * @typedef {object} Recording a run, played ahead of the shown tick
  * @property {string} settings URL keys
  * @property {{ tick: number, action: string }[]} actions from tick 0
- * @property {WhatHappened} happened
+ * @property {WhatHappened} answer the engine's
+ * @property {WhatHappened} happened the same, but without steps if it is about another group than the drawn one
  * @property {Strip} strip
  * @property {Moment[]} moments of `MOMENT_KINDS`, in order
  * @property {WriteFrame[]} writes the script's and the user's

@@ -1,6 +1,6 @@
 /** The figure that an author is making in Share. It outlives the dialog and a reload, until another run opens. */
 
-import { axisOf, defaultSteps, posterStep, scaleOf, textAlternative } from "../../pure/figure/ranges.js";
+import { axisOf, defaultSteps, hasOutcome, posterStep, scaleOf, textAlternative } from "../../pure/figure/ranges.js";
 import { intactStory } from "../../pure/figure/snippet.js";
 import { ordered, proposedSentence, proposeSteps, STEPS_MAX, storyOfSteps } from "../../pure/figure/steps.js";
 import { changedKeys, mergeLink, runOf } from "../../pure/link.js";
@@ -11,6 +11,7 @@ import { marksAt } from "../../pure/story/card-marks.js";
 import { isWalkthrough } from "../../pure/story/outcomes.js";
 import { narrationFor } from "../../pure/story/playback.js";
 import { packStory, withStory } from "../../pure/story/url.js";
+import { whatHappenedHeight } from "../../pure/what-happened/picture.js";
 import { Engine } from "../../sim/engine.js";
 import { renderPoster } from "../../sim/poster.js";
 import { builtInMarkdown, callParser, parseStory } from "../../sim/stories.js";
@@ -34,6 +35,8 @@ import { recordFigure } from "./figure-recording.js";
 
 /** By view, the layers that a proposal hides. @type {Partial<Record<string, string>>} */
 const HIDDEN = { messages: "extras others", logs: "extras", executor: "extras others", clients: "sessions", charts: "sessions" };
+/** That of a typical post. In a narrower one, What happened grows. */
+const COLUMN_WIDTH = 680;
 const CRASH_GRID_HEIGHT = 470;
 /** The usual height fits three replicas. With more, labels would cover arrows and each other. */
 const LARGE_CLUSTER = { replicas: 3, extraHeight: 120 };
@@ -93,6 +96,18 @@ export class FigureDraft {
     this.#link = mergeLink(link, { hash: null });
     this.#group = recording.group === group ? (state.run.group ?? "") : recording.group;
     this.#cluster = runOf(branch.cluster);
+    this.#proposeView();
+  }
+
+  #proposeView() {
+    const { edits, recording, openStory } = this;
+    const isUntouched = edits.isViewProposed && Object.keys(edits.steps).length === 0;
+    if (isUntouched && recording) edits.options.show = hasOutcome(recording) && !openStory ? "what-happened" : "cluster";
+  }
+
+  /** What happened is one picture of the whole run, so it has no range and no steps to edit. */
+  get isStill() {
+    return this.edits.options.show === "what-happened";
   }
 
   /** Keeps the edits for a reload of this tab. */
@@ -102,8 +117,8 @@ export class FigureDraft {
 
   /** Starts another figure of the same run, for the same post. */
   reset() {
-    const { format, options } = this.edits;
-    this.edits = { ...newEdits(), format };
+    const { format, options, subject } = this.edits;
+    this.edits = { ...newEdits(), format, subject };
     this.edits.options.show = options.show;
   }
 
@@ -141,12 +156,13 @@ export class FigureDraft {
 
   /** Otherwise it plays from the first step's tick to the last's. */
   get isStepped() {
-    return this.edits.hasSteps && !["crashes", "experiment"].includes(this.edits.options.show);
+    return this.edits.hasSteps && !["crashes", "experiment", "what-happened"].includes(this.edits.options.show);
   }
 
   get height() {
     const { height, show } = this.edits.options;
     if (this.keptStory) return Number(height) || STORY_HEIGHT;
+    if (this.isStill && this.recording) return Number(height) || whatHappenedHeight(this.recording.answer, COLUMN_WIDTH);
     if (show === "crashes") return Number(height) || CRASH_GRID_HEIGHT;
     const isLarge = (this.recording?.strip.replicas ?? 0) > LARGE_CLUSTER.replicas;
     return Number(height) || this.#elementHeight + (isLarge && show !== "experiment" ? LARGE_CLUSTER.extraHeight : 0);
@@ -154,6 +170,15 @@ export class FigureDraft {
 
   get #elementHeight() {
     return this.isStepped ? STEPS.height : POSTER_SIZE.height;
+  }
+
+  /**
+   * Takes effect with the next recording. Steps without a sentence of the author's give way to the new proposal.
+   * @param {string} subject a question for What happened
+   */
+  follow(subject) {
+    const typed = Object.entries(this.edits.steps).filter(([, steps]) => steps.some(({ sentence }) => sentence));
+    Object.assign(this.edits, { subject, steps: Object.fromEntries(typed) });
   }
 
   /** @param {Range} range */
@@ -178,6 +203,7 @@ export class FigureDraft {
     const { recording, steps } = this;
     if (!recording) return null;
     const { show, caption } = this.edits.options;
+    if (this.isStill) return this.#makeStill(recording);
     const query = this.#query(more);
     if (this.keptStory) return makeOfStory(this.keptStory, this.#cluster, query);
     const poster = this.#planPoster(recording, query);
@@ -186,6 +212,17 @@ export class FigureDraft {
     const first = show === "cluster" && (await open(story?.link ?? this.#link, steps[0].tick, () => true));
     if (first) query.set("still", stillOf(first, query, story && marksAt(story, 1)));
     return { link: story ? withStory(story.link, await packStory(story.words)) : this.#link, query, story, poster };
+  }
+
+  /** @param {Recording} recording @returns {Made} */
+  #makeStill({ answer }) {
+    const { options, subject } = this.edits;
+    const told = { show: options.show, to: answer.until, subject: subject === answer.subject && subject };
+    const drawn = queryOf({ figure: 1, ...told, height: this.height, theme: options.theme });
+    const link = mergeLink(this.#link, { at: answer.until });
+    const poster = { name: `vsr-${options.show}-${shortHash(link + drawn)}.svg`, options: drawn, link };
+    const query = queryOf({ ...Object.fromEntries(drawn), caption: this.caption });
+    return { link: this.#link, query, story: null, poster };
   }
 
   /** @param {Record<string, string>} more */
@@ -198,8 +235,7 @@ export class FigureDraft {
     // Otherwise the logs would give way to the table of a view change.
     const table = edits.options.show === "logs" && !this.keptStory && "logs";
     const proposed = { caption: this.caption, table, hide: this.hide, from: axis && String(axis.from) };
-    const options = Object.entries({ figure: 1, ...edits.options, ...proposed, ...timing, height, group: this.#group, ...more });
-    return new URLSearchParams(options.flatMap(([key, value]) => (value ? [[key, String(value)]] : [])));
+    return queryOf({ figure: 1, ...edits.options, ...proposed, ...timing, height, group: this.#group, ...more });
   }
 
   /**
@@ -242,6 +278,11 @@ async function makeOfStory(kept, cluster, query) {
   const poster = { name: `vsr-${query.get("show")}-${shortHash(story.link + options)}.svg`, options, link: cluster };
   const link = mergeLink(story.link, { epoch: await currentEpoch() });
   return { link: withStory(link, await packStory(markdown)), query, story, changes, poster };
+}
+
+/** @param {Record<string, unknown>} options those that are empty are left out */
+function queryOf(options) {
+  return new URLSearchParams(Object.entries(options).flatMap(([key, value]) => (value ? [[key, String(value)]] : [])));
 }
 
 /** @param {Step[]} steps @param {Range} range */

@@ -9,6 +9,7 @@ import { actsOf, mergeLink, runOf } from "../../pure/link.js";
  * @typedef {object} Edits
  * @property {Partial<Record<Scale, Step[]>>} steps only those that the author has changed
  * @property {string} subject the question for What happened; empty to let the engine choose
+ * @property {boolean} isViewProposed whether Share chose the view, and may choose again when the run changes
  * @property {boolean} hasSteps whether the figure rests on each
  * @property {boolean} keepsStory whether the cards of an open story are the steps
  * @property {Record<string, string>} options the element's attributes, apart from those of the range
@@ -22,7 +23,8 @@ const KEY = "vsr-figure";
 /** @returns {Edits} */
 export function newEdits() {
   const options = { show: "", caption: "" };
-  return { steps: {}, subject: "", hasSteps: true, keepsStory: true, options, posters: {}, format: "element" };
+  const choices = { subject: "", isViewProposed: false, hasSteps: true, keepsStory: true };
+  return { steps: {}, ...choices, options, posters: {}, format: "element" };
 }
 
 /** @param {string} link of the run @param {Edits} edits */

@@ -66,7 +66,7 @@ export async function recordFigure(source, isWanted) {
   const moments = await momentsOf(sim, copyAt, [source.shown, ...happened.steps.map(({ tick }) => tick)]);
   const write = await writeBeforeFault(copyAt, strip, axis, source.shown);
   const actions = samples.flatMap((sample) => sample.actions);
-  return isWanted() ? { settings, actions, happened, strip, moments, writes, write, axis, group } : null;
+  return isWanted() ? { settings, actions, answer, happened, strip, moments, writes, write, axis, group } : null;
 }
 
 /** @param {Source} source @param {string[]} acts @param {WhatHappened} happened @returns {Range} */

@@ -16,11 +16,7 @@ export const parse = (markdown) => JSON.parse(parser.read_story(markdown));
 
 export async function record(settings, script, shown, question = "run") {
   const link = `v=1&${settings}${script && `&act=${script}`}`;
-  const copied = [];
-  const copyAt = (tick) => {
-    copied.push(tick);
-    return replayRun(link, tick, () => true);
-  };
+  const copyAt = (tick) => replayRun(link, tick, () => true);
   const { groups, group } = (await replayRun(link, 1, () => true)).frame();
   const source = { link, settings, copyAt, shown, live: shown, groups, group, isGroupChosen: false, question, kept: [] };
   const recording = await recordFigure(source, () => true);
@@ -41,5 +37,5 @@ export async function record(settings, script, shown, question = "run") {
     if (axis) options.set("from", axis.from);
     return engine.use((glue) => renderPoster(glue, { link: story.link, at: null, story }, options, ""));
   };
-  return { recording, posterOf, stepOf, copied };
+  return { recording, posterOf, stepOf };
 }

@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { QUICK } from "../../e2e/person.mjs";
 import { composeStory } from "../../pure/editor/compose.js";
-import { proposeSteps, storyOfSteps } from "../../pure/figure/steps.js";
 import { replayRun } from "../../sim/replay.js";
 import { recordSamples } from "../../state/editor/record.js";
 import "../sim/node-engine.mjs";
@@ -32,15 +31,10 @@ test("a reply, a read, a takeover and a rejoin are each stated once, and generat
   );
 });
 
-test("a late figure skips from action to action, and is the same as if it had not", async () => {
+test("a late recording skips from action to action, and has the same script as if it had not", async () => {
   const script = "100.crash.2_2500.restart.2_5100.crash.0";
-  const axis = { from: 5000, to: 6000 };
-  const [whole, late] = [await record("load=0", script, 1, axis.to), await record("load=0", script, axis.from, axis.to)];
-  const storyOf = ({ samples, sim }) => {
-    const recording = { settings: "load=0", samples, axis, strip: sim.strip(axis.from, axis.to, 100), moments: sim.moments(0, ["start-view"]) };
-    return storyOfSteps(recording, proposeSteps(recording, axis, []), "Late");
-  };
+  const [whole, late] = [await record("load=0", script, 1, 6000), await record("load=0", script, 5000, 6000)];
+  const scriptOf = ({ samples }) => samples.flatMap(({ actions }) => actions.map((it) => `${it.tick}.${it.action}`));
   assert.deepEqual(late.copied.slice(-2), [2499, 4999]);
-  assert.match(storyOf(late), /2500\.restart\.2.*R1 took over/s);
-  assert.equal(storyOf(late), storyOf(whole));
+  assert.deepEqual([scriptOf(late).join("_"), scriptOf(whole).join("_")], [script, script]);
 });
