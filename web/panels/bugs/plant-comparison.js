@@ -5,10 +5,8 @@ import { secondsText } from "../../pure/format.js";
 import { shared } from "../panel.js";
 import "../what-happened/narrative.js";
 
-/** @import { Comparison } from "../../state/analysis/planter.js" */
+/** @import { Comparison, Watched } from "../../state/analysis/planter.js" */
 /** @import { ToldRun } from "../../state/analysis/without-bug.js" */
-
-/** @typedef {{ side: "broken" | "fixed", start: number }} Watched one of the two runs, and the step to start at */
 
 export const SIDE_NAMES = { broken: "With the bug", fixed: "Without the bug" };
 
@@ -31,10 +29,6 @@ const styles = css`
   .side b {
     color: var(--ink);
   }
-  button {
-    flex: none;
-    font-size: 14px;
-  }
   .lesson {
     grid-column: 1 / -1;
     font-size: 15px;
@@ -47,7 +41,13 @@ export function verdictText({ result }) {
   return `The same faults violate no invariant in ${secondsText(result.until)}.`;
 }
 
-/** Fires `watch`, whose detail is a `Watched`. */
+/** @param {ToldRun["result"]} result @param {number} tick of a step or a folded fault @returns {number} the first step from then on */
+export function stepAt({ steps }, tick) {
+  const index = steps.findIndex((step) => step.tick >= tick);
+  return index < 0 ? steps.length - 1 : index;
+}
+
+/** Fires `watch` when a step is pressed. Its detail is a `Watched`. */
 export class PlantComparison extends LitElement {
   /** @override */
   static styles = [shared, styles];
@@ -75,8 +75,9 @@ export class PlantComparison extends LitElement {
   /** @param {Watched["side"]} side @param {ToldRun} run @param {string} verdict */
   #side(side, { result }, verdict) {
     const name = SIDE_NAMES[side];
-    const watch = (start = 0) => this.dispatchEvent(new CustomEvent("watch", { detail: { side, start } }));
-    const goTo = (/** @type {CustomEvent<{ index?: number }>} */ { detail }) => watch(detail.index);
+    const goTo = (/** @type {CustomEvent<{ tick: number }>} */ { detail }) => {
+      this.dispatchEvent(new CustomEvent("watch", { detail: { side, start: stepAt(result, detail.tick) } }));
+    };
     return html`<vsr-narrative role="group" aria-label=${name} .result=${result} @go-to=${goTo}>
       <p slot="eyebrow" class="side"><b>${name}.</b> ${verdict}</p>
     </vsr-narrative>`;

@@ -4,6 +4,37 @@ import { css } from "lit";
 import { figure } from "../panel.js";
 
 export const plantStyles = css`
+  :host {
+    --footer: 54px;
+  }
+  section {
+    min-height: calc(100% - var(--footer));
+  }
+  vsr-plant-comparison,
+  vsr-plant-watch {
+    padding: 12px var(--gutter);
+    background: var(--paper);
+  }
+  vsr-plant-comparison {
+    border-top: 1px solid var(--rule);
+  }
+  vsr-plant-watch {
+    min-height: calc(100% - var(--footer));
+    @container (width >= 800px) {
+      height: calc(100% - var(--footer));
+    }
+  }
+  vsr-plant-comparison,
+  vsr-plant-watch,
+  footer {
+    --gutter: 24px;
+    @container (width < 660px) {
+      --gutter: 12px;
+    }
+  }
+  vsr-selected-run:last-child {
+    padding-bottom: 0;
+  }
   .ladder {
     position: relative;
   }
@@ -88,7 +119,7 @@ export const plantStyles = css`
     justify-content: end;
     gap: 8px;
     align-items: center;
-    min-height: 54px;
+    min-height: var(--footer);
     padding: 0 var(--gutter);
     background: var(--paper);
   }
@@ -96,10 +127,11 @@ export const plantStyles = css`
     position: sticky;
     bottom: 0;
   }
-  footer a {
+  footer a,
+  footer .link {
     margin-right: auto;
   }
-  footer button {
+  footer button:not(.link) {
     flex: 0 1 230px;
     min-height: 42px;
     font-weight: 600;
@@ -123,8 +155,10 @@ export const plantStyles = css`
     .ladder button {
       min-height: 36px;
     }
+    section,
+    vsr-plant-watch,
     footer {
-      min-height: 48px;
+      --footer: 48px;
     }
   }
   @container (width < 660px) {
@@ -142,7 +176,10 @@ export const plantStyles = css`
       border-top: 1px solid var(--rule);
       font-size: 14px;
     }
-    footer button {
+    footer .link {
+      display: none;
+    }
+    footer button:not(.link) {
       flex: 1 1 0;
       padding-inline: 4px;
       line-height: 1.1;

@@ -1,4 +1,4 @@
-/** “Plant a bug”: a ladder of bugs, a field of seeds that fills as they run, and one failure as it shrinks. */
+/** “Plant a bug”: a ladder of bugs, a field of seeds that fills as they run, and one failure, shrunk and told. */
 
 import { html, nothing } from "lit";
 import { FRONT_PAGE, isEmbedsOnly, sourceUrl } from "../../browser/site.js";
@@ -12,13 +12,15 @@ import "./card-fuzz.js";
 import { emptyField, seedField } from "./field.js";
 import "./plant-comparison.js";
 import { plantStyles } from "./plant-styles.js";
+import "./plant-watch.js";
 import "./rule-picker.js";
 import "./selected-run.js";
-import { openRun, Task } from "./task.js";
+import { Task } from "./task.js";
 
 /** @import { Bug } from "../../pure/bugs/ladder.js" */
 /** @import { Mutation } from "../../pure/types.js" */
 /** @import { Sweep } from "../../state/analysis/fuzzer.js" */
+/** @import { Comparison, Watched } from "../../state/analysis/planter.js" */
 /** @import { Planted } from "../../state/slices/jobs.js" */
 /** @import { State } from "../panel.js" */
 
@@ -55,6 +57,20 @@ export class Plant extends Task {
   /** @override */
   render() {
     const { sweep, preset, rule } = this.#planter;
+    const { planted, comparison } = this.state.jobs;
+    const lesson = preset?.lesson ?? rule?.rule ?? "";
+    const watch = (/** @type {CustomEvent<Watched>} */ { detail }) => this.app.store.jobs.watchPlanted(detail);
+    // An embed has a fixed height, so its steps are only beside the replay.
+    const steps = html`<vsr-plant-comparison ?hidden=${isEmbed || !comparison} .comparison=${isEmbed ? null : comparison}
+      .lesson=${lesson} @watch=${watch}></vsr-plant-comparison>`;
+    const replay = html`<vsr-plant-watch .app=${this.app} .bug=${preset?.name ?? rule?.instead} .lesson=${lesson}>
+    </vsr-plant-watch>`;
+    return html`${comparison?.watched ? replay : [this.#search(), steps]}
+      <footer class=${sweep ? "started" : ""}>${sweep && planted ? this.#footer(sweep, planted) : nothing}</footer>`;
+  }
+
+  #search() {
+    const { sweep, preset, rule } = this.#planter;
     const { planted, selected } = this.state.jobs;
     const isFixed = planted?.isFixed ?? false;
     return this.layout({
@@ -64,8 +80,7 @@ export class Plant extends Task {
       progress: sweep ? sweep.done / sweep.seeds : 0,
       options: this.state.playback.figure && rule ? null : this.#ladder(isFixed),
       results: sweep ? seedField(sweep, selected.bug?.number, (seed) => this.#planter.choose(seed)) : emptyField(),
-      details: html`<vsr-selected-run .app=${this.app} task="bug"></vsr-selected-run>
-        <footer class=${sweep ? "started" : ""}>${sweep && planted ? [this.#pageLink(planted), this.#buttons(sweep, planted)] : nothing}</footer>`,
+      details: html`<vsr-selected-run .app=${this.app} task="bug"></vsr-selected-run>`,
     });
   }
 
@@ -127,12 +142,39 @@ export class Plant extends Task {
     return html`<a href="${FRONT_PAGE}?bug=${bug}&first=${first}" target="_blank" rel="noopener">Open in the playground</a>`;
   }
 
+  /** The steps are below the first screen. */
+  #stepsLink() {
+    const { comparison } = this.state.jobs;
+    if (isEmbed || !comparison || comparison.watched) return nothing;
+    const scroll = () => this.renderRoot.querySelector("vsr-plant-comparison")?.scrollIntoView({ block: "start" });
+    return html`<button class="link" @click=${scroll}>Read what happened <span aria-hidden="true">↓</span></button>`;
+  }
+
   /**
    * Two places, whose buttons change with the search, so that neither the focus nor a finger loses its target.
    * @param {Sweep} sweep
    * @param {Planted} planted
    */
-  #buttons({ first, seeds, found, isRunning, isChoosing }, { bug, isFixed }) {
+  #footer(sweep, planted) {
+    const { comparison } = this.state.jobs;
+    const [second, main] = comparison?.watched ? this.#replayActions(comparison, planted) : this.#searchActions(sweep, planted);
+    const button = (/** @type {string} */ kind, /** @type {Action} */ [label, work]) =>
+      html`<button class=${kind} aria-disabled=${!work} @click=${() => work?.()}>${label}</button>`;
+    return html`${this.#pageLink(planted)}${this.#stepsLink()}${button("", second)}${main ? button("main", main) : nothing}`;
+  }
+
+  /** @param {Comparison} comparison @param {Planted} planted @returns {[second: Action, main: Action | null]} */
+  #replayActions({ watched, fixed, error }, { bug, isFixed }) {
+    const { jobs } = this.app.store;
+    /** @type {Action} */
+    const back = ["Back to the search", () => jobs.watchPlanted(null)];
+    if (isFixed || error) return [back, null];
+    if (watched?.side === "fixed") return [back, ["Run all seeds with the fix", () => jobs.plant({ bug, isFixed: true })]];
+    return [back, ["Play it with the fix", fixed && (() => jobs.watchPlanted({ side: "fixed", start: null }))]];
+  }
+
+  /** @param {Sweep} sweep @param {Planted} planted @returns {[second: Action, main: Action | null]} */
+  #searchActions({ first, seeds, found, isRunning, isChoosing }, { bug, isFixed }) {
     const { course, places, store } = this.app;
     const planter = this.#planter;
     const { comparison, selected } = this.state.jobs;
@@ -144,16 +186,17 @@ export class Plant extends Task {
     else if (isFixed) second = ["Plant it again", () => planter.plant(bug, first)];
     else if (found.length > 0) second = ["Fix it, and run the same seeds", () => store.jobs.plant({ bug, isFixed: true })];
 
+    const watch = () => store.jobs.watchPlanted({ side: "broken", start: null });
     const isPending = isRunning || isChoosing || selected.bug?.shrinking || second === more;
+    // An embed leads nowhere else, and keeps the button's place.
+    if (isEmbed) return [second, isFixed ? null : ["Watch it happen", comparison && !isChoosing ? watch : null]];
+
     let main = more;
     if (isFixed && course.isInProgress) main = ["Back to the course", () => course.show()];
     else if (isFixed) main = ["Go on to free play", () => places.go("free")];
-    else if (comparison) main = ["Watch it happen", () => openRun(this.app, comparison.broken.link)];
+    else if (comparison && !isChoosing) main = ["Watch it happen", watch];
     else if (isPending) main = ["Watch it happen", null];
-
-    const button = (/** @type {string} */ kind, /** @type {Action} */ [label, work]) =>
-      html`<button class=${kind} aria-disabled=${!work} @click=${() => work?.()}>${label}</button>`;
-    return html`${button("", second)}${isEmbed || main === second ? nothing : button("main", main)}`;
+    return [second, main];
   }
 }
 

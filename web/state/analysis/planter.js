@@ -15,11 +15,14 @@ import { withoutBug } from "./without-bug.js";
 /** @import { Jobs } from "./jobs.js" */
 /** @import { ToldRun } from "./without-bug.js" */
 
+/** @typedef {{ side: "broken" | "fixed", start: number | null }} Watched start: a step to pause at; null plays */
+
 /**
  * @typedef {object} Comparison a shrunk failure, and the same run without the bug
  * @property {ToldRun} broken
  * @property {ToldRun | null} fixed null until it has been played
  * @property {string} error why it could not be played
+ * @property {Watched | null} watched the run that plays in the search's place
  */
 
 const OTHER_RULE = { embedSeeds: 120 };
@@ -131,7 +134,7 @@ export class Planter {
     if (result === (comparison?.broken.result ?? null)) return;
     if (!result) return jobs.set({ comparison: null });
     const broken = { link, result };
-    jobs.set({ comparison: { broken, fixed: null, error: "" } });
+    jobs.set({ comparison: { broken, fixed: null, error: "", watched: null } });
     // A seed that fails with the fix has no bug to leave out.
     if (planted?.isFixed) return;
     const isWanted = () => jobs.value.comparison?.broken === broken;
@@ -139,7 +142,7 @@ export class Planter {
       (fixed) => ({ fixed, error: "" }),
       (error) => ({ fixed: null, error: messageOf(error) }),
     );
-    if (isWanted()) jobs.set({ comparison: { broken, ...outcome } });
+    if (isWanted()) jobs.update("comparison", outcome);
   }
 
   /** @param {Planted} request */

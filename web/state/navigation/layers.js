@@ -14,10 +14,16 @@ const LAYERS = [
   { isOpen: ({ route }) => route.isPresenting, close: ({ store }) => store.route.setPresenting(false) },
   { isOpen: (state) => hasRun(state) && state.run.beside !== null, close: ({ beside }) => beside.close() },
   { isOpen: ({ route }) => route.screen === "editor", close: ({ store }) => store.route.closeEditor() },
+  { isOpen: isWatchingBug, close: ({ store }) => store.jobs.watchPlanted(null) },
 ];
 
 /** @param {State} state */
 const hasRun = ({ route }) => SCREENS[route.screen].hasRun;
+
+/** @param {State} state */
+function isWatchingBug({ route, jobs }) {
+  return route.screen === "bugs" && route.task === "bug" && Boolean(jobs.comparison?.watched);
+}
 
 /** A history that a story opens is part of its step. @param {State} state */
 export function hasChosenCard(state) {

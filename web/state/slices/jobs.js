@@ -77,6 +77,11 @@ export class JobsSlice extends Slice {
     if (old?.first !== first || old.isFixed !== isFixed) this.set({ planted: { bug, first, isFixed } });
   }
 
+  /** @param {Comparison["watched"]} watched null returns to the search */
+  watchPlanted(watched) {
+    this.update("comparison", { watched });
+  }
+
   /** @param {Exercise} exercise */
   openExercise(exercise) {
     this.set({ exercise });
@@ -100,7 +105,7 @@ export class JobsSlice extends Slice {
 
   /**
    * For a job: changes its state, unless that was discarded.
-   * @template {"plantedSweep" | "sweep" | "crashes" | "estimate"} Key
+   * @template {"plantedSweep" | "comparison" | "sweep" | "crashes" | "estimate"} Key
    * @param {Key} key
    * @param {Partial<NonNullable<JobsState[Key]>>} change
    */
