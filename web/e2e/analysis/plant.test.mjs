@@ -1,6 +1,8 @@
-/** “Plant a bug”, and the path through it: a bug, its seeds, a replay, and the fix. `test/bugs/` checks what the replays say. */
+/** “Plant a bug”, and the path through it: a bug, its seeds, a replay, and the fix. `test/bugs/` checks which failure is told. */
 
+import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
+import { BUGS } from "../../pure/bugs/ladder.js";
 import { isClean } from "../axe.mjs";
 import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
@@ -15,6 +17,8 @@ const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
 const title = ({ page }, name) => page.getByRole("heading", { name }).waitFor(SLOW);
 const field = ({ page }) => page.getByRole("slider", { name: /^Seeds/ });
 const watch = ({ page }) => page.getByRole("button", { name: "Watch it happen", disabled: false });
+const side = ({ page }, name) => page.getByRole("group", { name, exact: true });
+const currentStep = ({ page }) => page.getByRole("region", { name: "Replay" }).locator('button[aria-current="step"]');
 
 /** Ends each sweep after a few seeds without reporting its end, so that the search is still running whenever the test acts. */
 const keepSearching = ({ page }, seeds) =>
@@ -29,7 +33,7 @@ const keepSearching = ({ page }, seeds) =>
     };
   }, seeds);
 
-/** Goes through a replay's steps with its slider, and presses its last button. */
+/** Goes through a story's steps with its slider, and presses its last button. */
 async function readTo(person, label, how) {
   await person.steps.press("End");
   await person.button(label)[how]();
@@ -49,12 +53,18 @@ test("by touch, a failure is watched while the search goes on, and its seeds pas
   await page.getByText(/Shrunk: \d+ faults? (is|are) enough/).waitFor();
   await isClean(person, "a found bug");
   const seeds = await field(person).getAttribute("aria-label");
+  await expect(side(person, "With the bug").locator("h2.harm")).toBeVisible();
+  await expect(side(person, "Without the bug")).toContainText("The same faults violate no invariant");
+  await page.getByText(BUGS[0].lesson).scrollIntoViewIfNeeded();
   await watch(person).tap();
-  await title(person, /^A write becomes op \d+$/);
-  await expect(page.getByText("M25")).toHaveCount(0);
-  await readTo(person, "Play it with the fix", "tap");
-  await title(person, /^The same faults with the fix/);
-  await readTo(person, "Run all seeds with the fix", "tap");
+  await expect(page.getByRole("heading", { name: "With the bug" })).toBeInViewport();
+  await person.button("Next step").tap();
+  await expect(currentStep(person)).toHaveText("2");
+  await isClean(person, "a bug's replay");
+  await person.button("Play it with the fix").tap();
+  await title(person, "Without the bug");
+  await expect(currentStep(person)).toHaveText("1");
+  await person.button("Run all seeds with the fix").tap();
   await title(person, "With the fix, 40 clusters passed.");
   await page.getByText(/passed, with \d+ faults? and the bug fixed/).waitFor();
   await expect(field(person)).toHaveAttribute("aria-label", seeds);
@@ -62,7 +72,7 @@ test("by touch, a failure is watched while the search goes on, and its seeds pas
   await person.close();
 });
 
-test("by keyboard, the focus follows into a replay, and Back, Forward and a reload return to each screen", async () => {
+test("by keyboard, the focus follows into a replay, and Back returns to each screen", async () => {
   const person = await Person.calm(site);
   const { page } = person;
   await keepSearching(person, 10);
@@ -77,19 +87,38 @@ test("by keyboard, the focus follows into a replay, and Back, Forward and a relo
   await page.goto(`${person.url}?view=fuzz&bug=retry&first=1`);
   await watch(person).waitFor(SLOW);
   await watch(person).press("Enter");
-  await title(person, /^A write becomes op/);
-  await page.locator("vsr-card button:focus", { hasText: "Next" }).waitFor();
-  await page.keyboard.press("Enter");
-  await title(person, /^Op \d+ is executed$/);
-  await page.waitForURL(new RegExp(`at=${(await person.place()).tick}&`));
+  await expect(page.getByRole("heading", { name: "With the bug" })).toBeFocused();
   await page.goBack();
   await title(person, / of 10 clusters executed one write twice/);
-  await page.goForward();
-  await title(person, /^Op \d+ is executed$/);
-  await page.reload();
-  await title(person, /^Op \d+ is executed$/);
+  await expect(watch(person)).toBeFocused();
+
+  await person.button("Read what happened").press("Enter");
+  const thirdStep = side(person, "Without the bug")
+    .getByRole("button", { name: /^Go to/ })
+    .nth(2);
+  await expect(thirdStep).toBeInViewport();
+  await thirdStep.press("Enter");
+  await expect(page.getByRole("heading", { name: "Without the bug" })).toBeFocused();
+  await expect(currentStep(person)).toHaveText("3");
+  await person.button("Open this run").press("Enter");
+  await page.waitForURL(/#.*act=\d+\.drop/);
+  expect(page.url()).not.toContain("mutations");
+  await page.goBack();
+  await title(person, "Without the bug");
+  await person.button("Back to the search").press("Enter");
+  await title(person, / of 10 clusters executed one write twice/);
+  await person.close();
+});
+
+test("the story that an earlier release wrote of a found bug still opens, and leads to the fix", async () => {
+  const person = await Person.calm(site);
+  await keepSearching(person, 2);
+  await person.open(readFileSync(new URL("released-replay.txt", import.meta.url), "utf8").trim());
+  await title(person, /^A write becomes op \d+$/);
   await readTo(person, "Play it with the fix", "click");
   await title(person, /^The same faults with the fix/);
+  await readTo(person, "Run all seeds with the fix", "click");
+  await title(person, "With the fix, 2 clusters passed.");
   await person.close();
 });
 
@@ -124,5 +153,22 @@ test("a search ends by itself, and any other rule can be planted", async () => {
   await title(person, /^\d+ of \d+ clusters? failed\.$/);
   await person.button(/^Open seed/).click();
   await person.page.waitForURL(/#.*mutations=M17/);
+  await person.close();
+});
+
+test("a rule without a preset is told with and without the bug, also in an embed that does not scroll", async () => {
+  const person = await Person.calm(site, { viewport: { width: 680, height: 600 } });
+  const { page } = person;
+  await keepSearching(person, 1);
+  await person.open("", "?bug=M40&first=1");
+  await expect(side(person, "With the bug").locator("h2.harm")).toBeVisible(SLOW);
+  await expect(side(person, "Without the bug")).toContainText("The same faults violate no invariant");
+
+  await page.goto(`${site.url}embed.html?show=bug&bug=M40&first=1&figure=1#v=1`);
+  await watch(person).click(SLOW);
+  await person.button("Play it with the fix").click();
+  await title(person, "Without the bug");
+  await expect(currentStep(person)).toHaveText("1");
+  await poll(() => page.locator("vsr-plant").evaluate((it) => it.scrollHeight - it.clientHeight)).toBe(0);
   await person.close();
 });

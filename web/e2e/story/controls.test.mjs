@@ -95,7 +95,7 @@ test("the fuzzer finds a rare bug, shrinks it and retests it, within its lesson"
   await person.button("Shrink a failure").click();
   await fuzzer.getByText(/Shrunk: \d faults are enough/).waitFor(FUZZING);
   await person.button("Next").click();
-  await fuzzer.getByRole("listitem").getByText("log wins by being").waitFor(FUZZING);
+  await fuzzer.getByRole("listitem").locator(".decision").waitFor(FUZZING);
   await person.button("Fix it, and fuzz again").click();
   await heading(person, "The same seeds, with the fix").waitFor();
   await fuzzer.getByText(/\d{3} seeds passed/).waitFor(FUZZING);

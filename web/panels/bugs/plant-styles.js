@@ -20,9 +20,8 @@ export const plantStyles = css`
   }
   vsr-plant-watch {
     min-height: calc(100% - var(--footer));
-    @container (width >= 800px) {
-      height: calc(100% - var(--footer));
-    }
+    padding-block: 8px;
+    background: var(--sheet);
   }
   vsr-plant-comparison,
   vsr-plant-watch,

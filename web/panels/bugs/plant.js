@@ -33,6 +33,10 @@ export class Plant extends Task {
   static styles = [...Task.styles, plantStyles];
 
   #isPicking = false;
+  /** @type {Watched | null} */
+  #watched = null;
+  /** Where the search was scrolled to when a replay took its place. */
+  #searchScroll = 0;
 
   get #planter() {
     return this.app.jobs.get(Planter);
@@ -52,6 +56,23 @@ export class Plant extends Task {
   connectedCallback() {
     super.connectedCallback();
     this.#planter.follow(isEmbed);
+  }
+
+  /** @override */
+  willUpdate() {
+    if (!this.#watched && this.state.jobs.comparison?.watched) this.#searchScroll = this.scrollTop;
+  }
+
+  /** A replay opens at its top, and the search returns as it was left. @override */
+  updated() {
+    const watched = this.state.jobs.comparison?.watched ?? null;
+    if (watched === this.#watched) return;
+    this.#watched = watched;
+    const top = watched || !this.state.jobs.comparison ? 0 : this.#searchScroll;
+    // The search has its height only once its parts are drawn.
+    requestAnimationFrame(() => this.scrollTo({ top }));
+    const hasLostFocus = !watched && document.activeElement === document.body;
+    if (hasLostFocus) /** @type {HTMLElement | null} */ (this.renderRoot.querySelector("footer .main"))?.focus();
   }
 
   /** @override */
