@@ -10,8 +10,9 @@ import { Examiner, lastTick, STRIP_COLUMNS, shownResult } from "../../state/anal
 import { estimateFor, FailureEstimator } from "../../state/analysis/failure-estimator.js";
 import { figure, Panel, shared } from "../panel.js";
 import "../picture.js";
+import "../what-happened/failure.js";
 import "./probability.js";
-import { copyButtons, stepList, stepStyles } from "./steps.js";
+import { copyButtons, stepStyles } from "./steps.js";
 import { openRun } from "./task.js";
 
 /** @import { Summary } from "../../pure/bugs/strips.js" */
@@ -46,7 +47,27 @@ export class SelectedRun extends Panel {
         min-height: 30px;
         font-size: 14px;
       }
+      vsr-failure {
+        --replay-height: min(440px, 100vh - 220px);
+        flex: 3 1 640px;
+        min-width: 0;
+        max-width: 1040px;
+        padding: 10px 14px;
+        border: 1px solid var(--rule);
+        border-radius: 10px;
+        background: var(--sheet);
+      }
+      .told {
+        display: flex;
+        flex-wrap: wrap;
+        gap: 0 20px;
+        align-items: start;
+      }
+      .told:has(vsr-failure) {
+        margin-top: 8px;
+      }
       .reproduction {
+        flex: 1 1 260px;
         display: grid;
         gap: 6px;
         padding: 6px 0 12px;
@@ -128,7 +149,8 @@ export class SelectedRun extends Panel {
       </div>
       ${run.text ? html`<p class=${run.hasFailed ? "bad" : "soft"}>${run.text}</p>` : nothing}
       ${run.error ? html`<p role="alert">${run.error}</p>` : nothing}
-      ${strip(run, run.whole, !hasShrink, this.#hasTagRows)} ${hasShrink ? this.#shrinkSection(run) : nothing}
+      ${strip(run, run.whole, !hasShrink, this.#hasTagRows)}
+      ${hasShrink ? this.#shrinkSection(run) : html`<div class="told">${this.#whatHappened(run)}</div>`}
       ${estimateFor(this.state, run.link) ? probability : nothing}`;
   }
 
@@ -190,17 +212,24 @@ export class SelectedRun extends Panel {
     return html`<section aria-label="Shrink">
       <p class="num" role="status" aria-busy=${Boolean(run.shrinking)}>${shrinkText(run)}</p>
       ${strip(run, run.shrunk, true, this.#hasTagRows)}
-      ${run.reproduction ? this.#reproduction(run.reproduction) : nothing}
+      <div class="told">${this.#whatHappened(run)}${run.reproduction ? this.#reproduction(run.reproduction) : nothing}</div>
     </section>`;
   }
 
+  /** Plant a bug shows it itself, beside the run without the bug. @param {Selected} run */
+  #whatHappened({ link, shrunkLink, whatHappened }) {
+    if (!whatHappened || this.#task === "bug") return nothing;
+    const reveal = (/** @type {Event} */ { target }) => /** @type {Element} */ (target).scrollIntoView({ block: "nearest" });
+    return html`<vsr-failure .link=${shrunkLink || link} .result=${whatHappened} .isCalm=${this.state.preferences.isCalm}
+      @toggle=${reveal}></vsr-failure>`;
+  }
+
   /** @param {Shrunk} reproduction */
-  #reproduction({ link, steps, replicas, clients, failure, notes, test }) {
+  #reproduction({ link, replicas, clients, notes, test }) {
     const cluster = mergeLink(clusterOf(link), { v: null, seed: null, replicas: null, clients: null });
     const settings = pairsOf(cluster).map((pair) => pair.join("="));
     return html`<div class="reproduction">
       <p class="soft">${counted(replicas, "replica")}, ${counted(clients, "client")} <code class="mono">${settings.join(" ")}</code></p>
-      ${stepList("Steps", steps)} ${failure && html`<p class="bad">${failure}</p>`}
       ${notes.map((note) => html`<p class="soft">${note}</p>`)}
       <p class="row" ?hidden=${isEmbed}>
         <button class="main" @click=${() => openRun(this.app, link)}>Open the shrunk run</button>${copyButtons(link, test)}
@@ -221,7 +250,7 @@ function strip({ whole, shrunk, whatHappened, reproduction, hasFailed }, summary
   const lane = innerHeight < (hasTagRows ? CARD_ROOMY_HEIGHT : ROOMY_HEIGHT) || replicas > 5 ? 14 : 20;
   const until = Math.max(1, whole?.strip.now ?? 0, shrunk?.strip.now ?? 0);
   const form = { lane, until, hasKey: isLast || !hasFailed, hasTagRows, colours: COLOURS };
-  const harm = isLast && !reproduction ? whatHappened : null;
+  const harm = isLast && shrunk && !reproduction ? whatHappened : null;
   const draw = (/** @type {{ width: number }} */ { width }) => (summary ? drawRun(summary, { ...form, width }, harm) : "");
   const height = runHeight(replicas, lane, isLast) + (hasTagRows && summary ? tagRowsHeight(summary.strip) : 0);
   return html`<vsr-picture .minHeight=${height} .draw=${draw}></vsr-picture>`;
@@ -231,7 +260,7 @@ function strip({ whole, shrunk, whatHappened, reproduction, hasFailed }, summary
 function shrinkText({ name, whole, shrunk, shrinking, reproduction }) {
   if (reproduction) {
     const { steps, isMinimal } = reproduction;
-    const outcome = steps.length === 0 ? "fails with these settings alone" : `shrank to ${counted(steps.length, "step")}`;
+    const outcome = steps.length === 0 ? "fails with these settings alone" : `shrank to ${counted(steps.length, "action")}`;
     return html`<b>${capitalised(name)} ${outcome}.</b> ${isMinimal ? nothing : "Time ran out, so a shorter run may exist."}`;
   }
   if (shrinking?.stage) return html`<b>Shrinking:</b> ${shrinking.stage}${shrinking.left > 0 ? `, ${counted(shrinking.left, "step")} left` : ""}…`;

@@ -18,8 +18,7 @@ const RAFT_NOTE =
 
 /** @param {RuleDecision} decision @param {NarratedStep[]} steps @returns {boolean} whether a sentence tells it */
 function isTold({ tick }, steps) {
-  const step = steps.find((each) => each.tick >= tick);
-  return step?.sentences.some(({ kind }) => kind === "decision") ?? false;
+  return steps.some((step) => step.tick >= tick && step.sentences.some(({ kind }) => kind === "decision"));
 }
 
 /** @param {RuleDecision} decision @param {NarratedStep[]} steps of what happened, which it does not repeat */
@@ -32,8 +31,8 @@ export function wrongDecision(decision, steps) {
       </div>
       <ul class="rows" aria-label="What your rule read and gave">${rows.map((row) => rowOf(row, decision))}</ul>
       ${isTold(decision, steps) ? nothing : html`<p>${conclusion}</p>`}
-      ${isRaftChoice(decision) ? html`<p class="soft raft">${RAFT_NOTE}</p>` : nothing}
-    </div>`;
+    </div>
+    ${isRaftChoice(decision) ? html`<p class="soft raft">${RAFT_NOTE}</p>` : nothing}`;
 }
 
 /** @param {RuleRow} row @param {RuleDecision} decision */

@@ -44,7 +44,7 @@ const frame = css`
     position: relative;
     flex: 1;
     display: grid;
-    grid-template: minmax(0, 1fr) / minmax(0, 2fr) minmax(0, 3fr);
+    grid-template: minmax(0, 1fr) / minmax(0, 5fr) minmax(0, 6fr);
     gap: var(--gap);
     min-height: 0;
     padding: 0 max(var(--gap), 50% - 700px) calc(var(--gap) * 0.7);
@@ -177,16 +177,25 @@ const result = css`
   }
   /* The steps' highlight reaches into this padding. */
   .body:has(vsr-failure) {
-    margin: calc(var(--inset) * -0.4) -6px;
+    margin: calc(var(--inset) * -0.4) -6px 0;
     padding-inline: 6px;
   }
   vsr-failure[watching] {
     flex: 1;
   }
+  /* How long each timeout took is no clue to a lost write. The replay still says it. */
+  .lost-write::part(wait),
+  vsr-failure[watching] ~ *,
+  .verdict {
+    display: none;
+  }
+  .unseen + .cards .verdict {
+    display: inline;
+  }
   .source {
     font-size: 13px;
     & :is(a, button) {
-      margin-inline: 6px;
+      margin-right: 6px;
     }
     & button.link {
       padding: 0;
@@ -194,7 +203,7 @@ const result = css`
   }
   .decision {
     display: grid;
-    gap: 4px;
+    gap: 3px;
     margin-inline: -6px;
     padding: 6px 8px;
     border: 1px solid var(--edge);
@@ -222,7 +231,7 @@ const result = css`
   }
   .rows {
     display: grid;
-    gap: inherit;
+    gap: 2px;
     margin: 0;
     padding: 0;
   }
@@ -296,12 +305,28 @@ const result = css`
     flex: 1;
   }
   .back,
+  .edit,
   .of-failure {
     display: none;
   }
-  @container decision (width >= 640px) {
+  @container decision (width < 320px) {
     .rows li:has(vsr-picture) {
-      grid-template: "name tiles reads gives" / 24px minmax(0, 1fr) 290px 14%;
+      grid-template: "name tiles" "gives reads" / auto minmax(0, 1fr);
+      column-gap: 4px;
+      padding-inline: 3px;
+    }
+    vsr-picture ~ .gives {
+      justify-items: start;
+      min-width: 0;
+      max-width: 60px;
+      & code {
+        font-size: 13px;
+      }
+    }
+  }
+  @container decision (width >= 580px) {
+    .rows li:has(vsr-picture) {
+      grid-template: "name tiles reads gives" / 24px minmax(0, 1fr) 290px minmax(56px, 13%);
     }
     .rows vsr-picture + .reads {
       display: grid;
@@ -311,17 +336,17 @@ const result = css`
       font-size: 13px;
     }
   }
+  @container (width >= 1200px) {
+    .cards {
+      grid-template-columns: minmax(0, 2fr) minmax(0, 3fr);
+    }
+  }
   /* With room for both, the steps scroll behind the decision. */
-  @container (width >= 1000px) and (height >= 480px) {
+  @container (width >= 660px) and (height >= 480px) {
     .decision {
       position: sticky;
       bottom: 0;
-      box-shadow: 0 -8px 8px var(--sheet);
-    }
-  }
-  @container (width < 1000px) or (height < 740px) {
-    vsr-failure[watching] + .decision {
-      display: none;
+      box-shadow: 0 -3px 4px var(--sheet);
     }
   }
 `;
@@ -342,18 +367,32 @@ const small = css`
       display: none;
     }
   }
-  /* Here half of the box is too little for a failure. Its steps and its decision take the place of both cards. */
+  /* Here half of the box is too little for a new failure, so it covers the editor and the headline. */
   @container (width >= 660px) and ((width < 1000px) or (height < 480px)) {
+    .cards:has(.empty) {
+      grid-template-columns: minmax(0, 2fr) minmax(0, 1fr);
+    }
+    /* Beside the editor, the values come first. */
+    section:not(.reading) .decision {
+      position: static;
+      order: -1;
+    }
     .reading {
-      grid-template-columns: minmax(0, 1fr);
-      & .editor {
+      & header {
+        position: absolute;
+        opacity: 0;
+        pointer-events: none;
+      }
+      & .cards {
+        grid-template-columns: minmax(0, 1fr);
+        padding: 6px;
+      }
+      & .editor,
+      & .lost-write::part(setup) {
         display: none;
       }
-      & .back,
-      & .of-failure {
-        display: flex;
-        justify-content: center;
-        align-items: center;
+      & :is(.edit, .verdict) {
+        display: inline;
       }
     }
   }
@@ -370,6 +409,26 @@ const small = css`
     }
     .cards {
       padding-top: 6px;
+    }
+    .reading .body:has(.decision):not(:has([watching])) {
+      display: grid;
+      grid-template-columns: minmax(0, 1fr) max(290px, 40%);
+      column-gap: 16px;
+      align-items: start;
+      & .decision {
+        position: sticky;
+        top: 0;
+        grid-area: 1 / 2 / span 2;
+        margin-left: 0;
+        padding: 2px 4px;
+        font-size: 13px;
+      }
+      & .reads {
+        gap: 0 8px;
+        padding-block: 0;
+        font-size: 12.5px;
+        line-height: 1.2;
+      }
     }
   }
   @container (width < 660px) {

@@ -119,6 +119,9 @@ export class WriteRule extends Panel {
     const hasEnded = this.#wasRunning && !this.#isRunning;
     const { outcome, error } = this.#checker.checkOf(this.#exercise) ?? {};
     if (hasEnded && (outcome || error)) this.#scrollTo(".result");
+    const focused = /** @type {ShadowRoot} */ (this.renderRoot).activeElement;
+    const isFocusCovered = hasEnded && focused?.getClientRects().length === 0;
+    if (isFocusCovered) /** @type {HTMLElement | null} */ (this.renderRoot.querySelector(".body"))?.focus({ preventScroll: true });
     this.#wasRunning = this.#isRunning;
   }
 
@@ -133,12 +136,12 @@ export class WriteRule extends Panel {
     const input = html`<vsr-rule-input .info=${info} .text=${checker.draftOf(exercise)}
       .error=${parsed.kind === "error" ? parsed : null} @edit=${this.#edit} @check=${this.#check}></vsr-rule-input>`;
     const hasTabs = !this.exercise && !isEmbed && !this.#isTogether;
-    return html`<section aria-label="Write a rule">
+    return html`<section class=${this.#isReading && current?.outcome ? "reading" : ""} aria-label="Write a rule">
       <header class=${this.exercise ? "unseen" : ""} role="status" aria-busy=${this.#isRunning}>
         <h2>${headline}</h2>
         <p class="soft num">${sentence}</p>
       </header>
-      <div class="cards ${this.#isReading && current?.outcome ? "reading" : ""}">
+      <div class="cards">
         <div class="card editor">
           <div class="top" ?hidden=${!hasTabs}><h3>Your rule</h3>${hasTabs ? this.#tabs(info) : nothing}</div>
           ${this.#isTogether ? this.#allRules(input) : keyed(exercise.id, input)}
@@ -213,10 +216,10 @@ export class WriteRule extends Panel {
     }
     const { failure } = outcome;
     const run = failure.stage === "attack" ? this.#exercise.attack?.name : failure.title;
-    const title = this.exercise ? `${failure.headline} · ${run}` : run;
-    const source = html`<p class="source soft">${title} ${this.#openButton(failure)} ${stale}</p>`;
-    const steps = html`<vsr-failure .link=${failure.link} .result=${whatHappened} .isCalm=${this.state.preferences.isCalm}
-      @toggle=${() => this.#scrollTo(".result")}>${source}</vsr-failure>`;
+    const verdict = html`<b class="verdict">${failure.headline} · </b>`;
+    const source = html`<p class="source soft">${verdict}${run}. ${this.#openButton(failure)} ${stale}</p>`;
+    const steps = html`<vsr-failure class=${failure.harm} .link=${failure.link} .result=${whatHappened}
+      .isCalm=${this.state.preferences.isCalm} @toggle=${() => this.#scrollTo(".result")}>${source}</vsr-failure>`;
     return html`<div class="body" tabindex="0">
         ${whatHappened ? steps : html`${source}<p class="harm">${failure.harm_text}</p>`}
         ${failure.decision ? wrongDecision(failure.decision, whatHappened?.steps ?? []) : nothing}
@@ -261,6 +264,7 @@ export class WriteRule extends Panel {
       <progress aria-label="Progress" value=${passed / seeds} ?hidden=${!this.#isRunning}></progress>
       <p aria-live="polite">${texts[this.#hints]}</p>
       <button ?hidden=${this.#isTogether && this.#line === null} @click=${nextHint}>${labels[this.#hints]}</button>
+      <button class="edit" @click=${this.#backToRule}>Edit the rule</button>
       <button class="check ${isMain ? "main" : ""}" @click=${work}>${label}</button>
     </footer>`;
   }

@@ -57,7 +57,7 @@ export class Failure extends LitElement {
     if (!result) return nothing;
     const replay = this.#replay;
     const toggle = () => this.#show(replay ? null : { start: null });
-    return html`<vsr-narrative .result=${result} ?collapsed=${replay !== null} @go-to=${this.#goTo}>
+    return html`<vsr-narrative exportparts="setup, wait" .result=${result} ?collapsed=${replay !== null} @go-to=${this.#goTo}>
         <slot slot="eyebrow"></slot>
         <button slot="button" ?hidden=${result.steps.length === 0} @click=${toggle}>
           ${replay ? "Back to the steps" : "Watch it happen"}

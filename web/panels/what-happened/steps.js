@@ -33,7 +33,7 @@ export function stepTable({ steps, caption }, { reached, current }, goTo, ending
       if (target instanceof HTMLButtonElement || getSelection()?.type !== "Range") goTo(step.tick, index);
     };
     return html`<li class=${classMap({ later: isLater, current: index === current })}>
-      ${step.waits.map((wait) => html`<p class="wait">${wait}</p>`)}
+      ${step.waits.map((wait) => html`<p class="wait" part="wait">${wait}</p>`)}
       <div class="step" @click=${press}>
         <button class="when num" aria-label="Go to ${time}${isLater ? ", later in the run" : ""}"
           aria-describedby="step-${index}" aria-current=${index === current ? "step" : nothing}>${timeLabel(step)}</button>

@@ -8,6 +8,13 @@ import { runLink } from "./shown.js";
 
 /** @import { WhatHappened } from "../../pure/types.js" */
 
+/** @param {WhatHappened["steps"]} steps @returns {string} the entry that they follow, as a figure's `highlight` */
+function subjectName(steps) {
+  const entry = steps.flatMap(({ cells }) => cells).find((cell) => cell.entry && !cell.entry.is_rival)?.entry;
+  if (!entry) return "";
+  return entry.is_typed ? `“${entry.label}”` : `op ${entry.op}`;
+}
+
 export class StepReplay {
   app = makeParts().app;
   isOpen = false;
@@ -46,8 +53,7 @@ export class StepReplay {
   async open(start) {
     const { store, commands, audience } = this.app;
     const { steps, group } = this.#result;
-    const entry = steps.flatMap(({ cells }) => cells).find((cell) => cell.entry)?.entry;
-    const figure = figureOf(new URLSearchParams({ highlight: entry ? `op ${entry.op}` : "" }));
+    const figure = figureOf(new URLSearchParams({ highlight: subjectName(steps) }));
     store.playback.setFigure({ ...figure, filter: (frame, packets) => withStepFaults(frame, packets, steps) });
     if (!(await commands.open(this.#link, { isCalm: true }))) return;
     // A story's cards describe its run with the right rules.
