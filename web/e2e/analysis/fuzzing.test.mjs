@@ -50,7 +50,7 @@ test("a failure of every strategy opens as a violated run, and Back returns to t
   await person.close();
 });
 
-test("a disabled rule fails seeds, which shrink to steps in words, a URL that verifies and a test", async () => {
+test("a disabled rule fails seeds, which shrink to What happened, a URL that verifies and a test", async () => {
   const person = await Person.calm(site, { permissions: ["clipboard-read", "clipboard-write"] });
   await person.open("v=1&seed=5&at=100");
   await person.findBugs("Fuzz this run");
@@ -60,14 +60,14 @@ test("a disabled rule fails seeds, which shrink to steps in words, a URL that ve
   await person.button(/^Durability violated \(I4\) in \d+ seed/).click();
   await person.button(/^Shrink seed/).click();
   const finding = person.page.getByRole("region", { name: "Shrink" });
-  const summary = await finding.getByText(/^Seed \d+ shrank to \d+ steps\.$/).innerText({ timeout: 90_000 });
-  await eventually(async () => {
-    const steps = await finding.getByRole("listitem").allInnerTexts();
-    assert.ok(summary.endsWith(` ${steps.length} steps.`));
-    for (const step of steps) assert.match(step, /^At (tick \d+|the start): \w+ /);
-    assert.doesNotMatch(steps.join("\n"), /packet #/);
-  });
-  await finding.getByText(/^At tick \d+: .*was acknowledged and then lost/).waitFor();
+  await finding.getByText(/^Seed \d+ shrank to \d+ actions?\.$/).waitFor({ timeout: 90_000 });
+  const steps = finding.getByRole("list", { name: "Steps" });
+  await expect(steps.locator(".decision").first()).toContainText("M25");
+  await expect(steps.getByRole("listitem").last().locator(".harm")).toContainText("I4");
+  const firstStep = await steps.locator("[id]").first().innerText();
+  await finding.getByRole("button", { name: "Watch it happen" }).click();
+  await expect(finding.getByRole("region", { name: "Replay" }).getByRole("status")).toContainText(firstStep);
+  await finding.getByRole("button", { name: "Back to the steps" }).click();
   await isClean(person, "a shrunk failure");
   const clipboard = () => person.page.evaluate(() => navigator.clipboard.readText());
   await finding.getByRole("button", { name: "Copy Rust test" }).click();

@@ -60,18 +60,11 @@ test("a rule is typed, corrected, checked, watched, shared and removed, and each
   await expect(result.getByRole("listitem").filter({ hasText: "chosen" })).toHaveText(/log\.length = (\d+)\b.*gives \1\b/s);
   await isClean(person, "a failed rule");
 
-  const harm = await result.locator(".harm").innerText();
-  await button("Watch it happen").click();
-  await button("Skip ahead").click();
-  await result.getByRole("slider").press("End");
-  await result.getByRole("slider").press("ArrowLeft");
-  await button("Play").click();
-  await button("Replay").waitFor();
-  await result.getByText(harm).waitFor();
+  const harm = await result.getByRole("heading").innerText();
   await button("Open this run").click();
   await person.button("Written log rule: log.length").waitFor();
   await page.goBack();
-  await result.getByText(harm).waitFor();
+  await result.getByRole("heading", { name: harm }).waitFor();
 
   const dialog = await person.share();
   await eventually(async () => {
@@ -116,6 +109,60 @@ test("a rule is typed, corrected, checked, watched, shared and removed, and each
   await person.close();
 });
 
+test("a failure's steps end in the decision, and a step opens the replay", async () => {
+  const person = await Person.calm(host.site, { viewport: { width: 1280, height: 720 } });
+  const { button, result, check } = editorIn(person.page);
+  await person.open("", "?rule=log");
+  await check("(log.last_op_view, log.length)");
+  const steps = result.getByRole("list", { name: "Steps" }).getByRole("listitem");
+  const decision = result.getByRole("group", { name: "The decision" });
+  await expect(steps.first()).toBeInViewport({ ratio: 1 });
+  await expect(decision).toBeInViewport({ ratio: 1 });
+  const texts = await steps.locator("[id]").allInnerTexts();
+
+  const caption = result.getByRole("status");
+  await steps.nth(1).getByRole("button").press("Enter");
+  await expect(caption).toContainText(texts[1]);
+  await expect(button("Back to the steps")).toBeFocused();
+  await isClean(person, "the replay of a failed rule");
+  await button("Next step").click();
+  await expect(caption).toContainText(texts[2]);
+  await button("Step 1").click();
+  await expect(caption).toContainText(texts[0]);
+  await button("Play").click();
+  await expect(caption).toContainText(texts[1]);
+  await button("Previous step").click();
+  await expect(button("Play")).toBeVisible();
+  await button(`Step ${texts.length}`).click();
+  await expect(button("Replay")).toBeVisible();
+  await button("Back to the steps").click();
+  await expect(decision).toBeInViewport({ ratio: 1 });
+  await person.close();
+});
+
+for (const [width, height] of [
+  [680, 600],
+  [683, 325],
+]) {
+  test(`in a figure of ${width} by ${height}, a failure covers the editor, and its logs and values are in view`, async () => {
+    const source = `${host.site.url}embed.html?figure&rule=log&expr=log.length#v=1`;
+    const { embed, close } = await host.post(`<iframe width="${width}" height="${height}" src="${source}"></iframe>`);
+    const { field, button, result } = editorIn(embed);
+    await field.press("Enter");
+    const steps = result.getByRole("list", { name: "Steps" }).getByRole("listitem");
+    const logs = result.getByRole("list", { name: "What your rule read and gave" }).getByRole("listitem");
+    await steps.first().waitFor({ timeout: 60_000 });
+    await expect(result.locator(".body")).toBeFocused();
+    await expect(height > 500 ? steps.last() : steps.first()).toBeInViewport({ ratio: 1 });
+    await expect(logs.last()).toBeInViewport({ ratio: 1 });
+    await expect(logs.last().getByText("plum")).toBeVisible();
+    await button("Edit the rule").click();
+    await expect(field).toBeFocused();
+    await expect(logs.first()).toBeInViewport();
+    await close();
+  });
+}
+
 test("in a lesson, keys leave the hidden run alone, and the field undoes its buttons", async () => {
   const person = await Person.shared(host.site);
   const { page } = person;
@@ -144,7 +191,7 @@ test("in a lesson, keys leave the hidden run alone, and the field undoes its but
   await button("Hint").focus();
   for (const key of ["h", "w", "c", "1", "Home", "Shift+ArrowRight", "Control+z"]) await page.keyboard.press(key);
   await check("request > last + 1");
-  await root.getByText("C0’s request #1 was never executed").waitFor();
+  await root.getByRole("group", { name: "The decision" }).getByText("request = 1").waitFor();
   await poll(() => person.place()).toEqual(before);
   await person.close();
 });

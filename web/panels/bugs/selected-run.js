@@ -1,4 +1,4 @@
-/** The selected result of a task, or else this run: its strip, the same run as it shrinks, and its failure probability. */
+/** The selected result of a task, or else this run: its strip, the same run as it shrinks, what happened, and its failure probability. */
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
@@ -8,6 +8,7 @@ import { clusterOf, mergeLink, pairsOf } from "../../pure/link.js";
 import { PAGE_COLOURS } from "../../pure/strip/bar.js";
 import { Examiner, lastTick, STRIP_COLUMNS, shownResult } from "../../state/analysis/examiner.js";
 import { estimateFor, FailureEstimator } from "../../state/analysis/failure-estimator.js";
+import { reveal } from "../controls/reveal.js";
 import { figure, Panel, shared } from "../panel.js";
 import "../picture.js";
 import "../what-happened/failure.js";
@@ -219,9 +220,9 @@ export class SelectedRun extends Panel {
   /** Plant a bug shows it itself, beside the run without the bug. @param {Selected} run */
   #whatHappened({ link, shrunkLink, whatHappened }) {
     if (!whatHappened || this.#task === "bug") return nothing;
-    const reveal = (/** @type {Event} */ { target }) => /** @type {Element} */ (target).scrollIntoView({ block: "nearest" });
+    const show = (/** @type {Event} */ { target }) => reveal(/** @type {Element} */ (target), 8);
     return html`<vsr-failure .link=${shrunkLink || link} .result=${whatHappened} .isCalm=${this.state.preferences.isCalm}
-      @toggle=${reveal}></vsr-failure>`;
+      @toggle=${show}></vsr-failure>`;
   }
 
   /** @param {Shrunk} reproduction */

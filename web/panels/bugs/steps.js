@@ -1,4 +1,4 @@
-/** The steps that reproduce a result, and buttons that copy it. Shrink and “Search from here” both end in these. */
+/** The actions that a search found, and the buttons that copy its result or a shrunk run. */
 
 import { css, html } from "lit";
 import { keyed } from "lit/directives/keyed.js";

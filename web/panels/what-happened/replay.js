@@ -167,7 +167,10 @@ export class RunReplay extends Panel {
       html`<button class="num" aria-label="Step ${each + 1}" title=${text} aria-current=${each === index ? "step" : nothing}
         @click=${() => this.goTo(each)}>${each + 1}</button>`;
     return html`<section aria-label="Replay">
-      <div class="captions" role="status">${steps.map((step, each) => this.#caption(step, each))}</div>
+      <div class="captions">
+        <p role="status">${this.#caption(index)}</p>
+        ${steps.map((_, each) => html`<p aria-hidden="true">${this.#caption(each)}</p>`)}
+      </div>
       <vsr-stage inert .app=${this.app} .controls=${[]}></vsr-stage>
       <div class="row controls">
         <button class="play" @click=${() => replay.togglePlay()}>${isPlaying ? "Pause" : start}</button>
@@ -178,12 +181,12 @@ export class RunReplay extends Panel {
     </section>`;
   }
 
-  /** @param {NarratedStep} step @param {number} index */
-  #caption(step, index) {
-    const label = `Step ${index + 1} of ${this.result.steps.length}, at ${secondsText(step.tick)}.`;
-    return html`<p aria-hidden=${index !== this.#replay.index}>
-      <small class="num">${label} ${step.waits.join(" ")}</small>${sentenceSpans(step)}
-    </p>`;
+  /** @param {number} index */
+  #caption(index) {
+    const { steps } = this.result;
+    const { tick, waits } = steps[index];
+    const label = `Step ${index + 1} of ${steps.length}, at ${secondsText(tick)}.`;
+    return html`<small class="num">${label} ${waits.join(" ")}</small>${sentenceSpans(steps[index])}`;
   }
 }
 

@@ -32,7 +32,7 @@ import { branchOf, liveOf } from "../store.js";
  * @property {{ stage: string, left: number } | null} [shrinking] the progress; only a full shrink has stages
  * @property {Shrunk | null} [reproduction] the result of a full shrink
  * @property {string} [shrunkLink] where shrinking ended
- * @property {WhatHappened | null} [whatHappened] in that run
+ * @property {WhatHappened | null} [whatHappened] in that run, or else in a failure that needs no shrinking
  * @property {string} [error]
  */
 
@@ -69,14 +69,27 @@ export class Examiner {
     const old = this.#selected(task);
     const known = old?.link === result?.link ? old?.whole : null;
     this.#publish(task, result && { ...result, whole: known ?? null });
-    if (!result?.link || known) return;
+    if (!result?.link) return;
     const isWanted = () => this.#selected(task)?.link === result.link;
     try {
-      const whole = await summaryOf(result.link, isWanted);
-      if (whole && isWanted()) this.#update(task, { whole });
+      if (!known) {
+        const whole = await summaryOf(result.link, isWanted);
+        if (whole && isWanted()) this.#update(task, { whole });
+      }
+      // A search has shrunk its result already, and only a violation can be shrunk.
+      const isFinal = task === "search" || !result.invariant;
+      if (result.hasFailed && isFinal && isWanted()) await this.#tell(task, result, isWanted);
     } catch (error) {
       if (isWanted()) this.#update(task, { error: messageOf(error) });
     }
+  }
+
+  /** @param {BugTask} task @param {Result} failure @param {() => boolean} isSelected */
+  async #tell(task, failure, isSelected) {
+    const isWanted = () => isSelected() && !this.#selected(task)?.shrinking && !this.#selected(task)?.shrunkLink;
+    const question = failure.invariant ?? "run";
+    const whatHappened = await whatHappenedIn(failure.link, lastTick(failure), { question }, isWanted);
+    if (isWanted()) this.#update(task, { whatHappened });
   }
 
   /** It is named by its seed, since the result stays when another run is shown. @param {BugTask} task */
