@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { isClean } from "../axe.mjs";
-import { eventually, expect, poll } from "../expect.mjs";
+import { expect, poll } from "../expect.mjs";
 import { expectAct } from "./acts.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";

@@ -48,7 +48,5 @@ export function cellRow(cells, hasTiles) {
 
 /** Explains the marks that these steps use. Screen readers get each cell in words. @param {NarratedStep[]} steps */
 export function cellKey(steps) {
-  return keyOf(steps).map(
-    (item) => html`<span>${"cell" in item ? roleMark(item.cell) : tile(item.entry, "")}${item.meaning}</span>`,
-  );
+  return keyOf(steps).map((item) => html`<span>${"cell" in item ? roleMark(item.cell) : tile(item.entry, "")}${item.meaning}</span>`);
 }

@@ -12,52 +12,15 @@ import { openPage } from "../state/node-page.mjs";
 import { builtCli } from "../tools/shell.mjs";
 
 const { Engine } = await import("../../sim/engine.js");
-const { WorkerPool } = await import("../../sim/jobs.js");
+const { useFakeWorkers } = await import("./fake-workers.mjs");
 const { Fuzzer } = await import("../../state/analysis/fuzzer.js");
 const { RuleChecker } = await import("../../state/analysis/rule-checker.js");
 const { Searcher } = await import("../../state/analysis/search.js");
 
 const CLI = process.env.WORKLOAD_FUZZ ?? builtCli("ci");
 
-// The engine reads the clock only in a window or a worker. Without one, a search would never yield or end.
-globalThis.Window = { [Symbol.hasInstance]: (value) => value === globalThis };
 // Two cores give each job one worker.
 Object.defineProperty(globalThis, "navigator", { value: { hardwareConcurrency: 2 } });
-
-/** Runs its job in the calling thread, and crashes on reaching `crashingSeed` of a sweep. */
-async function openFakeWorker(crashingSeed) {
-  const engine = await Engine.make();
-  let isTerminated = false;
-  const worker = {
-    terminate() {
-      isTerminated = true;
-    },
-    async postMessage(order) {
-      const crashes = order.kind === "sweep" && order.first <= crashingSeed && crashingSeed <= order.last;
-      const crash = () => worker.onerror({ preventDefault() {} });
-      // A batch of seeds reports nothing before its end.
-      if (crashes && (!order.isSingle || order.first === crashingSeed)) return crash();
-      const advance = engine.errand(crashes ? { ...order, last: crashingSeed - 1 } : order);
-      const deliver = (data) => (crashes && data.kind === "over" ? crash() : worker.onmessage({ data }));
-      while (!isTerminated && !advance(20, deliver)) await new Promise(setImmediate);
-    },
-  };
-  return worker;
-}
-
-/** Gives every pool fake workers until the test ends. */
-function useFakeWorkers(t, crashingSeed = Number.NaN) {
-  // The watchdog needs a document, and has tests of its own.
-  t.mock.method(globalThis, "setInterval", () => {});
-  const pools = new Map();
-  for (const name of ["start", "cancel"]) {
-    const method = WorkerPool.prototype[name];
-    t.mock.method(WorkerPool.prototype, name, function (...input) {
-      if (!pools.has(this)) pools.set(this, new WorkerPool(() => openFakeWorker(crashingSeed)));
-      return method.apply(pools.get(this), input);
-    });
-  }
-}
 
 /** Resolves once the app's jobs satisfy `isDone`. */
 function until({ store }, isDone) {

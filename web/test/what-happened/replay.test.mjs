@@ -2,15 +2,18 @@
 
 import { openPage } from "../state/node-page.mjs";
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { beforeEach, test } from "node:test";
 import { exerciseOf } from "../../pure/rule/exercise.js";
 import { whatHappenedIn } from "../../sim/what-happened.js";
 import { Examiner } from "../../state/analysis/examiner.js";
 import { RuleChecker } from "../../state/analysis/rule-checker.js";
 import { StepReplay } from "../../state/what-happened/replay.js";
+import { useFakeWorkers } from "../analysis/fake-workers.mjs";
 
 const FRAME_MS = 100;
 const RAFT = "(log.last_op_view, log.length)";
+
+beforeEach((t) => useFakeWorkers(t));
 
 /** @returns {Promise<object>} the ended check */
 async function check(rule, text, attack) {
