@@ -43,8 +43,10 @@ export interface PlaygroundOptions {
   epoch: string | number;
   /** `all`, `none`, or some of `crash restart partition clog heal send reset`. A figure with steps also takes `decide`. */
   controls: string | boolean;
-  /** Some of `cluster logs messages charts executor compare experiment bug rule crashes clients summary`. */
+  /** Some of `cluster logs messages charts executor compare experiment bug rule crashes clients summary what-happened`. */
   show: string;
+  /** What `what-happened` follows: `run`, `loss`, an invariant such as `I4`, `write.ID` or `outage.TICK`. */
+  subject: string;
   /** The setting that an experiment varies, with its values, such as `replicas=3,5,7`. */
   vary: string;
   /** The seeds of an experiment: a count, or a range such as `1..=200`. */
@@ -76,7 +78,7 @@ export interface PlaygroundOptions {
   figure: boolean;
   /** A figure's first tick. */
   from: string | number;
-  /** A figure's last tick. Changing it plays on to there. */
+  /** A figure's last tick. Changing it plays on to there. It also ends `what-happened` in a player. */
   to: string | number;
   loop: boolean;
   /** A figure rests on each card of its story, with its sentence and a slider. */

@@ -13,7 +13,7 @@ import { parseExercise } from "../pure/rule/exercise.js";
 import { writtenLabel } from "../pure/rule/written.js";
 import { figureViews } from "../pure/share/embed-views.js";
 import { figureOf, sentencesOf, widened } from "../pure/share/figure.js";
-import { POSTER_SIZE, posterOf, STEPS, seedsPosterOf } from "../pure/share/figure-poster.js";
+import { POSTER_SIZE, posterOf, STEPS, seedsPosterOf, whatHappenedPosterOf } from "../pure/share/figure-poster.js";
 import { detailedPictureOf } from "../pure/share/picture.js";
 import { isPicture, PICTURES, painterOf, recentScene } from "../pure/share/pictures.js";
 import { outlooksOf } from "../pure/stage/forecast.js";
@@ -23,7 +23,7 @@ import { planCardPicture } from "../pure/story/card-picture.js";
 import { cueAt } from "../pure/story/playback.js";
 import { cuedTable, parseTable } from "../pure/table/choice.js";
 import { parseRange } from "../pure/timeline/range.js";
-import { drawWhatHappened, whatHappenedHeight } from "../pure/what-happened/picture.js";
+import { drawWhatHappened } from "../pure/what-happened/picture.js";
 import { requestOf, subjectError } from "../pure/what-happened/request.js";
 import { withCacheFaults } from "./frames.js";
 import { packetsOf } from "./packets.js";
@@ -32,7 +32,6 @@ import { replayCardPicture, replayPicture } from "./pictures.js";
 /**
  * @typedef {import("./engine.js").Glue} Glue
  * @typedef {import("../pure/types.js").Playground} Playground
- * @typedef {import("../pure/types.js").WhatHappened} WhatHappened
  * @typedef {import("../pure/share/figure-poster.js").Pane} Pane
  * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, marks: import("../pure/story/marks.js").Marks | null, step?: import("../pure/share/figure-poster.js").Step, cue?: ReturnType<typeof cueAt>, cued?: ReturnType<typeof cuedTable>, plan?: ReturnType<typeof planCardPicture> }} Moment
  * @typedef {Moment & { glue: Glue, link: string, options: URLSearchParams, figure: import("../pure/share/figure.js").Figure }} Subject
@@ -72,7 +71,7 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   const views = figureViews(options);
   if (views.join() === "what-happened") {
     const result = tell({ glue, link, options, figure }, at);
-    return posterOf([whatHappenedPane(result)], null, { ...form, height: fittedHeight(result, options, form) });
+    return whatHappenedPosterOf(result, form, options.has("height") ? form.height : null);
   }
   const drawn = views.flatMap((view) => (isPicture(view) ? picture.bind(null, view) : (PANES[view] ?? [])));
   const known = Object.keys({ ...PANES, ...PICTURES }).join(", ");
@@ -230,17 +229,10 @@ function tell({ glue, link, options, figure }, at) {
   }
 }
 
-/** @param {WhatHappened} result @returns {Pane} */
-const whatHappenedPane = (result) => ({ draw: (form) => drawWhatHappened(result, form) });
-
-/** @param {Subject} subject @returns {Pane[]} */
+/** Beside other views. @param {Subject} subject @returns {Pane[]} */
 function whatHappened(subject) {
-  return [whatHappenedPane(tell(subject, subject.tick))];
-}
-
-/** @param {WhatHappened} result @param {URLSearchParams} options @param {{ width: number, height: number }} size */
-function fittedHeight(result, options, { width, height }) {
-  return options.has("height") ? height : whatHappenedHeight(result, width);
+  const result = tell(subject, subject.tick);
+  return [{ draw: (form) => drawWhatHappened(result, form) }];
 }
 
 /** @param {Subject} subject @returns {Pane[]} */

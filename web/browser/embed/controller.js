@@ -5,6 +5,7 @@ import { parseFollow } from "../../pure/analysis/history.js";
 import { parseTable } from "../../pure/table/choice.js";
 import { FIGURE_THEME, isOn, optionsOf } from "../../pure/embed-options.js";
 import { VIEWS } from "../../pure/share/embed-views.js";
+import { figureOf } from "../../pure/share/figure.js";
 import { embedViews, outlineOf } from "../../pure/share/story-embed.js";
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { readCommand } from "../../pure/messages.js";
@@ -298,12 +299,19 @@ export class EmbedController {
       await commands.send("edit", async (controls) => {
         this.#showView();
         if (this.isFigure) await this.#figure.open(controls, this.options, isRestored);
+        else if (`${this.views}` === "what-happened") await this.#seekToEnd(controls);
         await showPoll(controls, this.options.get("poll"));
         if (this.isFigure && !isRestored && !(await this.#waitsForReader())) await this.#figure.playOn(controls);
       });
     }
     this.#onChange();
     return true;
+  }
+
+  /** So that the link to the full page opens the run that was told. @param {Controls} controls */
+  async #seekToEnd({ moves }) {
+    const { to } = figureOf(this.options);
+    if (Number.isFinite(to)) await moves.seek({ tick: to, step: 0 });
   }
 
   /** @param {Command} command that needs no download */

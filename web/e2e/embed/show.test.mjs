@@ -25,6 +25,7 @@ const SHOWN = {
   executor: ["vsr-timeline .executor", /pump/],
   clients: ["vsr-timeline", /view 1/],
   summary: ["vsr-account", /R0/],
+  "what-happened": ["vsr-what-happened-view, vsr-what-happened", /R0.*crashed/],
   crashes: ["vsr-crashes, vsr-crash-points", /Press a cell|What crashes/],
   compare: ["vsr-pair", /diverge/],
   experiment: ["vsr-experiment", /Finished: 2 runs/, { vary: "replicas=3,5", seeds: "1", ticks: "100" }],

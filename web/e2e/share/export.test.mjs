@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
+import { MILK } from "../../test/what-happened/runs.mjs";
 import { expect } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
@@ -60,5 +61,38 @@ test("an image and a clip start from the timeline's level, and every picture can
   await person.share("Clip");
   await page.getByRole("img", { name: /^Preview of tick/ }).waitFor();
   await expect(page.getByLabel("Include the timeline")).toBeChecked();
+  await person.close();
+});
+
+test("an image starts from What happened while its tab is open and has steps", async () => {
+  const person = await Person.shared(site);
+  const { page } = person;
+  await person.open(`${MILK}&at=700`);
+  const headline = page.locator("vsr-what-happened h2");
+  await expect(headline).toContainText("milk");
+  const words = await headline.textContent();
+  await person.share("Image");
+  await expect(page.getByLabel("Content")).toHaveValue("what-happened");
+  const save = async (/** @type {string} */ kind) => {
+    const [download] = await Promise.all([page.waitForEvent("download"), person.button(`Save as ${kind}`).click()]);
+    return readFile(await download.path());
+  };
+  const svg = String(await save("SVG"));
+  assert.ok(svg.replaceAll("\u00a0", " ").includes(`>${words}<`));
+  assert.doesNotMatch(svg, /var\(--|"undefined"|"NaN"/);
+  const pixels = await save("PNG");
+  assert.deepEqual([pixels.readUInt32BE(16), pixels.readUInt32BE(20)], [1200, 675]);
+
+  await page.keyboard.press("Escape");
+  await page.getByRole("tab", { name: "Try this" }).click();
+  await person.share("Image");
+  await expect(page.getByLabel("Content")).toHaveValue("stage");
+
+  await page.keyboard.press("Escape");
+  await person.open("v=1&at=100");
+  await page.getByRole("tab", { name: "What happened" }).click();
+  await person.share("Image");
+  await page.getByAltText("Preview").waitFor();
+  await expect(page.getByLabel("Content")).toHaveValue("stage");
   await person.close();
 });

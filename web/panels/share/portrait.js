@@ -9,15 +9,19 @@ import { SLIDE_SIZES, slideOf } from "../../pure/share/slide.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { isStoryText } from "../../pure/story/card-marks.js";
 import { verdictOf } from "../../pure/verdict.js";
+import { drawWhatHappened } from "../../pure/what-happened/picture.js";
 import { PictureReader } from "../../state/analysis/picture-reader.js";
-import { branchOf, showsCardPicture, tableChoice } from "../../state/store.js";
+import { messageOf } from "../../state/errors.js";
+import { branchOf, liveOf, showsCardPicture, tableChoice } from "../../state/store.js";
 import { ShownPicture } from "../../state/story/shown-picture.js";
+import { runLink } from "../../state/what-happened/shown.js";
 import { shared, Panel } from "../panel.js";
 import { shownCue, shownMarks } from "../stage/pointing.js";
 import { exportStyles } from "./export-styles.js";
 import { levelPicture, sceneOf } from "./scenes.js";
 
 /** @typedef {import("../../pure/share/slide.js").SlideSize} SlideSize */
+/** @import { WhatHappened } from "../../pure/types.js" */
 
 const SUBJECTS = {
   stage: "Cluster",
@@ -27,6 +31,7 @@ const SUBJECTS = {
   charts: "Overview with charts",
   messages: "Messages",
   executor: "Tasks",
+  "what-happened": "What happened",
 };
 
 /**
@@ -38,7 +43,8 @@ function shownSubject(state) {
   const isFree = route.screen === "free";
   if (isFree && selection.table) return selection.table.mode === "disk" ? "disks" : "logs";
   const level = levelPicture(state);
-  return level !== "clients" || (isFree && route.range) ? level : "stage";
+  if (level !== "clients" || (isFree && route.range)) return level;
+  return isFree && state.whatHappened.isOpen ? "what-happened" : "stage";
 }
 
 /**
@@ -71,6 +77,10 @@ export class ImageExport extends Panel {
   #size = "post";
   #reader = new PictureReader(() => this.requestUpdate());
   #cardPicture = new ShownPicture(() => this.requestUpdate());
+  /** Whether the visitor has chosen the content. */
+  #isChosen = false;
+  /** The run and tick that were asked about, and the answer once it has come. @type {{ key: string, result: WhatHappened | null }} */
+  #told = { key: "", result: null };
   #hasCaption = true;
   #fontFaces = "";
   #status = "";
@@ -81,6 +91,7 @@ export class ImageExport extends Panel {
   connectedCallback() {
     super.connectedCallback();
     this.#subject = shownSubject(this.state);
+    this.#isChosen = false;
     void facesInline().then((faces) => {
       this.#fontFaces = faces;
       this.requestUpdate();
@@ -94,12 +105,38 @@ export class ImageExport extends Panel {
     this.#shown = { svg: "", address: "" };
   }
 
+  /** @returns {WhatHappened | null} as the page's tab tells it; null until it is known */
+  #whatHappened() {
+    const key = `${runLink(this.state)} ${liveOf(this.state).tick}`;
+    if (key !== this.#told.key) {
+      this.#told = { key, result: null };
+      void this.#ask(this.#told);
+    }
+    return this.#told.result;
+  }
+
+  /** @param {{ result: WhatHappened | null }} told */
+  async #ask(told) {
+    try {
+      told.result = await this.app.whatHappened.current();
+      // A headline without steps makes a poor image.
+      if (told.result.steps.length === 0 && !this.#isChosen) this.#subject = "stage";
+    } catch (error) {
+      this.#status = `What happened cannot be shown: ${messageOf(error)}.`;
+    }
+    this.requestUpdate();
+  }
+
   /** @returns {Parameters<typeof slideOf>[0]["draw"] | null} null until it has been read */
   #painter() {
     const { app, state } = this;
     const { frame, packets, forecast } = state.run;
     const subject = this.#subject;
     if (!frame) return null;
+    if (subject === "what-happened") {
+      const result = this.#whatHappened();
+      return result && ((form) => drawWhatHappened(result, { ...form, colours: PALETTES[form.look], isSlide: true }));
+    }
     if (subject === "stage" && showsCardPicture(state)) {
       const picture = this.#cardPicture.of(app);
       return picture && ((form) => picture.draw({ ...form, colours: PALETTES[form.look] }));
@@ -122,12 +159,15 @@ export class ImageExport extends Panel {
     const { frame } = this.state.run;
     const { caption } = this.state.story;
     if (!frame) return null;
-    const words = this.#hasCaption && caption ? { title: caption.title || caption.told.story, text: caption.text } : { title: "", text: "" };
+    // What happened has its own headline and outcome, which may be later than the playhead.
+    const isTold = this.#subject === "what-happened";
+    const words = this.#hasCaption && caption && !isTold ? { title: caption.title || caption.told.story, text: caption.text } : { title: "", text: "" };
     const draw = this.#painter();
     if (!draw) return null;
     const language = caption && isStoryText(caption) ? branchOf(this.state)?.telling?.language : undefined;
     const rules = writtenLabel(frame);
-    return slideOf({ ...words, language, rules, look: this.#theme, size: this.#size, verdict: verdictOf(frame), faces: this.#fontFaces, draw });
+    const verdict = isTold ? {} : { verdict: verdictOf(frame) };
+    return slideOf({ ...words, ...verdict, language, rules, look: this.#theme, size: this.#size, faces: this.#fontFaces, draw });
   }
 
   /** @param {string} svg */
@@ -151,17 +191,17 @@ export class ImageExport extends Panel {
     ) =>
       html`<label>${label}
         <select @change=${(/** @type {Event} */ event) => this.#set(() => set(/** @type {HTMLSelectElement} */ (event.target).value))}>
-          ${Object.entries(names).map(([value, name]) => html`<option value=${value} ?selected=${value === now}>${name}</option>`)}
+          ${Object.entries(names).map(([value, name]) => html`<option value=${value} .selected=${value === now}>${name}</option>`)}
         </select>
       </label>`;
     const isPngOnly = this.hasAttribute("png-only");
     const sizes = Object.fromEntries(Object.entries(SLIDE_SIZES).map(([key, { name }]) => [key, name]));
     return html`<div class="fields">
-        ${choice("Content", subjects, this.#subject, (value) => (this.#subject = /** @type {keyof typeof SUBJECTS} */ (value)))}
+        ${choice("Content", subjects, this.#subject, (value) => this.#choose(value))}
         ${choice("Size", sizes, this.#size, (value) => (this.#size = /** @type {SlideSize} */ (value)))}
         ${choice("Theme", { light: "light", dark: "dark" }, this.#theme, (value) => (this.#theme = /** @type {import("../../pure/stage/palette.js").Look} */ (value)))}
         ${
-          this.state.story.caption
+          this.state.story.caption && this.#subject !== "what-happened"
             ? html`<label class="check"><input type="checkbox" .checked=${this.#hasCaption} @change=${() => this.#set(() => (this.#hasCaption = !this.#hasCaption))} /><span>Include the story text</span></label>`
             : nothing
         }
@@ -172,6 +212,12 @@ export class ImageExport extends Panel {
         <button ?hidden=${isPngOnly} ?disabled=${!picture} @click=${() => this.#save("svg")}>Save as SVG</button>
         <span role="status">${this.#status}</span>
       </div>`;
+  }
+
+  /** @param {string} subject */
+  #choose(subject) {
+    this.#subject = /** @type {keyof typeof SUBJECTS} */ (subject);
+    this.#isChosen = true;
   }
 
   /** @param {() => void} change */

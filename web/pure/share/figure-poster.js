@@ -4,6 +4,7 @@ import { drawField, fieldSize } from "../bugs/field.js";
 import { PALETTES } from "../stage/palette.js";
 import { at, BOLD, escaped, fitted, tag, text } from "../draw/svg.js";
 import { languageOf } from "../story/language.js";
+import { drawWhatHappened, whatHappenedHeight } from "../what-happened/picture.js";
 import { FONTS } from "./picture.js";
 import { wrapText } from "./wrap.js";
 
@@ -12,6 +13,7 @@ import { wrapText } from "./wrap.js";
  * @typedef {import("./pictures.js").Form & { look: Look }} PaneForm
  * @typedef {{ draw: (form: PaneForm) => string, heading?: string }} Pane heading: for runs side by side
  * @typedef {{ title: string, text: string }} Words
+ * @typedef {{ width: number, height: number }} Box
  * @typedef {object} Step
  * @property {Words} shown
  * @property {Words[]} all every sentence of the story, the longest of which limits the picture
@@ -30,6 +32,8 @@ import { wrapText } from "./wrap.js";
 export const POSTER_SIZE = { width: 480, height: 320 };
 /** Phones and columns of text. */
 const FLUID_WIDTHS = [380, 420, POSTER_SIZE.width, 600, 700];
+/** What happened also has the widths that its lines are most often broken for. */
+const TOLD_WIDTHS = [340, 380, 560, 680];
 /** The height of a figure with steps, and the sizes in `panels/embed/figure-steps.js`. */
 export const STEPS = { height: 440, bar: 36, gap: 4, wordsWidth: 640, padding: 8, title: 16.5, text: 15, leading: 1.3 };
 /** The sizes in `panels/embed/figure-answers.js`. */
@@ -149,20 +153,34 @@ export function seedsPosterOf(failed, form) {
 }
 
 /**
+ * The live figure grows to fit its steps, so each width's layout has the height that the figure would have.
+ * @param {import("../types.js").WhatHappened} result
+ * @param {Omit<Form, "height">} form
+ * @param {number | null} given the author's height; null to fit the content
+ */
+export function whatHappenedPosterOf(result, form, given) {
+  const own = { width: form.width, height: given ?? whatHappenedHeight(result, form.width) };
+  const others = TOLD_WIDTHS.map((width) => ({ width, height: Math.max(given ?? 0, whatHappenedHeight(result, width)) }));
+  const boxes = [own, ...others].sort((a, b) => a.width / a.height - b.width / b.height);
+  return themed({ ...form, ...own }, (look, width, height) => drawWhatHappened(result, { width, height, colours: PALETTES[look] }), boxes);
+}
+
+/**
  * Media queries choose a layout by the shape of the image's box, so an image that is only scaled keeps the usual one.
  * The others overflow the view box, into the margins that a box of their shape leaves.
  * @param {Form} form
- * @param {number} other the width of a layout
+ * @param {Box} box of a layout
+ * @param {Box} narrower the one before it
  * @param {string} content
  */
-function fluidLayout({ width, height }, other, content) {
-  const narrower = FLUID_WIDTHS[FLUID_WIDTHS.indexOf(other) - 1] ?? 0;
-  const least = other > width ? other - 1 : narrower + 1;
-  const scale = Math.max(1, width / other);
-  const transform = `translate(${width / 2} ${height / 2})scale(${scale.toFixed(3)})translate(${-other / 2} ${-height / 2})`;
+function fluidLayout({ width, height }, box, narrower, content) {
+  const isWider = box.width / box.height > width / height;
+  const least = isWider ? `${box.width - 1}/${box.height}` : `${narrower.width + 1}/${narrower.height}`;
+  const scale = Math.max(height / box.height, width / box.width);
+  const transform = `translate(${width / 2} ${height / 2})scale(${scale.toFixed(3)})translate(${-box.width / 2} ${-box.height / 2})`;
   return {
-    rule: `@media (min-aspect-ratio:${least}/${height}){.layout{display:none}.w${other}{display:inline}}`,
-    markup: variant(`layout w${other}`, other === width, tag("g", { transform }, content)),
+    rule: `@media (min-aspect-ratio:${least}){.layout{display:none}.w${box.width}{display:inline}}`,
+    markup: variant(`layout w${box.width}`, box.width === width, tag("g", { transform }, content)),
   };
 }
 
@@ -176,14 +194,21 @@ function variant(classes, isDefault, content) {
   return tag("svg", { class: classes, overflow: "visible", display: isDefault ? "inline" : "none" }, content);
 }
 
-/** @param {Form} form @param {(look: Look, width: number) => string} draw */
-function themed(form, draw) {
+/**
+ * @param {Form} form
+ * @param {(look: Look, width: number, height: number) => string} draw
+ * @param {Box[]} boxes of its layouts, if it is fluid, from the most upright to the flattest
+ */
+function themed(form, draw, boxes = FLUID_WIDTHS.map((width) => ({ width, height: form.height }))) {
   const { width, height, theme, faces } = form;
   const isFixed = theme === "light" || theme === "dark";
-  const inThemes = (/** @type {number} */ each) =>
-    isFixed ? draw(theme, each) : variant("light", true, draw("light", each)) + variant("dark", false, draw("dark", each));
-  const layouts = form.isFluid ? FLUID_WIDTHS.map((each) => fluidLayout(form, each, inThemes(each))) : [];
+  const inThemes = (/** @type {Box} */ box) => {
+    const drawIn = (/** @type {Look} */ look) => draw(look, box.width, box.height);
+    return isFixed ? drawIn(theme) : variant("light", true, drawIn("light")) + variant("dark", false, drawIn("dark"));
+  };
+  const narrowerThan = (/** @type {number} */ index) => boxes[index - 1] ?? { width: 0, height };
+  const layouts = form.isFluid ? boxes.map((box, index) => fluidLayout(form, box, narrowerThan(index), inThemes(box))) : [];
   const style = tag("style", {}, (isFixed ? "" : THEMES) + layouts.map(({ rule }) => rule).join("") + faces);
-  const content = style + (layouts.map(({ markup }) => markup).join("") || inThemes(width));
+  const content = style + (layouts.map(({ markup }) => markup).join("") || inThemes(form));
   return tag("svg", { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `0 0 ${width} ${height}`, "font-family": FONTS }, content);
 }

@@ -66,8 +66,9 @@ function drawRole(cell, room, colours, hasWord = true) {
   const withWords = hasWord ? [icon, ""].map((each) => ({ icon: each, label: word })) : [];
   const forms = [...(hasView ? withViews : withWords), { icon, label: "" }];
   const widthOf = (/** @type {(typeof forms)[number]} */ form) => (form.icon ? ICON_WIDTH : 0) + widthIn(form.label, style);
-  // The view says more than the pill's padding does.
-  const form = forms.find((each) => widthOf(each) + (each.label === view ? 0 : padding) <= room) ?? forms[forms.length - 1];
+  // The view says more than the pill's padding does, but marks without a pill must not touch.
+  const slackOf = (/** @type {string} */ label) => (label === view ? Number(!pill) * GAP : padding);
+  const form = forms.find((each) => widthOf(each) + slackOf(each.label) <= room) ?? forms[forms.length - 1];
   const left = -widthOf(form) / 2;
   const width = Math.min(room, widthOf(form) + padding);
   const parts = [

@@ -29,6 +29,13 @@ function isolated(content) {
   return content.replace(/“[^”]*[\u0590-\u08ff\ufb1d-\ufefc][^”]*”/g, isolate);
 }
 
+/** @param {string} text @returns {string[]} the pieces between which a line may break */
+function wordsOf(text) {
+  const spaced = text.trim().replace(/[^\S\u00a0]+/g, " ");
+  // A number stays with the word before it, and a time with its unit.
+  return unbreakables(isolated(spaced).replace(/ (?=#?\d+(?!\.?\d| m?s\b))|(?<=\d) (?=m?s\b)/g, "\u00a0"));
+}
+
 /**
  * One line that starts at x, with its middle at y. It has the measured width in any font, so nothing can overlap.
  * @param {string} content
@@ -53,8 +60,7 @@ function breakLines(spans, roomOf) {
   let [x, line] = [0, 0];
   for (const { text, style } of spans) {
     const bleed = style.background ? BLEED : 0;
-    // A number stays with its unit.
-    const words = unbreakables(isolated(text.trim().replace(/[^\S\u00a0]+/g, " ")).replace(/(\d) (m?s\b)/g, "$1\u00a0$2"));
+    const words = wordsOf(text);
     const isTooLong = (/** @type {string} */ word) => widthIn(word, style) + 2 * bleed > roomOf(0);
     /** @type {Run | null} */
     let run = null;

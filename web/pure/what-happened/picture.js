@@ -33,6 +33,7 @@ const ROW_INSET = 5;
 const COLUMN_GAP = 10;
 const ZOOM_STEP = 0.98;
 const ZOOM_MIN = 0.05;
+const SLIDE_ZOOM_MAX = 1.4;
 
 /** @param {number} height @returns {Block} */
 const space = (height) => ({ markup: "", height });
@@ -84,7 +85,7 @@ function drawWait(wait, { width, timeWidth, colours }) {
   const style = { size: SMALL, colour: colours.soft };
   const { markup, height } = drawParagraph([{ text: wait, style }], { x: x + 9, y: 4, width: width - x - 9 });
   const dots = line(`M${Math.round(x)} 6v${Math.round(height - 2)}`, colours.edge, 2, { "stroke-dasharray": "0 4" });
-  return { markup: dots + markup, height: height + 2 };
+  return { markup: dots + markup, height: height + 4 };
 }
 
 /** @param {NarratedStep["sentences"][number]} sentence @param {Layout} layout @returns {Span} */
@@ -147,11 +148,11 @@ export function whatHappenedHeight(result, width, zoom = 1) {
 
 /**
  * @param {WhatHappened} result
- * @param {{ width: number, height: number, colours: Colours, zoomMax?: number }} form zoomMax: lets it fill a slide
+ * @param {{ width: number, height: number, colours: Colours, isSlide?: boolean }} form isSlide: it also grows, and is centred
  * @returns {string} SVG markup that fits the box
  */
-export function drawWhatHappened(result, { width, height, colours, zoomMax = 1 }) {
-  let zoom = Math.min(zoomMax, width / WIDTH.min);
+export function drawWhatHappened(result, { width, height, colours, isSlide = false }) {
+  let zoom = Math.min(isSlide ? SLIDE_ZOOM_MAX : 1, width / WIDTH.min);
   let whole = drawWhole(result, width / zoom, colours);
   // Smaller type also needs fewer lines, so the scale cannot be computed in one go.
   while (whole.height * zoom > height && zoom > ZOOM_MIN) {
@@ -159,5 +160,6 @@ export function drawWhatHappened(result, { width, height, colours, zoomMax = 1 }
     whole = drawWhole(result, width / zoom, colours);
   }
   const look = { direction: "ltr", "text-rendering": "geometricPrecision" };
-  return tag("g", { transform: `scale(${zoom.toFixed(4)})`, ...look }, whole.markup);
+  const y = isSlide ? (height - whole.height * zoom) / 2 : 0;
+  return at({ x: 0, y }, tag("g", look, whole.markup), `scale(${zoom.toFixed(4)})`);
 }
