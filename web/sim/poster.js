@@ -213,9 +213,9 @@ function picture(view, subject) {
 
 /** @param {Pick<Subject, "glue" | "link" | "options" | "figure">} subject @param {number | null} at the tick in its URL */
 function tell({ glue, link, options, figure }, at) {
-  const { groups } = withRun(glue, link, 0, (run) => run.frame());
+  const frame = withRun(glue, link, 0, (run) => run.frame());
   const position = Number(options.get("at")) > 0 ? Number(options.get("at")) : (at ?? 0);
-  const { until, question, group, looksAhead } = requestOf(options, figure.to, position, groups);
+  const { until, question, group, looksAhead } = requestOf(options, figure.to, position, frame);
   if (until > TICKS_MAX) throw new Error(TOO_LONG);
   const replay = new glue.WhatHappenedReplay(link, question, group, looksAhead);
   try {

@@ -60,7 +60,8 @@ export class FigurePlayer {
     this.#apply(options);
     const { from, to } = this.#given;
     if (from !== before.from) await seek(controls, this.#from);
-    if (from !== before.from || to !== before.to) await this.playOn(controls);
+    const isStill = figureViews(options).join() === "what-happened";
+    if (!isStill && (from !== before.from || to !== before.to)) await this.playOn(controls);
   }
 
   /** Goes to the end of the range, by playing if that is ahead. @param {Controls} controls */

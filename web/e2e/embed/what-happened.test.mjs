@@ -36,6 +36,7 @@ test("a figure is as high as its steps at each width, has them in words, and fol
 
   await set(page, { to: 700 });
   await headline(embed, await whatHappenedIn(MILK, 700)).waitFor();
+  assert.equal(await page.evaluate("v.status.isPlaying"), false);
   await page.evaluate(() => {
     window.reasons = [];
     window.v.addEventListener("failed", ({ detail }) => window.reasons.push(detail.reason));
@@ -46,8 +47,8 @@ test("a figure is as high as its steps at each width, has them in words, and fol
     await poll(() => page.evaluate("reasons.length")).toBe(index + 1);
     await expect(embed.getByRole("heading")).toHaveCount(0);
   }
-  await set(page, { subject: "outage.500" });
-  await headline(embed, await whatHappenedIn(MILK, 700, { question: "outage.500" })).waitFor();
+  await set(page, { subject: "outage.500", to: 900 });
+  await headline(embed, await whatHappenedIn(MILK, 900, { question: "outage.500", group: milk.group })).waitFor();
   await close();
 });
 

@@ -141,7 +141,7 @@ export class WhatHappenedView extends Panel {
     if (!opened || !state.run.frame || !this.isConnected) return;
     const options = new URLSearchParams(this.query);
     const { to, error } = figureOf(options);
-    const request = requestOf(options, to, opened.tick, state.run.frame.groups);
+    const request = requestOf(options, to, opened.tick, state.run.frame);
     if (error) {
       // A figure's frame shows this error itself.
       if (this.#begin(error)) this.#show(null, state.playback.figure ? "" : error);

@@ -9,12 +9,13 @@ import { secondsText } from "../format.js";
  * @param {URLSearchParams} options an embed's
  * @param {number} to its last tick, or Infinity
  * @param {number} position the tick at which the run opens
- * @param {Frame["groups"]} groups
+ * @param {Pick<Frame, "groups" | "group">} frame
  * @returns {Request}
  */
-export function requestOf(options, to, position, groups) {
+export function requestOf(options, to, position, { groups, group: shown }) {
   const looksAhead = !Number.isFinite(to);
-  const group = groups.find(({ name }) => name === options.get("group")) ?? groups[0];
+  const named = (/** @type {string | null} */ wanted) => groups.find(({ name }) => name === wanted);
+  const group = named(options.get("group")) ?? named(shown);
   const question = options.get("subject")?.trim() || "run";
   return { until: looksAhead ? position : to, question, group: Number(group?.id ?? 0), looksAhead };
 }

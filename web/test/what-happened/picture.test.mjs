@@ -39,9 +39,9 @@ function linesOf(markup) {
       const [, dx = 0, dy = 0, zoom = 1] = /translate\((\S+) ([^)]+)\)(?:scale\(([^)]+)\))?/.exec(whole) ?? [];
       frames.push({ x: x + scale * dx, y: y + scale * dy, scale: scale * zoom });
     } else {
-      const valueOf = (name) => scale * Number(new RegExp(` ${name}="([^"]*)"`).exec(attributes)[1]);
-      const [left, baseline, size] = [x + valueOf("x"), y + valueOf("y"), valueOf("font-size")];
-      lines.push({ text: unescaped(content), left, right: left + valueOf("textLength"), top: baseline - 0.7 * size, bottom: baseline + 0.2 * size });
+      const scaled = (name) => scale * Number(new RegExp(` ${name}="([^"]*)"`).exec(attributes)[1]);
+      const [left, baseline, size] = [x + scaled("x"), y + scaled("y"), scaled("font-size")];
+      lines.push({ text: unescaped(content), left, right: left + scaled("textLength"), top: baseline - 0.7 * size, bottom: baseline + 0.2 * size });
     }
   }
   return lines;
@@ -100,7 +100,7 @@ test("a poster ends at `to`, or else after the run's position and its last actio
   assert.ok(isOf(poster("width=680&to=700"), await whatHappenedIn(MILK, 700)));
   const random = "v=1&faults=heavy";
   assert.ok(isOf(poster("width=680", random, 2000), await whatHappenedIn(random, 2000, { looksAhead: true })));
-  const outage = await whatHappenedIn(MILK, 0, { question: "outage.500", looksAhead: true });
+  const outage = await whatHappenedIn(MILK, 0, { question: "outage.500", group: milk.group, looksAhead: true });
   assert.notEqual(outage.subject, milk.subject);
   assert.ok(isOf(poster("width=680&subject=outage.500"), outage));
   for (const subject of ["I4", "loss", "write.0"]) assert.match(poster(`subject=${subject}`, VIOLATED), /^<svg/);
