@@ -1,12 +1,10 @@
-/** Draft storage, generated stories and completion in the story editor. */
+/** Draft storage, generated scripts and completion in the story editor. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { engine } from "../e2e/person.mjs";
-import { CAPTION_KINDS, captionOf, summarize } from "../pure/editor/captions.js";
 import { completionsFor } from "../pure/editor/completion.js";
-import { composeStory } from "../pure/editor/compose.js";
-import { findStaleCaptions, recognizerOf } from "../pure/editor/stale-captions.js";
+import { scriptOf } from "../pure/editor/compose.js";
+import { recognizerOf } from "../pure/editor/old-captions.js";
 import { Drafts } from "../state/editor/drafts.js";
 import { dist } from "../tools/server.mjs";
 import { storyParser } from "../tools/story-files.mjs";
@@ -144,49 +142,16 @@ for (const quota of [5_000_000, 400_000]) {
   });
 }
 
-test("every generated statement is recognised, and is not stale in the state that it describes", async () => {
-  const { Playground } = await engine("captions");
-  const wordings = new Set();
-  for (const keys of ["seed=1&faults=heavy", "seed=2&replicas=5&faults=heavy", "act=50.send.c0.hi_200.clog.0to1.0_300.crash.0_1000.cut.1-2"]) {
-    const run = new Playground(`v=1&${keys}`);
-    let before = summarize(run.frame());
-    for (let step = 0; step < 60; step += 1) {
-      run.advance_ticks(40);
-      const summary = summarize(run.frame(), run.moments(0, 10_000, CAPTION_KINDS.join(), false));
-      const card = captionOf([], before, summary);
-      for (const sentence of [card.title, ...card.text.split(/(?<=\.) /)].filter(Boolean)) {
-        assert.ok(isGeneratedWording(sentence), `add the wording of "${sentence}" to stale-captions.js`);
-        wordings.add(sentence.replace(/\d+/g, ""));
-      }
-      const observed = [before, summary].map((each) => ({ summary: each, actions: [] }));
-      assert.deepEqual(findStaleCaptions({ title: "", words: "", cards: [card] }, observed, EXAMPLES), []);
-      before = summary;
-    }
-    run.free();
-  }
-  assert.ok(wordings.size > 12, [...wordings].join("\n"));
-});
-
 test("a run with more actions than fit in a URL ends early, and skips none before that", () => {
-  const summary = {
-    phase: /** @type {const} */ ("available"),
-    commit: 0,
-    writes: [],
-    changes: [],
-    narration: "",
-  };
-  const moments = Array.from({ length: 2000 }, (_, tick) => ({
-    tick,
-    actions: [{ tick, action: "send.c0.hello", words: "C0 sends" }],
-    expectation: "",
-    summary,
+  const samples = Array.from({ length: 2000 }, (_, index) => ({
+    tick: index + 1,
+    actions: [{ tick: index + 1, action: "send.c0.hello", words: "C0 sends" }],
     cards: [],
   }));
-  const { markdown, end } = composeStory("seed=1", moments);
-  const script = markdown.match(/a1\.send\S+/g) ?? [];
-  assert.equal(script.length, end);
-  assert.ok(end > 800 && script.join("_").length < 16_000);
-  assert.equal(markdown.match(/^## /gm)?.length, 24);
+  const { actions, cutAt } = scriptOf("seed=1", samples);
+  const lines = actions.map(({ line }) => line);
+  assert.deepEqual(lines, Array(cutAt).fill("a1.send.c0.hello"));
+  assert.ok(cutAt > 800 && lines.join("_").length < 16_000);
 });
 
 test("completions depend on the place in the line", () => {

@@ -33,19 +33,18 @@ test("partition, send, heal, make a story, edit a caption, and play its embed on
   const { hash } = await person.place();
   await openEditor(person);
   const generated = await download(person);
-  assert.match(generated, /## Partition R0.*C0 sends.*## View change: R1 takes over.*C0 has the reply.*## Heal.*## R0 rejoins/s);
+  assert.match(generated, /\.cut\..*\.send\..*\nWait: tick \d+\n.*\.heal\n/s);
+  const [, title, caption] = /^## (.*)\n(?:\n| {4}.*\n|Wait: .*\n)+(?!Marks:|Wait:|\s)(.{20})/m.exec(generated);
 
   await text(person)
-    .getByText("Then: C0 sends")
+    .getByText(caption)
     .first()
     .click({ position: { x: 20, y: 8 } });
-  await card(person)
-    .getByText(/^Partition R0/)
-    .waitFor();
+  await card(person).getByRole("heading", { name: title }).waitFor();
   await page.keyboard.press("Home");
   // Each of these keys is also a page shortcut.
   await page.keyboard.type("1 chx? ");
-  await card(person).getByText("1 chx? Then: C0 sends").waitFor();
+  await card(person).getByText(`1 chx? ${caption}`).waitFor();
   await poll(() => person.place()).toMatchObject({ acts: [] });
   await person.button("Embed").click();
   await person.button("Copy code").click();
@@ -59,7 +58,7 @@ test("partition, send, heal, make a story, edit a caption, and play its embed on
 
   const post = await host.post(code);
   await pressPlay(post.embed);
-  await post.embed.getByRole("article", { name: "Story" }).getByText("1 chx? Then: C0 sends").waitFor();
+  await post.embed.getByRole("article", { name: "Story" }).getByText(`1 chx? ${caption}`).waitFor();
   await post.close();
 });
 
@@ -157,7 +156,7 @@ test("the editor shows a message as text, adds actions, updates captions, and sh
   await person.open(`v=1&load=0&act=50.${sendAction(0, message)}&at=100`);
   await openEditor(person);
   await text(person).getByText("50.send").click();
-  await card(person).getByText(message).waitFor();
+  await card(person).getByText(message).first().waitFor();
 
   await replaceText(person, "# My failover\n\n## One\n\n    30.crash.0\n\nMy own sentence.\n");
   // Act before the preview's typing debounce has fired.
@@ -175,7 +174,11 @@ test("the editor shows a message as text, adds actions, updates captions, and sh
   await expect(url).toHaveValue(/do=100\.crash\.2.*&text=/);
   await person.button("Close").click();
   await openEditor(person, "Update captions");
-  await text(person).getByText("Mine. R2 is down.").waitFor();
+  await text(person)
+    .getByText(/^## R2 /)
+    .waitFor();
+  await expect(text(person)).toContainText("Mine.");
+  await expect(text(person)).not.toContainText("R0 is down");
   await person.button("Close the editor").click();
 
   // An edited challenge is shared without its author's attempt.

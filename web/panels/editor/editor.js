@@ -205,7 +205,7 @@ export class StoryEditor extends Panel {
   /** @param {Draft} draft */
   #text(draft) {
     const session = this.#session;
-    const { problems, errors, playable, isShown, stale } = session;
+    const { problems, errors, playable, isShown, refreshed } = session;
     const failure = drafts.failure(draft.id);
     const showsVersions = this.#versionsOf === session.opened;
     const warnings = problems.length - errors.length;
@@ -229,7 +229,7 @@ export class StoryEditor extends Panel {
       </ul>
       <div class="foot">
         <span role="status">${checking ?? status} ${failure ? "" : "Draft saved."}</span>
-        ${stale.length > 0 ? html`<button class="link" @click=${() => this.#replace(session.withFreshCaptions())}>Update captions</button>` : nothing}
+        ${refreshed !== null ? html`<button class="link" @click=${() => this.#replace(session.withFreshCaptions())}>Update captions</button>` : nothing}
         ${canAddActions ? html`<button class="link" @click=${() => this.app.store.route.openEditor({ kind: "run", branch })}>Add my actions</button>` : nothing}
         <button class="link" @click=${() => this.#fromStart(() => this.app.store.playback.play())}>Play story</button>
         <a href="docs/stories.html#format" target="_blank">Syntax</a>

@@ -1,126 +1,141 @@
-/** Writes the Markdown of a story from the recorded samples of a run. */
+/** Writes the Markdown of a story from the actions of a run, and the engine's What happened. */
 
-import { valueIn } from "../link.js";
-import { ruleOfKey, writtenKeys } from "../rule/written.js";
 import { marksAt } from "../story/card-marks.js";
 import { mergeMarks } from "../story/marks.js";
 import { subjectAt } from "../story/playback.js";
-import { captionOf, changesBetween } from "./captions.js";
+import { cardsOf, closingCard, coverOf, thinOut } from "./cards.js";
+import { hashOf, statementsOf, withGenerated } from "./generated.js";
 import { marksLine, marksLineFor } from "./marks-line.js";
 
 /**
- * @typedef {object} Sample a tick that may become a card
- * @property {number} tick
+ * @import { WhatHappened } from "../types.js"
+ * @import { Card } from "./cards.js"
+ * @typedef {object} Sample a tick with actions, or with cards of the run's story
+ * @property {number} tick by which its actions have completed
  * @property {{ action: string, words: string, tick: number }[]} actions
- * @property {string} expectation an `expect-` action that fixes the card's tick if there are no other actions
- * @property {import("./captions.js").Summary} summary
  * @property {{ title: string, body: string }[]} cards Markdown of the original story's cards at this tick
+ * @typedef {object} Script
+ * @property {{ tick: number, line: string, words: string }[]} actions tick: by which it has completed
+ * @property {number | null} cutAt the last tick that it reproduces, if later actions would not fit in a URL
+ * @typedef {object} Material
+ * @property {string} settings URL keys
+ * @property {Script["actions"]} actions
+ * @property {Sample[]} samples for the original story's cards
+ * @property {WhatHappened[]} answers about the whole run, and then about its other writes
+ * @property {string[]} expectations an `expect-` action for each invariant that the run violates
+ * @property {{ id: number, name: string }[]} groups
+ * @property {string} keptHeader the Markdown header of the story that the run continues, or empty
+ * @property {import("./generated.js").Generated} generated in that story
  */
 
-const CARDS_MAX = 24;
 /** The engine reads URLs of up to 16 KiB. The margin is for expectations, position and hash. */
 const SCRIPT_BYTES_MAX = 15_400;
 const ACTIONS_PER_LINE = 3;
-const GENERATED_SUMMARY = /^[\d.]+ s of Viewstamped Replication, with \w+ actions?( and [\w, ]+ disabled)?\.$/m;
+/** The summary that earlier releases generated. It counts the actions, so it is untrue once there are more. */
+const OLD_SUMMARY = /^[\d.]+ s of Viewstamped Replication, with \w+ actions?( and [\w, ]+ disabled)?\.$/m;
 
 /** @param {string} text */
 export const escapeMarkdown = (text) => text.replace(/[\p{Cc}\u2028\u2029]/gu, " ").replace(/[\\`*_[\]<>&~|${}]|#(?!\d)|%(?=%)/g, "\\$&");
 
-/**
- * @param {string} settings URL keys
- * @param {Sample[]} recorded the recorded samples, starting at tick 0
- * @param {string} keptHeader the Markdown header of the story that the run continues, if any
- * @returns {{ markdown: string, end: number }} end: the last tick, which is earlier than recorded if the script would not fit a URL
- */
-export function composeStory(settings, [start, ...recorded], keptHeader = "") {
+/** @param {string} settings URL keys @param {Sample[]} samples @returns {Script} */
+export function scriptOf(settings, samples) {
   const budget = SCRIPT_BYTES_MAX - settings.length;
-  const isCompact = fitting(recorded, budget, false).length < recorded.length;
-  const samples = thinOut(start, fitting(recorded, budget, isCompact));
-  if (samples.length === 0) throw new Error("This run has too many actions in one tick to fit in a story.");
-  const write = actionWriter(isCompact);
-  const cards = samples.flatMap((sample, index) => {
-    const { tick, actions, expectation, summary } = sample;
-    const { title, text } = captionOf(
-      actions.map(({ words }) => words),
-      (samples[index - 1] ?? start).summary,
-      summary,
-    );
-    const isTimed = actions.at(-1)?.tick === tick || expectation === "";
-    const script = [...actions, ...(isTimed ? [] : [{ tick, action: expectation }])].map(write);
-    const body = [text, marksLineFor({ title, text }, summary)].filter(Boolean).map(escapeMarkdown).join("\n\n");
-    const draft = { title: escapeMarkdown(title || `After ${tick / 100} s`), body };
-    return (sample.cards.length > 0 ? sample.cards : [draft]).flatMap((card, place) => [`## ${card.title}`, place === 0 ? codeBlock(script) : "", card.body]);
-  });
-  const [title, summary, fields] = header(settings, start, samples);
-  const blocks = [...(keptHeader ? [keptHeader.replace(GENERATED_SUMMARY, () => summary)] : [title, summary, fields]), ...cards];
-  return { markdown: `${blocks.filter(Boolean).join("\n\n")}\n`, end: samples[samples.length - 1].tick };
-}
-
-/** @param {string} settings @param {Sample} start @param {Sample[]} samples */
-function header(settings, start, samples) {
-  const { summary, tick } = samples[samples.length - 1];
-  const actions = samples.flatMap((sample) => sample.actions);
-  const [outcome] = changesBetween(start.summary, summary);
-  const title =
-    outcome?.title ??
-    (captionOf(
-      actions.slice(0, 1).map(({ words }) => words),
-      summary,
-      summary,
-    ).title ||
-      "A cluster at work");
-  const count = actions.length === 1 ? "one action" : `${actions.length || "no"} actions`;
-  const written = Object.keys(writtenKeys(settings)).map((key) => ` It has a written ${ruleOfKey(key)} rule.`);
-  const rules = valueIn(settings, "mutations")?.replaceAll("-", ", ");
-  return [
-    `# ${escapeMarkdown(title)}`,
-    `${tick / 100} s of Viewstamped Replication, with ${count}${rules ? ` and ${rules} disabled` : ""}.${written.join("")}`,
-    `Settings: \`${settings}\``,
-  ];
-}
-
-/**
- * @param {boolean} isCompact use delays, which are shorter than ticks
- * @returns {(action: { tick: number, action: string }) => string} a formatter that must be called in script order
- */
-function actionWriter(isCompact) {
-  let previous = 0;
-  return ({ tick, action }) => {
-    const trigger = isCompact ? `a${tick - previous}` : tick;
-    previous = tick;
-    return `${trigger}.${action}`;
-  };
-}
-
-/** @param {Sample[]} samples @param {number} budget @param {boolean} isCompact */
-function fitting(samples, budget, isCompact) {
-  const write = actionWriter(isCompact);
-  let bytes = 0;
-  return samples.filter(({ actions }) => {
-    for (const action of actions) bytes += write(action).length + 1;
-    return bytes <= budget;
-  });
-}
-
-/**
- * Merges the least notable samples into their successors until the story is short enough to read.
- * @param {Sample} start
- * @param {Sample[]} samples
- * @returns {Sample[]}
- */
-function thinOut(start, samples) {
-  const weighted = samples.map((sample, index) => {
-    const change = changesBetween((samples[index - 1] ?? start).summary, sample.summary)[0]?.weight ?? 0;
-    return { ...sample, weight: sample.cards.length > 0 || change > 5 ? Number.MAX_SAFE_INTEGER : Math.max(change, sample.actions.length > 0 ? 20 : 0) };
-  });
-  while (weighted.length > CARDS_MAX) {
-    // Weighting by the gap that a merge would leave spreads the cards over the run.
-    const costs = weighted.slice(0, -1).map(({ weight }, index) => weight * (weighted[index + 1].tick - (weighted[index - 1]?.tick ?? 0)));
-    const index = costs.indexOf(Math.min(...costs));
-    const [{ actions }] = weighted.splice(index, 1);
-    weighted[index].actions = [...actions, ...weighted[index].actions];
+  const withTicks = fittingScript(samples, budget, false);
+  const script = withTicks.cutAt === null ? withTicks : fittingScript(samples, budget, true);
+  if (script.cutAt !== null && script.actions.length === 0) {
+    throw new Error("This run has too many actions in one tick to fit in a story.");
   }
-  return weighted;
+  return script;
+}
+
+/** @param {Sample[]} samples @param {number} budget @param {boolean} isCompact use delays, which are shorter than ticks */
+function fittingScript(samples, budget, isCompact) {
+  /** @type {Script["actions"]} */
+  const actions = [];
+  let [previous, bytes] = [0, 0];
+  for (const sample of samples) {
+    const written = sample.actions.map(({ tick, action, words }) => {
+      const line = `${isCompact ? `a${tick - previous}` : tick}.${action}`;
+      previous = tick;
+      bytes += line.length + 1;
+      return { tick: sample.tick, line, words };
+    });
+    if (bytes > budget) return { actions, cutAt: (sample.actions[0]?.tick ?? sample.tick) - 1 };
+    actions.push(...written);
+  }
+  return { actions, cutAt: null };
+}
+
+/** @param {Material} material @returns {string} Markdown */
+export function composeStory({ settings, actions, samples, answers, expectations, groups, keptHeader, generated }) {
+  const [run] = answers;
+  const original = samples.flatMap(({ tick, cards }) => cards.map((card) => ({ ...card, tick })));
+  const originalEnd = original.at(-1)?.tick ?? 0;
+  const cards = thinOut(cardsOf(answers, actions).filter(({ tick }) => tick > originalEnd));
+  const last = cards.at(-1);
+  const lastTick = last?.tick ?? originalEnd;
+  // A story does not stop at an action whose effect the run went on to show.
+  const isOpen = lastTick === 0 || lastTick < (actions.at(-1)?.tick ?? 0) || (last?.isOptional && lastTick < run.until);
+  const expectsLater = expectations.length > 0 && (!last || lastTick < run.until);
+  if (isOpen || expectsLater) cards.push(closingCard(run));
+
+  let shownGroup = "g0";
+  const written = cards.map((card) => {
+    const group = groups.find(({ id }) => id === card.group)?.name ?? shownGroup;
+    const groupLine = group === shownGroup ? "" : `\n\nGroup: ${group}`;
+    shownGroup = group;
+    const { title, body } = markdownOfCard(card);
+    return { tick: card.tick, title, body: body + groupLine };
+  });
+  // Even an expectation changes the run's hash, so they come just after its end.
+  const expected = expectations.map((action) => ({ tick: run.until + 1, line: `${run.until + 1}.${action}` }));
+  if (expected.length > 0) written[written.length - 1].tick = run.until + 1;
+  const script = [...actions, ...expected];
+  const sections = [...original, ...written].map((card, index, all) => {
+    const previous = all[index - 1]?.tick ?? -1;
+    const own = script.filter(({ tick }) => tick > previous && tick <= card.tick);
+    return section(card, own);
+  });
+
+  const cover = coverOf(run);
+  const header = keptHeader ? withCover(keptHeader, cover, generated) : newHeader(cover, settings);
+  const statements = [...statementsOf(cover), ...cards.flatMap(generatedFor)];
+  return withGenerated([header, ...sections].join("\n\n"), generated, run.until, statements);
+}
+
+/** @param {{ title: string, text: string }} cover @param {string} settings */
+const newHeader = ({ title, text }, settings) => [`# ${escapeMarkdown(title)}`, escapeMarkdown(text), `Settings: \`${settings}\``].join("\n\n");
+
+/**
+ * A title that the author has left as it was generated follows the longer run.
+ * @param {string} header
+ * @param {{ title: string, text: string }} cover
+ * @param {import("./generated.js").Generated} generated
+ */
+function withCover(header, cover, { hashes }) {
+  const retitled = header.replace(/^# (.*)/, (line, title) => {
+    return hashes.has(hashOf(title.replace(/\\(.)/g, "$1"))) ? `# ${escapeMarkdown(cover.title)}` : line;
+  });
+  return retitled.replace(OLD_SUMMARY, () => escapeMarkdown(cover.text));
+}
+
+/** @param {Card} card @returns {string[]} what the story's comment lists for it */
+export const generatedFor = (card) => [...statementsOf(card), marksLineFor(card, card.followed)];
+
+/** @param {Card} card @returns {Sample["cards"][number]} */
+export function markdownOfCard(card) {
+  const paragraphs = [card.text, marksLineFor(card, card.followed)].filter(Boolean);
+  return { title: escapeMarkdown(card.title), body: paragraphs.map(escapeMarkdown).join("\n\n") };
+}
+
+/**
+ * @param {Sample["cards"][number] & { tick: number }} card
+ * @param {{ tick: number, line: string }[]} actions those since the previous card
+ * @returns {string} Markdown
+ */
+export function section({ tick, title, body }, actions) {
+  const wait = actions.at(-1)?.tick === tick ? "" : `Wait: tick ${tick}`;
+  return [`## ${title}`, codeBlock(actions.map(({ line }) => line)), wait, body].filter(Boolean).join("\n\n");
 }
 
 /** @param {string[]} script */

@@ -43,9 +43,9 @@ export function marksLine({ nodes, ops, writes, requests, kinds, terms, shows })
 /**
  * A new card marks what its first caption names, and keeps its picture when that is reworded.
  * @param {{ title: string, text: string }} caption
- * @param {import("./captions.js").Summary} summary of the run, at the card or later
+ * @param {Partial<import("./cards.js").Followed>} [followed]
  */
-export function marksLineFor(caption, { writes }) {
-  const texts = writes.flatMap(({ text }) => text ?? []);
-  return marksLine(marksInProse(caption, texts));
+export function marksLineFor(caption, { writes = [], ops = [] } = {}) {
+  const named = marksInProse(caption);
+  return marksLine({ ...named, writes: [...writes, ...named.writes], ops: [...ops, ...named.ops] });
 }

@@ -1,18 +1,18 @@
 /** Finds the errors and warnings in a story's text: parses it, then runs its script in a separate engine. */
 
-import { CAPTION_KINDS, isCaptioned, summarize } from "../../pure/editor/captions.js";
-import { findStaleCaptions } from "../../pure/editor/stale-captions.js";
+import { factsAt } from "../../pure/editor/old-captions.js";
 import { mergeLink, valueIn } from "../../pure/link.js";
 import { OUTCOME_TICKS } from "../../pure/story/outcomes.js";
 import { brokenLink } from "../../pure/story/playback.js";
 import { eachTick, replayTo, startRun } from "../../sim/replay.js";
-import { callParser, parseStory, StoryLoadError, storyErrorLine } from "../../sim/stories.js";
+import { parseStory, StoryLoadError, storyErrorLine } from "../../sim/stories.js";
 import { messageOf } from "../errors.js";
 import { END_STORY } from "../story/exit.js";
 import { playAhead, STORY_TICKS_MAX, storyDeadline } from "../story/lookahead.js";
 import { walkThrough } from "../story/walkthrough.js";
 import { AnswerChecker } from "./check-answers.js";
 import { CHECK_TICKS_MAX, CheckBudget } from "./check-budget.js";
+import { CaptionChecker } from "./check-captions.js";
 import { currentEpoch } from "./epoch.js";
 import { actionsSince, EVENTS_MAX } from "./record.js";
 
@@ -25,8 +25,15 @@ import { actionsSince, EVENTS_MAX } from "./record.js";
  * @property {number[]} ticks the ticks of the cover and of each card that was reached
  * @property {{ action: number, message: string } | null} failure
  * @property {import("../../pure/editor/stale-captions.js").Observation[][]} observed for each group: at tick 0, then at each card
+ * @property {import("../../pure/engine-types.js").WriteFrame[]} writes
  */
-/** @typedef {{ problems: Problem[], playable: Playable | null, story: Telling | null, stale: StaleCaption[] }} Result */
+/**
+ * @typedef {object} Result
+ * @property {Problem[]} problems
+ * @property {Playable | null} playable
+ * @property {Telling | null} story
+ * @property {string | null} refreshed the text with its stale captions regenerated, if it has any
+ */
 
 const FRAME_TICKS = 256;
 
@@ -40,8 +47,7 @@ export class StoryChecker {
   #brokenCards = null;
   /** What was wrong with each button at the last check; empty if nothing was. @type {Map<string, string>} */
   #buttons = new Map();
-  /** @type {string[] | undefined} */
-  #sentences;
+  #captions = new CaptionChecker();
   #answers = new AnswerChecker();
 
   /**
@@ -63,13 +69,13 @@ export class StoryChecker {
       }));
       const errors = problems.filter(({ isWarning }) => !isWarning);
       const warnings = problems.filter(({ isWarning }) => isWarning);
-      const refuse = (/** @type {Problem[]} */ reasons) => ({ problems: [...reasons, ...warnings], playable: null, story, stale: [] });
+      const refuse = (/** @type {Problem[]} */ reasons) => ({ problems: [...reasons, ...warnings], playable: null, story, refreshed: null });
       if (errors.length > 0) return refuse(errors);
 
       const key = `${story.link} ${story.stops}`;
       const trial = this.#cached?.key === key ? this.#cached.trial : await runScript(story, isWanted);
       if (isWanted()) this.#cached = { key, trial };
-      const { ticks, failure, observed } = trial;
+      const { ticks, failure } = trial;
       if (failure) return refuse([{ line: story.action_lines?.[failure.action] ?? 1, message: failure.message }]);
       const unreached = story.cards[ticks.length - 1] ?? (await this.#unreachedBrokenCard(story, isWanted));
       if (unreached) return refuse([{ line: unreached.line, message: `what this card waits for does not happen within ${STORY_TICKS_MAX} ticks` }]);
@@ -81,15 +87,12 @@ export class StoryChecker {
       if (budget.overrun) ofAnswers.push(budget.overrun);
       if (ofAnswers.length > 0) return refuse(ofAnswers);
       warnings.push(...overlappingCards(story, ticks));
-      this.#sentences ??= (await callParser("vocabulary")).sentences;
-      const sentences = this.#sentences ?? [];
-      // The text does not say which consensus group its captions describe, so use the group with the fewest stale ones.
-      const [stale] = observed.map((group) => findStaleCaptions(story, group, sentences)).sort((a, b) => countStatements(a) - countStatements(b));
+      const { stale, refreshed } = await this.#captions.check(story, trial, isWanted);
       const playable = { story, ticks, answers };
-      return { problems: [...warnings, ...stale.map(staleWarning)].sort((a, b) => a.line - b.line), playable, story, stale };
+      return { problems: [...warnings, ...stale.map(staleWarning)].sort((a, b) => a.line - b.line), playable, story, refreshed };
     } catch (error) {
       const line = error instanceof StoryLoadError ? null : await storyErrorLine(markdown).catch(() => null);
-      return { problems: [{ line: line ?? 1, message: messageOf(error) }], playable: null, story: null, stale: [] };
+      return { problems: [{ line: line ?? 1, message: messageOf(error) }], playable: null, story: null, refreshed: null };
     }
   }
 
@@ -175,12 +178,9 @@ function overlappingCards({ cards }, ticks) {
   });
 }
 
-/** @param {StaleCaption[]} stale */
-const countStatements = (stale) => stale.reduce((sum, { title, sentences }) => sum + (title ? 1 : 0) + sentences.length, 0);
-
 /** @param {StaleCaption} caption @returns {Problem} */
 function staleWarning({ line, title, sentences }) {
-  return { line, message: `stale caption, not true in this run: ${title || sentences[0]}`, isWarning: true };
+  return { line, message: `stale caption, which does not match this run: ${title || sentences[0]}`, isWarning: true };
 }
 
 /**
@@ -198,19 +198,19 @@ async function runScript({ link, stops, cards }, isWanted) {
   const groups = [previous.group, ...previous.groups.map(({ name }) => name).filter((name) => name !== previous.group)];
   /** @type {Trial["observed"]} */
   const observed = groups.map(() => []);
-  /** @type {import("../../pure/types.js").Moment[][]} */
-  const moments = groups.map(() => []);
+  /** A frame has only the latest writes. @type {Map<number, Trial["writes"][number]>} */
+  const writes = new Map();
   const observeCards = () => {
     for (const reached = sim.cardsReached(); ticks.length <= reached; ) ticks.push(sim.tick());
     const count = ticks.length - observed[0].length;
     if (count === 0) return;
-    const actions = previous.tick === sim.tick() ? [] : actionsSince(sim, previous).map(({ words }) => words);
+    const actions = previous.tick === sim.tick() ? [] : actionsSince(sim, previous);
     const since = previous.next_event;
     groups.forEach((group, index) => {
       sim.selectGroup(group);
       previous = sim.frame();
-      moments[index].push(...sim.moments(since, CAPTION_KINDS).filter(isCaptioned));
-      const observation = { summary: summarize(previous, moments[index]), actions: previous.next_event - since > EVENTS_MAX ? null : actions };
+      for (const write of previous.data.writes) writes.set(write.id, write);
+      const observation = { facts: factsAt(previous), actions: previous.next_event - since > EVENTS_MAX ? null : actions };
       observed[index].push(...Array(count).fill(observation));
     });
   };
@@ -221,10 +221,10 @@ async function runScript({ link, stops, cards }, isWanted) {
   };
   await eachTick(0, Math.min(storyDeadline(link), CHECK_TICKS_MAX), step, isWanted);
   const { done, stuck } = sim.frame().story;
-  if (stuck) return { ticks, observed, failure: { action: sim.storyFailedAction() ?? done, message: stuck } };
+  const seen = { ticks, observed, writes: [...writes.values()] };
+  if (stuck) return { ...seen, failure: { action: sim.storyFailedAction() ?? done, message: stuck } };
   return {
-    ticks,
-    observed,
+    ...seen,
     failure: done < script.length ? { action: done, message: `${script[done]} did not complete within ${STORY_TICKS_MAX} ticks` } : null,
   };
 }

@@ -1,23 +1,27 @@
 /** Makes a story from a run, and verifies that it reproduces the run. */
 
-import { cardsAsMarkdown, composeStory, headerAsMarkdown } from "../../pure/editor/compose.js";
-import { tickOf } from "../../pure/link.js";
+import { cardsAsMarkdown, composeStory, headerAsMarkdown, scriptOf } from "../../pure/editor/compose.js";
+import { generatedIn, NOTHING_GENERATED } from "../../pure/editor/generated.js";
+import { mergeLink, tickOf } from "../../pure/link.js";
 import { isWithoutRules } from "../../pure/story/playback.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { replayTo, startRun } from "../../sim/replay.js";
 import { callParser, parseStory } from "../../sim/stories.js";
+import { whatHappenedIn } from "../../sim/what-happened.js";
 import { linkOf } from "../branches.js";
 import { currentEpoch, statedEpoch, withEpoch } from "./epoch.js";
+import { askWhatHappened } from "./narration.js";
 import { recordSamples } from "./record.js";
 
 /** The length of the story if the run is still at tick 0. */
 const UNSTARTED_TICKS = 100;
 /** Appended to a header so that it parses as a story. */
 const SAMPLE_CARD = "\n\n## Sample card\n";
+const CANCELLED = { markdown: "", warning: "" };
 
 /**
  * @param {import("../branches.js").Branch} branch
- * @param {string} group the one that the captions describe
+ * @param {string} group the one on screen
  * @param {() => boolean} isWanted once false, it stops early and its result is meaningless
  * @param {import("../../sim/replay.js").OpenRun} open
  * @returns {Promise<{ markdown: string, warning: string }>}
@@ -33,14 +37,44 @@ export async function storyFromRun(branch, group, isWanted, open) {
   const stops = cards.length > 0 && telling ? telling.stops : "";
   const copyAt = (/** @type {number} */ tick) => open(linkOf(branch, null), tick, isWanted);
   const recorded = await recordSamples({ copyAt, acts, from: 1, end: last, group, cards, stops }, isWanted);
-  if (!recorded) return { markdown: "", warning: "" };
-  const { markdown, end } = composeStory(settings, recorded.samples, header);
-  if (end < last) return { markdown, warning: `The story ends at tick ${end} of ${last}, because more actions would not fit in a URL.` };
+  if (!recorded) return CANCELLED;
+  const { actions, cutAt } = scriptOf(settings, recorded.samples);
+  const end = cutAt ?? last;
 
-  const replay = await startRun((await parseStory(markdown)).link);
+  // The engine is asked about the story's own run, as it will be when the editor checks the captions.
+  const link = mergeLink(`v=1&${settings}`, { do: actions.map(({ line }) => line).join("_") || null });
+  const replay = await startRun(link);
   await replayTo(replay, end, isWanted);
   const isSame = stateOf(replay, group) === stateOf(recorded.sim, group);
+  const { data, groups } = replay.frame();
+  const isWriteOpen = cutAt === null && data.writes.some(({ state }) => state === "pending");
+  const ahead = isWriteOpen ? await whatHappenedIn(link, end, { looksAhead: true }, isWanted) : null;
+  const answers = await askWhatHappened(link, ahead?.until ?? end, data.writes, isWanted);
+  if (!answers) return CANCELLED;
+  await replayTo(replay, answers[0].until, isWanted);
+
+  const markdown = composeStory({
+    settings,
+    actions,
+    samples: recorded.samples.filter(({ tick }) => tick <= end),
+    answers,
+    expectations: expectationsOf(replay, group),
+    groups,
+    keptHeader: header,
+    generated: telling?.words ? generatedIn(telling) : NOTHING_GENERATED,
+  });
+  if (cutAt !== null) return { markdown, warning: `The story ends at tick ${end} of ${last}, because more actions would not fit in a URL.` };
   return { markdown, warning: isSame ? "" : "The story ends in a different state than your run. Check its captions, or go back to share the run itself." };
+}
+
+/**
+ * `workload-fuzz story` fails on a violation that the script does not expect.
+ * @param {import("../../sim/engine.js").Sim} sim
+ * @param {string} group
+ */
+function expectationsOf(sim, group) {
+  const suffix = group === "g0" ? "" : `.${group}`;
+  return violatedProperties(sim.frame().violations).map(({ property }) => `expect-violation-${property}${suffix}`);
 }
 
 /**
@@ -66,7 +100,7 @@ async function headerOf(story, settings) {
 }
 
 /**
- * The state to compare between a run and its story. The run hash would differ, because it includes `expect-` actions.
+ * The state to compare between a run and its story. The run hash also includes the `expect-` and rejected actions that the story leaves out.
  * @param {import("../../sim/engine.js").Sim} sim
  * @param {string} group
  */

@@ -1,30 +1,25 @@
 /**
- * Plays a run and samples its state at each action and after each notable moment. The story's and the user's actions become
+ * Plays a run, and records when its actions ran and its story's cards appeared. The story's and the user's actions become
  * one script with fixed ticks. Rejected actions and assertions are left out, since they did not affect the cluster.
  */
 
-import { CAPTION_KINDS, changesBetween, expectationOf, isCaptioned, summarize } from "../../pure/editor/captions.js";
 import { tickOf } from "../../pure/link.js";
 import { eachTick } from "../../sim/replay.js";
 
 /**
  * @import { Sample } from "../../pure/editor/compose.js"
- * @import { Frame, Moment } from "../../pure/types.js"
+ * @import { Frame } from "../../pure/types.js"
  * @import { Sim } from "../../sim/engine.js"
  * @typedef {object} Source
  * @property {(tick: number) => Promise<Sim | null>} copyAt
  * @property {string[]} acts
- * @property {number} from before this tick, only the actions matter
+ * @property {number} from before this tick, the replay may skip from action to action
  * @property {number} end
  * @property {string} group
  * @property {Sample["cards"]} cards of the run's story, like `stops`
  * @property {string} stops
  */
 
-/** Changes within this many ticks of the first one, such as backups joining a new view, share its card. */
-const REACTION_TICKS = 12;
-/** Moments are fetched at this interval, which must leave time to sample the tick before a reaction's. */
-const POLL_TICKS = 10;
 /** Over more ticks than this, a new copy is quicker than playing on. */
 const SKIP_TICKS_MIN = 2000;
 export const EVENTS_MAX = 30_000;
@@ -32,7 +27,7 @@ export const EVENTS_MAX = 30_000;
 /**
  * @param {Source} source
  * @param {() => boolean} isWanted
- * @returns {Promise<{ samples: Sample[], sim: Sim } | null>} samples: from tick 0; sim: at the end. Null if cancelled
+ * @returns {Promise<{ samples: Sample[], sim: Sim } | null>} sim: at the end. Null if cancelled
  */
 export async function recordSamples({ copyAt, acts, from, end, group, cards, stops }, isWanted) {
   const [scout, start] = await Promise.all([copyAt(0), copyAt(0)]);
@@ -46,34 +41,21 @@ export async function recordSamples({ copyAt, acts, from, end, group, cards, sto
   };
   const { scriptTicks, cardTicks } = await findScriptTicks(scout, end, stops, cards.length, isWanted);
   let frame = frameOf();
-  let seen = summarize(frame);
   /** @type {Sample[]} */
-  const samples = [{ tick: 0, actions: [], expectation: "", summary: seen, cards: [] }];
-  /** @type {Moment[]} */
-  const moments = [];
+  const samples = [];
   let warmup = /** @type {Warmup | null} */ (null);
-  let [cardsShown, nextEvent, reactionAt] = [0, 0, 0];
-  const isDue = (/** @type {number} */ tick) => actTicks.has(tick) || scriptTicks.has(tick) || cardTicks.includes(tick) || tick === reactionAt || tick === end;
-
-  /** @returns {boolean} whether there are new ones */
-  const fetchMoments = () => {
-    sim.selectGroup(group);
-    const fresh = sim.moments(nextEvent, CAPTION_KINDS).filter(isCaptioned);
-    nextEvent = sim.eventCount();
-    moments.push(...fresh);
-    return fresh.length > 0;
-  };
+  let cardsShown = 0;
+  const hasActions = (/** @type {number} */ tick) => actTicks.has(tick) || scriptTicks.has(tick);
+  // The engine has no tick 0 to play, so a card of that tick is recorded in the next.
+  const isDue = (/** @type {number} */ tick) => hasActions(tick) || cardTicks.includes(tick) || tick === 1;
 
   const record = (/** @type {number} */ tick) => {
     const clients = warmup?.isWriting ? frameOf(warmup.group).clients : null;
-    const clientsByGroup = scriptTicks.has(tick) || actTicks.has(tick) ? new Map(frame.groups.map(({ name }) => [name, frameOf(name).clients])) : null;
+    const clientsByGroup = hasActions(tick) ? new Map(frame.groups.map(({ name }) => [name, frameOf(name).clients])) : null;
     sim.advanceTicks(1);
-    const needsFrame = isDue(tick) || isDue(tick + 1) || clients;
-    const hasMoments = (needsFrame || tick % POLL_TICKS === 0) && fetchMoments();
-    if (!needsFrame && !hasMoments) return true;
+    if (!isDue(tick) && !isDue(tick + 1) && !clients) return true;
     const before = frame;
     frame = frameOf();
-    const summary = summarize(frame, moments);
     const actions = clientsByGroup ? actionsSince(sim, before) : [];
     const warm = actions.findLast(({ action }) => action.startsWith("warm."));
     if (warm) warmup = new Warmup(actions, warm.action, samples.length, frame.client_count);
@@ -83,20 +65,14 @@ export async function recordSamples({ copyAt, acts, from, end, group, cards, sto
     const reached = tick < firstAct ? cards.slice(cardsShown, cardTicks.filter((at) => at <= tick).length) : [];
     cardsShown += reached.length;
     const isWarm = warmup !== null && !warm && tick < firstAct && frame.story.done > before.story.done;
-    const sample = { tick, actions: [...actions.filter((action) => action !== warm), ...writes], expectation: expectationOf(before), summary, cards: reached };
+    const sample = { tick, actions: [...actions.filter((action) => action !== warm), ...writes], cards: reached };
 
     if (warmup && isWarm) {
-      samples.splice(warmup.firstSample, samples.length, { ...sample, actions: warmup.actions, expectation: "" });
+      const earlierCards = samples.splice(warmup.firstSample).filter((each) => each.cards.length > 0);
+      samples.push(...earlierCards.map((each) => ({ ...each, actions: [] })));
+      samples.push({ ...sample, actions: [...warmup.actions, ...actions] });
       warmup = null;
-      reactionAt = 0;
-    } else if (sample.actions.length > 0 || reached.length > 0 || tick === reactionAt || tick === end) {
-      samples.push(sample);
-      reactionAt = 0;
-    } else if (reactionAt === 0) {
-      const ticks = changesBetween(seen, summary).map((change) => change.tick);
-      if (ticks.length > 0) reactionAt = Math.max(Math.min(...ticks) + REACTION_TICKS, tick + 2);
-    }
-    seen = summary;
+    } else if (sample.actions.length > 0 || reached.length > 0) samples.push(sample);
     return true;
   };
 
@@ -107,12 +83,11 @@ export async function recordSamples({ copyAt, acts, from, end, group, cards, sto
       if (!copy) return null;
       sim = copy;
       frame = frameOf();
-      [seen, nextEvent, reactionAt] = [summarize(frame), frame.next_event, 0];
-      samples.push({ tick: frame.tick, actions: [], expectation: "", summary: { ...seen, changes: [] }, cards: [] });
     }
     if (!(await eachTick(sim.tick() + 1, tick === from ? end : tick, record, isWanted))) return null;
   }
-  return { samples: foldIntoCards(samples), sim };
+  sim.selectGroup(group);
+  return { samples, sim };
 }
 
 /**
@@ -162,19 +137,6 @@ export function actionsSince(sim, frame) {
 }
 
 /**
- * Merges the samples between the original story's cards into those cards, so that no new cards appear between them.
- * @param {Sample[]} samples
- */
-function foldIntoCards(samples) {
-  const last = samples.findLastIndex(({ cards }) => cards.length > 0);
-  return samples.filter((sample, index) => {
-    if (index === 0 || index >= last || sample.cards.length > 0) return true;
-    samples[index + 1].actions.unshift(...sample.actions);
-    return false;
-  });
-}
-
-/**
  * Records a `warm` action, which blocks the script until its writes complete. A user can act meanwhile, so it is recorded as individual
  * writes, which are replaced by the original action if it completes undisturbed.
  */
@@ -209,6 +171,7 @@ class Warmup {
     const busy = actions.map(({ action }) => sim.actionFacts(action)).flatMap(({ group, client }) => (group === this.group ? [client] : []));
     const writers = clients.filter(({ id, free }) => free && this.#left[id] > 0 && !busy.includes(id));
     for (const { id } of writers) this.#left[id] -= 1;
-    return writers.map(({ id }) => ({ tick, action: `write.c${id}${this.group === "g0" ? "" : `.${this.group}`}`, words: `C${id} writes` }));
+    const writes = writers.map(({ id }) => `write.c${id}${this.group === "g0" ? "" : `.${this.group}`}`);
+    return writes.map((action) => ({ tick, action, words: sim.describeAction(action) }));
   }
 }

@@ -1,6 +1,5 @@
 /** The editor's state: the open draft, its errors and warnings, and the last version that played. */
 
-import { refreshCaptions } from "../../pure/editor/stale-captions.js";
 import { mergeLink } from "../../pure/link.js";
 import { packStory, withStory } from "../../pure/story/url.js";
 import { builtInMarkdown, callParser } from "../../sim/stories.js";
@@ -56,8 +55,8 @@ export class EditorSession {
   /** Set while a slow check runs. @type {import("./check-budget.js").CheckProgress | null} */
   progress = null;
   warning = "";
-  /** @type {import("./check.js").StaleCaption[]} */
-  stale = [];
+  /** The checked text with its stale captions regenerated, if it has any. @type {string | null} */
+  refreshed = null;
   /**
    * Set if the draft was written for another engine epoch. `link` opens it in that epoch's build.
    * @type {{ draft: number, current: number, link: string | null } | null}
@@ -134,7 +133,7 @@ export class EditorSession {
 
   /** @param {Draft | null} draft @param {boolean} shows whether it replaces the run on screen */
   open(draft, shows = true) {
-    Object.assign(this, { problems: [], playable: null, isLoading: false, warning: "", stale: [], otherEpoch: null });
+    Object.assign(this, { problems: [], playable: null, isLoading: false, warning: "", refreshed: null, otherEpoch: null });
     this.opened += 1;
     this.#line = 1;
     this.#preview.release();
@@ -182,7 +181,7 @@ export class EditorSession {
 
   /** @returns {string | null} the text with its stale captions regenerated; null if it has changed since the check */
   withFreshCaptions() {
-    return this.draft && this.isChecked ? refreshCaptions(this.draft.text, this.stale) : null;
+    return this.draft && this.isChecked ? this.refreshed : null;
   }
 
   /** @param {number} line the cursor's line */
@@ -250,7 +249,7 @@ export class EditorSession {
     const isCurrent = () => version === this.#version;
     const isWanted = () => isCurrent() || (isAwaited() && this.draft !== null);
     let shownAt = performance.now();
-    const { problems, playable, story, stale } = await this.#checker.check(draft.text, isWanted, (progress) => {
+    const { problems, playable, story, refreshed } = await this.#checker.check(draft.text, isWanted, (progress) => {
       if (!isCurrent() || performance.now() - shownAt < PROGRESS_INTERVAL_MS) return;
       shownAt = performance.now();
       this.progress = progress;
@@ -259,7 +258,7 @@ export class EditorSession {
     const otherEpoch = await findOtherEpoch(draft, story);
     this.#hasChecked = true;
     if (!isCurrent()) return playable;
-    Object.assign(this, { problems, stale, otherEpoch, progress: null });
+    Object.assign(this, { problems, refreshed, otherEpoch, progress: null });
     this.playable = playable ?? this.playable;
     this.isChecked = true;
     this.#app.commands.sendPostponed();

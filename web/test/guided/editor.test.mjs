@@ -3,10 +3,13 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { sendAction } from "../../pure/data.js";
+import { sentencesOf, withoutFullStop } from "../../pure/editor/generated.js";
 import { valueIn } from "../../pure/link.js";
+import { marksAt } from "../../pure/story/card-marks.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { Engine } from "../../sim/engine.js";
 import { nextSlice } from "../../sim/replay.js";
+import { whatHappenedIn } from "../../sim/what-happened.js";
 import { sized, sweep, test } from "../soak.mjs";
 import { WAITING_STORY } from "./sample-stories.mjs";
 import { Visitor } from "./visitor.mjs";
@@ -75,17 +78,133 @@ sweep("a generated story reproduces its run", async () => {
   const message = "<b>*a*</b> [x](heal) `_` &amp; 😀 #";
   const many = Array.from({ length: 300 }, (_, index) => `${index * 3 + 1}.${index % 2 ? "heal" : "cut.0-12"}`);
   for (const [keys, caption] of [
-    ["seed=3&faults=swarm&at=900", /with no actions/],
-    [`act=${many.join("_")}&at=1000`, /with 300 actions/],
-    ["faults=heavy&mutations=M01&act=100.cut.0-12_110.send.c0.hello_120.restart.1&at=1500", /M01 disabled/],
-    ["story=a3&act=90.end-story_90.crash.1&at=200.1", /- \[x\] R1.*## Crash R1/s],
-    ["clients=2&do=0.warm.3_a5.crash.0&act=20.cut.2-01_90.pick.1.2&at=400", /## Partition R2/],
-    [`load=0&act=50.${sendAction(0, message)}&at=100`, /is acknowledged/],
+    ["seed=3&faults=swarm&at=900", /swarm/],
+    [`act=${many.join("_")}&at=1000`, / 898\.heal/],
+    ["faults=heavy&mutations=M01&act=100.cut.0-12_110.send.c0.hello_120.restart.1&at=1500", /\(M01\)/],
+    ["story=a3&act=90.end-story_90.crash.1&at=200.1", /- \[x\] R1.*90\.crash\.1/s],
+    ["clients=2&do=0.warm.3_a5.crash.0&act=20.cut.2-01_90.pick.1.2&at=400", /20\.cut\.2-01/],
+    [`load=0&act=50.${sendAction(0, message)}&at=100`, /50\.send/],
   ].slice(sized(-3, 0))) {
     const tick = Number(/at=(\d+)/.exec(keys)[1]);
     const author = await Author.open(`v=1&${keys}`);
     assert.match(await author.makeStory(), caption);
+    assert.ok(author.session.playable.story.cards.length <= 24, keys);
     assert.deepEqual(outcome(author.session.playable.story.link, tick), outcome(`v=1&${keys}`, tick), keys);
+  }
+});
+
+/** @returns {string[]} a card's title and sentences */
+const statementsOf = ({ title, text }) => [title, ...sentencesOf(text).map(withoutFullStop)];
+const TWO_WRITES = "v=1&seed=2&clients=2&act=150.send.c0.eggs_300.cut.0c0-12c1_340.send.c0.milk_1500.heal";
+
+function hashAt(link, ticks) {
+  const sim = engine.start(link);
+  sim.advanceTicks(ticks);
+  return sim.frame().hash;
+}
+
+test("a story has each of the engine's sentences once it has happened, and its run has the same hash", async () => {
+  for (const [link, end] of [
+    [TWO_WRITES, 2000],
+    ["v=1&load=0&mutations=M01&act=100.cut.0c0-12_110.send.c0.hello_900.heal", 1000],
+    ["v=1&replicas=4&members=012&act=100.send.c0.hi_200.members.013", 500],
+    ["v=1&seed=1", 50],
+  ]) {
+    const author = await Author.open(`${link}&at=${end}`);
+    const markdown = await author.makeStory();
+    const { story, ticks } = author.session.playable;
+    const { headline, steps } = await whatHappenedIn(link, end);
+    assert.equal(story.title, headline);
+    for (const { text, until, kind } of steps.flatMap((step) => step.sentences)) {
+      const step = steps.find(({ tick }) => tick >= until);
+      const start = text.split(" ").slice(0, 4).join(" ").replace(/\.$/, "");
+      const isThere = (card, index) => {
+        const isOnTime = ticks[index + 1] >= until && ticks[index + 1] <= step.tick + 1;
+        return isOnTime && `${card.title}. ${card.text}`.includes(start);
+      };
+      assert.ok(story.cards.some(isThere), `${kind}: ${text}\n${markdown}`);
+    }
+    assert.equal(hashAt(story.link, end), hashAt(link, end), link);
+    assert.doesNotMatch(markdown, /null|undefined|NaN|view \d{5}/);
+    assert.equal(/expect-violation-I4/.test(markdown), link.includes("M01"));
+  }
+});
+
+test("every typed write is followed to its reply, even past the run's end, and the picture follows it", async () => {
+  const author = await Author.open(`${TWO_WRITES}&at=1501`);
+  await author.makeStory();
+  const { story } = author.session.playable;
+  for (const [id, word] of ["eggs", "milk"].entries()) {
+    const { steps, request } = await whatHappenedIn(TWO_WRITES, 2000, { question: `write.${id}` });
+    const reply = steps.flatMap((step) => step.sentences).find(({ kind, tick }) => kind === "reply" && tick === request.until);
+    const wanted = withoutFullStop(sentencesOf(reply.text)[0]);
+    const cards = story.cards.flatMap((card, index) => (statementsOf(card).includes(wanted) ? index + 1 : []));
+    assert.equal(cards.length, 1, wanted);
+    assert.equal(marksAt(story, cards[0]).writes[0], word);
+  }
+});
+
+test("a typed write stays text in a story, whatever it looks like", async () => {
+  for (const message of ["<b>*a*</b> [x](heal) `_` #", "Hi. Wait: reader. Goal: x", "a” b. “c <!-- d", "a b c d e f g h i j k l m n o p q r s t u v w x y z"]) {
+    const author = await Author.open(`v=1&load=0&act=50.${sendAction(0, message)}&at=100`);
+    await author.makeStory();
+    const { title, cards, challenge_fields, formatted = [] } = author.session.playable.story;
+    assert.equal(title, (await whatHappenedIn(author.visitor.link, 100)).headline);
+    assert.ok(
+      cards.some((card) => `${card.title} ${card.text}`.includes(message.slice(0, 15))),
+      message,
+    );
+    assert.deepEqual([cards.flatMap((card) => card.invites), formatted, Boolean(challenge_fields)], [[], [], false]);
+  }
+});
+
+test("an edit of the script makes generated captions stale, and updating keeps what the author wrote", async () => {
+  const author = await Author.open("v=1&seed=1&act=200.crash.2&at=1200");
+  const ofBackup = await author.makeStory();
+  const ofPrimary = await (await Author.open("v=1&seed=1&act=200.crash.0&at=1200")).makeStory();
+  const statements = async (markdown) => {
+    assert.deepEqual(await author.write(markdown), []);
+    const { story } = author.session.playable;
+    return [story.title, ...story.cards.flatMap(statementsOf)];
+  };
+  for (const [before, edit, after] of [
+    [ofBackup, ["crash.2", "crash.0"], ofPrimary],
+    [ofPrimary, ["crash.0", "crash.2"], ofBackup],
+  ]) {
+    const warnings = await author.write(before.replace(...edit));
+    assert.ok(warnings.length > 1 && warnings.every((warning) => /warning: stale caption/.test(warning)), `${warnings}`);
+    assert.deepEqual(await statements(await author.updateCaptions()), await statements(after));
+  }
+
+  const { steps } = await whatHappenedIn("v=1&seed=1&act=200.crash.0", 1200);
+  const start = steps.flatMap((step) => step.sentences).find(({ kind }) => kind === "view-start");
+  const wait = `Wait: tick ${start.until}`;
+  assert.equal((await author.write(ofPrimary.replace(wait, `Wait: tick ${start.until - 2}`))).length, 1, "a card that comes too early");
+  const title = withoutFullStop(sentencesOf(start.text)[0]);
+  const mine = ofPrimary.replace(`## ${title}`, "## R1 is in charge").replace(wait, `${wait}\n\nMy own sentence.`);
+  const warnings = await author.write(mine.replace("crash.0", "crash.2"));
+  assert.doesNotMatch(warnings.join("\n"), /in charge|My own/);
+  assert.match(await author.updateCaptions(), /## R1 is in charge\n\nWait: tick \d+\n\nMy own sentence\./);
+
+  assert.match((await author.write(ofBackup.replace("seed=1", "seed=1&replicas=5")))[0], /^1, warning: stale caption/);
+  assert.match(await author.updateCaptions(), /^5 replicas/m);
+});
+
+test("stories that ab60278 generated have no warnings, until an edit makes their captions untrue", async () => {
+  const stories = JSON.parse(await read("../../e2e/data/generated-stories-ab60278.json"));
+  const author = await Author.open();
+  for (const markdown of Object.values(stories)) assert.deepEqual(await author.write(markdown), []);
+  const withWaits = (markdown) => markdown.replace(/ {4}(\d+)\.expect-.*/g, "Wait: tick $1");
+  for (const [name, from, to, ...expected] of [
+    ["crashrestart", /\.(crash|restart)\.0/g, ".$1.2", "View change: R1 takes over", "Crash R0", "Restart R0", "R0 rejoins"],
+    ["partition", "send.c0.eggs", "send.c0.ham", "C0 sends “eggs”", "“eggs” is acknowledged", "C0 read “eggs”, “tea”, “milk”."],
+    ["rule", "&mutations=M01", "", "An acknowledged write is lost", "“hello” is acknowledged", "Invariant I0 is violated"],
+    ["members", "200.members.013", "200.heal", "View change: R0 takes over"],
+  ]) {
+    const warnings = await author.write(withWaits(stories[name]).replace(from, to));
+    const stale = warnings.map((warning) => warning.split("this run: ")[1]);
+    for (const statement of expected) assert.ok(stale.includes(statement), `${statement} in ${stale}`);
+    await author.updateCaptions();
   }
 });
 
@@ -115,7 +234,7 @@ test("adding an action keeps the header, and captions are flagged once they are 
     "\n\n",
   );
   const generated = await author.makeStory();
-  const mine = generated.replace(/^.*?(?=Settings)/s, header).replace(/^R0 is down\./m, "My own sentence. $&");
+  const mine = generated.replace(/^.*?(?=Settings)/s, header).replace(/^Marks:/m, "My own sentence.\n\n$&");
   const addAction = async (markdown) => {
     const other = await Author.open(markdown);
     const { visitor } = other;
@@ -125,18 +244,18 @@ test("adding an action keeps the header, and captions are flagged once they are 
   };
   const extended = await addAction(mine);
   assert.ok(extended.startsWith(mine.slice(0, mine.indexOf("## "))), extended);
-  assert.match(extended, /My own sentence.*\d+\.send.*\d+\.send/s);
+  assert.match(extended, /31\.send.*My own sentence.*\d+\.send/s);
   assert.match(
     await addAction(`${mine}\n---\n\nLevel: advanced\n`),
-    /^# My \*failover\*\n\nWhy R1.*Level: advanced.*Tags: mine, failover.*example.org\/paper.*## Crash R0/s,
+    /^# My \*failover\*\n\nWhy R1.*Level: advanced.*Tags: mine, failover.*example.org\/paper.*30\.crash\.0/s,
   );
 
   const reseeded = await author.write(mine.replace("seed=7", "seed=8").replace("load=0.2", "load=0.05"));
-  assert.match(reseeded.join("\n"), /^\d+, warning: stale caption, not true in this run: .* op \d+/m);
-  assert.match(await author.updateCaptions(), /My own sentence\. R0 is down/);
+  assert.match(reseeded.join("\n"), /^\d+, warning: stale caption, which does not match this run/m);
+  assert.match(await author.updateCaptions(), /My own sentence\./);
 
   assert.equal((await author.write("# R0 crashes\n\n## Crash R0\n\n    100.crash.2\n\nMine. R0 is down.\n")).length, 2);
-  assert.match(await author.updateCaptions(), /^# R2 crashes\n.*## Crash R2\n.*Mine\. R2 is down\./s);
+  assert.match(await author.updateCaptions(), /^# (?!R0 crashes).*\n## R2 [^\n]*\n\n {4}100\.crash\.2\n\nMine\./s);
 
   const marked = await author.write("# T\n\n## Crash R0\n\n    100.crash.2\n\nR0 is down.\n\nMarks: R0\n");
   assert.match(marked[0], /stale caption/);

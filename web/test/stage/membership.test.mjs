@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { expectationOf, summarize } from "../../pure/editor/captions.js";
 import { partitionPresets, primaryOf } from "../../pure/faults.js";
 import { newRunLink } from "../../pure/new-run.js";
 import { logsPicture } from "../../pure/logs/picture.js";
@@ -46,7 +45,6 @@ test("a replacement is drawn from spare to member, without a packed number", () 
   for (let tick = 195; tick < 400; tick += 3) {
     run.advance_ticks(3);
     const { frame, still, draw } = sceneOf(run);
-    assert.equal(summarize(frame).primary, frame.diagnosis.primary);
     assert.equal(still.replicas[4].role, "spare");
     roles.add(still.replicas[3].role);
     const poster = readStill(codeOf(still));
@@ -58,7 +56,7 @@ test("a replacement is drawn from spare to member, without a packed number", () 
     const pictures = [draw(SIZES.desktop), pictureOf(poster, form), ...logs];
     const line = statusLine(frame).text;
     assert.ok(line.includes(frame.membership.text ?? ""));
-    assert.doesNotMatch([...pictures.map(textIn), line, expectationOf(frame)].join("\n"), new RegExp(`${PACKED.source}|null|undefined|NaN`));
+    assert.doesNotMatch([...pictures.map(textIn), line].join("\n"), new RegExp(`${PACKED.source}|null|undefined|NaN`));
     for (const text of textIn(pictures[0]).split("\n")) texts.add(text);
   }
   run.free();

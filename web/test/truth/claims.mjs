@@ -1,6 +1,6 @@
 /** Computes what the page shows at one tick, with the page's own functions, and checks each claim against what the run then does. */
 
-import { recognizerOf } from "../../pure/editor/stale-captions.js";
+import { recognizerOf } from "../../pure/editor/old-captions.js";
 import { activeFaults } from "../../pure/faults.js";
 import { stillOf } from "../../pure/share/still.js";
 import { codeOf, readStill } from "../../pure/share/still-code.js";
