@@ -29,6 +29,9 @@ const quietFlags = [
   "--disable-sync",
 ];
 
+/** A reserved name, which the browser resolves to the loopback address. */
+const PUBLIC_NAME = "playground.example";
+
 /** No test compares screenshots, so they are taken only on request. */
 export const takesScreenshots = Boolean(process.env.VSR_SCREENSHOTS);
 
@@ -80,17 +83,20 @@ const testFlags = [
 
 /**
  * Serves the built page and starts the browser.
- * @param {import("../tools/server.mjs").Options} [options] what is served, where it is not the page as built
+ * @param {import("../tools/server.mjs").Options & { isHosted?: boolean }} [options] what is served, where it is not the page as built.
+ *   isHosted: the browser knows the same server by a public name, so that the page behaves as on a real host
  * @returns {Promise<Site>}
  */
-export async function openSite(options) {
+export async function openSite({ isHosted = false, ...options } = {}) {
   if (!existsSync(join(dist, "index.html"))) {
     throw new Error("the page is not built: run `cargo xtask test site` first");
   }
   const server = await serve({ delayMs: downloadDelayMs, ...options });
   // Chromium refuses to start its sandbox as root.
   const chromiumSandbox = process.getuid?.() !== 0;
-  const args = [...quietFlags, `--disable-features=${disabledFeatures}`, ...(isTest ? testFlags : [])];
+  const url = isHosted ? `http://${PUBLIC_NAME}:${server.port}/` : server.url;
+  const hostedFlags = [`--host-resolver-rules=MAP ${PUBLIC_NAME} 127.0.0.1`, "--no-proxy-server"];
+  const args = [...quietFlags, `--disable-features=${disabledFeatures}`, ...(isTest ? testFlags : []), ...(isHosted ? hostedFlags : [])];
   const launch = () => chromium.launch({ executablePath: findChromium(), args, chromiumSandbox });
   // The only retry in the tests: a browser that failed to start has run nothing of the page.
   const browser = await launch()
@@ -105,9 +111,9 @@ export async function openSite(options) {
   injectDelays(browser);
   browser.on("context", (context) => context.on("page", ignoreLiveRegion));
   return {
-    url: server.url,
+    url,
     browser,
-    open: (options = {}) => openPage(browser, server.url, options),
+    open: (options = {}) => openPage(browser, url, options),
     close: async () => {
       await browser.close();
       await server.close();

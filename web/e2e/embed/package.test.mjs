@@ -1,5 +1,5 @@
 /**
- * The npm package and the recipes, run with the commands and files that the documentation gives.
+ * The recipes and the npm package, run with the commands and files that the documentation gives.
  *
  * `cargo xtask test hosting` puts Hugo and mdBook on PATH.
  */
@@ -10,7 +10,7 @@ import { existsSync } from "node:fs";
 import { appendFile, cp, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { after, before } from "node:test";
+import { after } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { build } from "esbuild";
@@ -22,6 +22,7 @@ import { dist } from "../../tools/server.mjs";
 import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { frameOf, passFrames, pressPlay, replica, STORY, stoppedTick } from "../host-page.mjs";
+import { assertSharedFiguresWork, takeFromHostedShare } from "./hosted-share.mjs";
 import { checkPostFromShare, READER_MODE } from "./post-from-share.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -31,8 +32,14 @@ const repository = fileURLToPath(repositoryUrl);
 const hosting = await readFile(join(repository, "docs/hosting.md"), "utf8");
 const embedding = await readFile(join(repository, "docs/embedding.md"), "utf8");
 const [PACK = "", INSTALL = "", INSTALL_FROM_GIT = ""] = [...hosting.matchAll(/```sh\n(.*npm .*)\n/g)].map(([, command]) => command);
+const recipes = embedding.slice(embedding.indexOf("## Recipes"));
+const documented = (/** @type {RegExp} */ pattern, /** @type {string} */ text) => pattern.exec(text)?.[1] ?? assert.fail(`the manual lacks ${pattern}`);
+const COPY = documented(/`(npx vsr-playground copy .*?)`/, recipes);
+const POSTER_FOLDER = documented(/put the file into `(\S+)` in the static folder/, recipes);
+const STEPS_EXAMPLE = documented(/^### Steps$.*?```html\n(.*?)```/ms, embedding);
+const SCRIPT = '<script src="/vsr/embed.js"></script>\n\n';
 const TSC = `"${join(repository, "web/node_modules/.bin/tsc")}" --strict --noEmit --module esnext --moduleResolution bundler`;
-const FENCED_STORY = `<vsr-playground site="/vsr/" at="64">\n\n\`\`\`markdown\n${STORY}\n\`\`\`\n\n</vsr-playground>\n`;
+const FENCED_STORY = `<vsr-playground at="64">\n\n\`\`\`markdown\n${STORY}\n\`\`\`\n\n</vsr-playground>\n`;
 const FIGURE = { address: "/vsr/embed.html?figure=1&steps=1#", page: "/vsr/", image: "", caption: "A {b} <c>", markdown: STORY };
 const MKDOCS = "mkdocs==1.6.1 markdown==3.9";
 const needs = (/** @type {string} */ program) => ({ skip: spawnSync(program, ["--help"]).status !== 0 && `${program} is not on PATH` });
@@ -48,46 +55,89 @@ async function sh(command, cwd, env = {}) {
   return stdout;
 }
 
-/** Packs the site into a folder of that name. @param {string} name @param {string} site */
-async function pack(name, site) {
-  const tarball = (await sh(PACK, repository, { VSR_SITE: site })).trim().split("\n").at(-1) ?? "";
-  await cp(join(repository, "web", tarball), join(scratch, name, tarball));
-  await rm(join(repository, "web", tarball));
-}
-
-/** Earlier epochs are most of the package's files, and so of its install time. Only these recipes install them. */
-const WITH_EPOCHS = ["Plain HTML", "Eleventy"];
-
-before(async () => {
-  await pack("whole", "");
-  const site = await mkdtemp(join(scratch, "site-"));
-  await cp(dist, site, { recursive: true, filter: (path) => path !== join(dist, "v") });
-  await pack("current", site);
-});
 after(() => rm(scratch, { recursive: true }));
 
-/** @param {Record<string, string>} files */
+/** @type {Promise<void> | undefined} */
+let packing;
+
+/** Installs the npm package, which is packed once. @param {string} folder of a project */
+async function installPackage(folder) {
+  packing ??= sh(PACK, repository).then(async (output) => {
+    const tarball = output.trim().split("\n").at(-1) ?? "";
+    await cp(join(repository, "web", tarball), join(scratch, tarball));
+    await rm(join(repository, "web", tarball));
+  });
+  await packing;
+  await sh(INSTALL.replace("path/to", ".."), folder);
+}
+
+/** @param {string} folder @param {Record<string, string | Uint8Array>} files */
+async function writeFiles(folder, files) {
+  for (const [path, content] of Object.entries(files)) {
+    await mkdir(dirname(join(folder, path)), { recursive: true });
+    await writeFile(join(folder, path), content);
+  }
+}
+
+/** Like a project from `npm init`, it is not an ES module. @param {Record<string, string>} files */
 async function newProject(files, dependencies = {}) {
   const folder = await mkdtemp(join(scratch, "project-"));
-  for (const [path, text] of Object.entries({ "package.json": JSON.stringify({ private: true, type: "module", dependencies }), ...files })) {
-    await mkdir(dirname(join(folder, path)), { recursive: true });
-    await writeFile(join(folder, path), text);
-  }
+  await writeFiles(folder, { "package.json": JSON.stringify({ private: true, dependencies }), ...files });
   return folder;
 }
 
+/** @param {string} name the recipe's heading */
+function recipeOf(name) {
+  const section = recipes.split(/^### /m).find((each) => each.startsWith(`${name}\n`)) ?? assert.fail(`no recipe for ${name}`);
+  const files = [...section.matchAll(/^`(\S+)`:\n\n```\w+\n(.*?)```/gms)].map(([, path, text]) => [path, text]);
+  return { files: Object.fromEntries(files), staticFolder: documented(/^Static folder: `(.+)`$/m, section) };
+}
+
 /**
+ * Follows a recipe with the zip and the posters from a hosted playground.
  * @param {string} name the recipe's heading
  * @param {Record<string, string>} files what the project has besides the recipe's files
  * @returns {Promise<string>} the project's folder
  */
 async function followRecipe(name, files = {}, dependencies = {}) {
-  const section = embedding.split(/^### /m).find((each) => each.startsWith(`${name}\n`)) ?? assert.fail(`no recipe for ${name}`);
-  const documented = [...section.matchAll(/^`(\S+)`:\n\n```\w+\n(.*?)```/gms)].map(([, path, text]) => [path, text]);
-  const folder = await newProject({ ...files, ...Object.fromEntries(documented) }, dependencies);
-  await sh(INSTALL.replace("path/to", WITH_EPOCHS.includes(name) ? "../whole" : "../current"), folder);
-  await sh(/```sh\n(.*)/.exec(section)?.[1] ?? "", folder);
+  const recipe = recipeOf(name);
+  const folder = await newProject({ ...files, ...recipe.files }, dependencies);
+  const { unzipped, posters } = await fromShare();
+  await writeFiles(join(folder, recipe.staticFolder), unzipped);
+  await writeFiles(join(folder, recipe.staticFolder, POSTER_FOLDER), posters);
+  if (Object.keys(dependencies).length > 0) await sh("npm install", folder);
   return folder;
+}
+
+/** As `followRecipe`, with the npm package in place of the zip. @param {string} name @param {Record<string, string>} files */
+async function followRecipeWithPackage(name, files = {}, dependencies = {}) {
+  const recipe = recipeOf(name);
+  const folder = await newProject({ ...recipe.files, ...files }, dependencies);
+  await installPackage(folder);
+  await sh(COPY.replace("STATIC_FOLDER", recipe.staticFolder), folder);
+  return folder;
+}
+
+/** @type {ReturnType<typeof takeFromHostedShare> | undefined} */
+let sharing;
+
+/** What an author has taken from Share, by the recipes' steps. */
+function fromShare() {
+  const fields = [...recipes.matchAll(/`(\S+)` as \*\*(.+?)\*\*/g)].map(([, value, label]) => ({ label, value }));
+  sharing ??= takeFromHostedShare(fields);
+  return sharing;
+}
+
+/** @param {string} format as Share names it @returns {Promise<string>} a post with Share's figures */
+async function postIn(format = "HTML or Markdown") {
+  const { codes } = await fromShare();
+  return `${codes[format].join("\n\nThe same run again:\n\n")}\n`;
+}
+
+/** @param {Page} page @param {string | null} url of a page with the text of `postIn`; null if it is open */
+async function assertPostWorks(page, url) {
+  if (url) await page.goto(url);
+  await assertSharedFiguresWork(page, await fromShare());
 }
 
 /**
@@ -132,8 +182,18 @@ async function crashReplicaIn(root, more = async () => {}) {
 
 /** Adds the manual's figure with steps to a page that has the element. @param {Page} page */
 async function assertStepsPlay(page) {
-  const figure = /<vsr-playground figure steps.*?<\/vsr-playground>/s.exec(embedding)[0].replace("figure", 'site="/vsr/" figure');
-  await page.evaluate((html) => document.body.insertAdjacentHTML("afterbegin", html), figure);
+  await page.evaluate((html) => document.body.insertAdjacentHTML("afterbegin", html), STEPS_EXAMPLE);
+  await assertReachesLastStep(page);
+}
+
+/** @param {Page} page @param {string} url of a page with `STEPS_EXAMPLE` */
+async function assertStepsExamplePlays(page, url) {
+  await page.goto(url);
+  await assertReachesLastStep(page);
+}
+
+/** @param {Page} page */
+async function assertReachesLastStep(page) {
   await frameOf(page, "[steps]").getByRole("slider", { name: "Steps" }).press("End");
   await frameOf(page, "[steps]").getByText("The clog clears").waitFor();
 }
@@ -164,7 +224,7 @@ async function assertFigurePlays(page, url) {
 
 sweep("plain HTML: the package has its licences, imports without a DOM, and has DOM types", async () => {
   const script = /```js\n(.*?)```/s.exec(embedding)?.[1]?.replace('playground");', 'playground")!;');
-  const folder = await followRecipe("Plain HTML", { "script.ts": `import "vsr-playground";\n${script}` });
+  const folder = await followRecipeWithPackage("Plain HTML", { "script.ts": `import "vsr-playground";\n${script}` });
   for (const file of ["LICENSE", "README.md", "THIRD-PARTY-NOTICES.txt"]) assert.ok(existsSync(join(folder, "node_modules/vsr-playground", file)), file);
   await sh(`node -e "import('vsr-playground')"`, folder);
   await sh(`${TSC} script.ts`, folder);
@@ -212,10 +272,15 @@ sweep(`the package installs from a git URL${isSoak ? ", and builds the site" : "
 });
 
 soakTest("a post with three figures from Share can be corrected, printed and read in three browsers", async (t) => {
-  await checkPostFromShare(t, await followRecipe("Plain HTML", {}, READER_MODE));
+  await checkPostFromShare(t, await followRecipeWithPackage("Plain HTML", {}, READER_MODE));
 });
 
-soakTest("Next.js renders on the server, and plays a figure from the copy for embeds only", async () => {
+soakTest("plain HTML plays embeds, and a post from Share", async () => {
+  const folder = await followRecipe("Plain HTML", { "posts/one.html": `<!doctype html><meta charset="utf-8">${await postIn()}` });
+  await crashReplicaIn(folder, (page, url) => assertPostWorks(page, `${url}posts/one.html`));
+});
+
+soakTest("Next.js renders on the server, and plays a figure", async () => {
   const files = {
     "next.config.mjs": 'export default { output: "export" };',
     "app/layout.jsx": "export default ({ children }) => <html><body>{children}</body></html>;",
@@ -226,27 +291,47 @@ soakTest("Next.js renders on the server, and plays a figure from the copy for em
   await crashReplicaIn(join(folder, "out"), assertStepsPlay);
 });
 
-soakTest("VitePress renders on the server, and plays a fenced story", async () => {
-  const story = `<script setup>\nimport "vsr-playground";\n</script>\n\n${FENCED_STORY}`;
-  const folder = await followRecipe("VitePress", { "story.md": story }, { vitepress: "1.6.4" });
+soakTest("VitePress renders on the server, and plays a post from Share and the author's stories", async () => {
+  const files = { "story.md": FENCED_STORY, "steps.md": `${STEPS_EXAMPLE}\n[Read on](posts/one.md)\n`, "posts/one.md": await postIn("VitePress") };
+  const folder = await followRecipe("VitePress", files, { vitepress: "1.6.4" });
   await sh("npx vitepress build", folder);
   await crashReplicaIn(join(folder, ".vitepress/dist"), async (page, url) => {
     await assertLoadIsSettingAndMethod(page);
     await assertStoryPlays(page, `${url}story.html`);
+    await assertPostWorks(page, `${url}posts/one.html`);
+    await assertStepsExamplePlays(page, `${url}steps.html`);
+    // After a link, Vue makes the elements in the browser.
+    await page.getByRole("link", { name: "Read on" }).click();
+    await assertPostWorks(page, null);
   });
 });
 
-test("React compiles under strict TypeScript and passes its props", async () => {
-  const files = {
-    "public/index.html": '<!doctype html><main></main><script type="module" src="main.js"></script>',
-    "src/main.jsx":
-      'import { createRoot } from "react-dom/client"; import { Cluster } from "./Cluster"; createRoot(document.querySelector("main")).render(<Cluster />);',
-  };
-  const folder = await followRecipe("React", files, { react: "19.3.1", "react-dom": "19.3.1", "@types/react": "19.3.4" });
+const REACT = { react: "19.3.1", "react-dom": "19.3.1", "@types/react": "19.3.4" };
+const REACT_APP = {
+  "public/index.html": '<!doctype html><main></main><script type="module" src="main.js"></script>',
+  "src/main.jsx":
+    'import { createRoot } from "react-dom/client"; import { Cluster } from "./Cluster"; createRoot(document.querySelector("main")).render(<Cluster />);',
+};
+
+soakTest("React compiles under strict TypeScript and passes its props", async () => {
+  await checkReact(await followRecipe("React", REACT_APP, REACT));
+});
+
+test("React can bundle the package's element instead of loading the script", async () => {
+  const component = recipeOf("React").files["src/Cluster.tsx"];
+  const bundled = component
+    .replace(/^import .*/, 'import "vsr-playground";')
+    .replace(/<script .*/, "")
+    .replace("<vsr-playground", '$& site="/vsr/"');
+  await checkReact(await followRecipeWithPackage("React", { ...REACT_APP, "src/Cluster.tsx": bundled }, REACT));
+});
+
+/** @param {string} folder */
+async function checkReact(folder) {
   await sh(`${TSC} --jsx react-jsx src/Cluster.tsx`, folder);
   await build({ absWorkingDir: folder, entryPoints: ["src/main.jsx"], outdir: "public", bundle: true, jsx: "automatic" });
   await crashReplicaIn(join(folder, "public"), assertLoadIsSettingAndMethod);
-});
+}
 
 soakTest("reveal.js keeps its layout and its keys, and a hidden slide pauses", async () => {
   await crashReplicaIn(await followRecipe("reveal.js", {}, { "reveal.js": "6.0.2" }), async (page) => {
@@ -265,7 +350,12 @@ soakTest("reveal.js keeps its layout and its keys, and a hidden slide pauses", a
 
 /** @param {string} packages @param {string} settings added to `mkdocs.yml` */
 async function checkMkDocs(packages, settings = "") {
-  const files = { "docs/fenced.md": FENCED_STORY, "docs/pre.md": /^### Your own story$.*?```html\n(.*?)```/ms.exec(embedding)?.[1] ?? "" };
+  const files = {
+    "docs/fenced.md": FENCED_STORY,
+    "docs/pre.md": documented(/^### Your own story$.*?```html\n(.*?)```/ms, embedding),
+    "docs/steps.md": STEPS_EXAMPLE,
+    "docs/post.md": await postIn(),
+  };
   const [folder, bin] = await Promise.all([followRecipe("MkDocs", files), pipInstall(packages)]);
   await appendFile(join(folder, "mkdocs.yml"), settings);
   await sh(`"${bin}/mkdocs" build --strict`, folder);
@@ -280,6 +370,8 @@ async function checkMkDocs(packages, settings = "") {
       await replica(frameOf(page), 0, "crashed").waitFor();
     }
     await assertStoryPlays(page, `${url}fenced/`);
+    await assertStepsExamplePlays(page, `${url}steps/`);
+    await assertPostWorks(page, `${url}post/`);
   });
 }
 
@@ -293,23 +385,39 @@ soakTest("Material for MkDocs plays the author's story, in every documented form
   ),
 );
 
-soakTest("Sphinx plays embeds and a wrapped story", needsPython, async () => {
-  const raw = `<vsr-playground at="64"><pre>\n${STORY}\n</pre></vsr-playground>`.replace(/^(?=.)/gm, "   ");
-  const [folder, bin] = await Promise.all([followRecipe("Sphinx", { "story.rst": `:orphan:\n\n.. raw:: html\n\n${raw}\n` }), pipInstall("sphinx==9.0.4")]);
+soakTest("Sphinx plays embeds, a wrapped story and a post from Share", needsPython, async () => {
+  const raw = (/** @type {string} */ html) => `:orphan:\n\n.. raw:: html\n\n${html.replace(/^(?=.)/gm, "   ")}\n`;
+  const files = { "story.rst": raw(`${SCRIPT}<vsr-playground at="64"><pre>\n${STORY}\n</pre></vsr-playground>`), "posts/one.rst": raw(await postIn()) };
+  const [folder, bin] = await Promise.all([followRecipe("Sphinx", files), pipInstall("sphinx==9.0.4")]);
   await sh(`"${bin}/sphinx-build" --fail-on-warning . _build`, folder);
-  await crashReplicaIn(join(folder, "_build"), (page, url) => assertStoryPlays(page, `${url}story.html`));
+  await crashReplicaIn(join(folder, "_build"), async (page, url) => {
+    await assertStoryPlays(page, `${url}story.html`);
+    await assertPostWorks(page, `${url}posts/one.html`);
+  });
 });
 
-soakTest("Eleventy plays embeds and a fenced story, and builds even if it takes the manual for templates", async () => {
-  const folder = await followRecipe("Eleventy", { "story.md": `<script src="/vsr/embed.js"></script>\n\n${FENCED_STORY}` }, { "@11ty/eleventy": "3.1.8" });
+const ELEVENTY = { "@11ty/eleventy": "3.1.8" };
+
+soakTest("Eleventy plays embeds, a post from Share and the author's stories", async () => {
+  // Without a layout, Eleventy's pages would have no character set.
+  const layout = { "_data/layout.json": '"page.html"', "_includes/page.html": '<!doctype html><meta charset="utf-8">{{ content }}' };
+  const files = { ...layout, "story.md": SCRIPT + FENCED_STORY, "steps.md": SCRIPT + STEPS_EXAMPLE, "posts/one.md": await postIn() };
+  const folder = await followRecipe("Eleventy", files, ELEVENTY);
   await sh("npx @11ty/eleventy", folder);
-  await crashReplicaIn(join(folder, "_site"), (page, url) => assertStoryPlays(page, `${url}story/`));
-  await rm(join(folder, "eleventy.config.js"));
+  await crashReplicaIn(join(folder, "_site"), async (page, url) => {
+    await assertStoryPlays(page, `${url}story/`);
+    await assertStepsExamplePlays(page, `${url}steps/`);
+    await assertPostWorks(page, `${url}posts/one/`);
+  });
+});
+
+soakTest("Eleventy builds even if it takes the package's manual for templates", async () => {
+  const folder = await followRecipeWithPackage("Eleventy", {}, ELEVENTY);
+  await rm(join(folder, "eleventy.config.mjs"));
   await sh("npx @11ty/eleventy --dryrun", folder);
 });
 
-soakTest("Astro plays embeds, and stories in MDX", async () => {
-  const script = '<script src="/vsr/embed.js"></script>\n\n';
+soakTest("Astro plays embeds, stories in MDX, and posts from Share", async () => {
   const files = {
     "astro.config.mjs": 'import mdx from "@astrojs/mdx"; export default { integrations: [mdx()] };',
     "src/pages/shared.mdx": codeFor("mdx", {
@@ -320,8 +428,10 @@ soakTest("Astro plays embeds, and stories in MDX", async () => {
       height: 420,
     }),
     "src/pages/figure.mdx": figureCode("mdx", FIGURE),
-    "src/pages/fenced.mdx": script + FENCED_STORY,
-    "src/pages/pre.mdx": `${script}<vsr-playground>\n\n<pre>\n${STORY}\n</pre>\n\n</vsr-playground>\n`,
+    "src/pages/fenced.mdx": SCRIPT + FENCED_STORY,
+    "src/pages/posts/md.md": await postIn(),
+    "src/pages/posts/mdx.mdx": await postIn("MDX"),
+    "src/pages/pre.mdx": `${SCRIPT}<vsr-playground>\n\n<pre>\n${STORY}\n</pre>\n\n</vsr-playground>\n`,
   };
   const folder = await followRecipe("Astro", files, { astro: "5", "@astrojs/mdx": "4" });
   await sh("npx astro build", folder);
@@ -330,20 +440,27 @@ soakTest("Astro plays embeds, and stories in MDX", async () => {
     await page.goto(`${url}shared/`);
     await page.getByRole("link", { name: "A *b* {c} <d>" }).waitFor();
     await assertFigurePlays(page, `${url}figure/`);
+    for (const path of ["posts/md/", "posts/mdx/"]) await assertPostWorks(page, url + path);
   });
 });
 
-soakTest("mdBook plays embeds and a fenced story", needs("mdbook"), async () => {
+soakTest("mdBook plays embeds, a post from Share and the author's stories", needs("mdbook"), async () => {
   const folder = await followRecipe("mdBook", {
     "book.toml": "",
-    "src/SUMMARY.md": "- [One](chapter.md)\n- [Two](story.md)\n",
+    "src/SUMMARY.md": "- [One](chapter.md)\n- [Two](story.md)\n- [Three](steps.md)\n- [Four](posts/one.md)\n",
     "src/story.md": FENCED_STORY,
+    "src/steps.md": STEPS_EXAMPLE,
+    "src/posts/one.md": await postIn(),
   });
   await sh("mdbook build", folder);
-  await crashReplicaIn(join(folder, "book"), (page, url) => assertStoryPlays(page, `${url}story.html`));
+  await crashReplicaIn(join(folder, "book"), async (page, url) => {
+    await assertStoryPlays(page, `${url}story.html`);
+    await assertStepsExamplePlays(page, `${url}steps.html`);
+    await assertPostWorks(page, `${url}posts/one.html`);
+  });
 });
 
-soakTest("Hugo plays embeds, and keeps a caption from Share as typed", needs("hugo"), async () => {
+soakTest("Hugo plays embeds and a post from Share, and keeps a caption as typed", needs("hugo"), async () => {
   const caption = 'A "quote", &amp; `code` >}} and C:\\';
   const [shortcode = "", call] = codeFor("hugo", {
     address: `/vsr/embed.html?${new URLSearchParams({ caption })}#v=1&seed=7`,
@@ -353,7 +470,8 @@ soakTest("Hugo plays embeds, and keeps a caption from Share as typed", needs("hu
     height: 420,
   }).split("\n\n");
   const [, figureShortcode, figure] = /(.*?)\n(.*)/s.exec(figureCode("hugo", FIGURE));
-  const layout = "<!doctype html>{{ .Content }}";
+  const post = await postIn("Hugo");
+  const layout = '<!doctype html><meta charset="utf-8">{{ .Content }}';
   const files = {
     "hugo.toml": "",
     "layouts/index.html": layout,
@@ -361,6 +479,7 @@ soakTest("Hugo plays embeds, and keeps a caption from Share as typed", needs("hu
     "layouts/shortcodes/vsr.html": shortcode,
     "layouts/shortcodes/vsr-figure.html": figureShortcode,
     "content/figure.md": `---\n---\n${figure}`,
+    "content/posts/one.md": `---\n---\n${post.replaceAll(`${figureShortcode}\n`, "")}`,
     "content/shared.md": `---\n---\n${call}`,
   };
   const folder = await followRecipe("Hugo", files);
@@ -370,5 +489,6 @@ soakTest("Hugo plays embeds, and keeps a caption from Share as typed", needs("hu
     await page.getByTitle(caption, { exact: true }).contentFrame().getByText(caption).waitFor();
     await expect(page.getByRole("link", { name: caption })).toHaveAttribute("href", "/vsr/#v=1&seed=7");
     await assertFigurePlays(page, `${url}figure/`);
+    await assertPostWorks(page, `${url}posts/one/`);
   });
 });
