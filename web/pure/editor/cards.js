@@ -126,7 +126,7 @@ function untoldActions(actions, told, { folded }) {
  */
 function layOut(passages, isWanted) {
   return passages.flatMap(({ title, sentences }) => {
-    /** @type {{ tick: number, title?: string, text: string, opensInTitle?: boolean }[]} */
+    /** @type {{ tick: number, title: string | undefined, text: string, opensInTitle?: boolean }[]} */
     const cards = [];
     const pieces = sentences.flatMap(({ text, until }) => {
       return sentencesOf(text)

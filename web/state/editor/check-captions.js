@@ -37,13 +37,15 @@ export class CaptionChecker {
     // The expectations of a generated story come one tick after its end.
     const latest = ends.at(-1) ?? -1;
     const end = lastTick > latest + 1 || latest < 0 ? lastTick : latest;
+    /** @type {WhatHappened[][]} */
     const accounts = [];
     for (const until of ends.length > 0 ? new Set([end, ...ends]) : []) {
       const answers = await this.#ask(story, trial, until, isWanted);
       if (!answers) return none;
       accounts.push(answers);
     }
-    const examples = (this.#examples ??= (await callParser("vocabulary")).sentences);
+    this.#examples ??= (await callParser("vocabulary")).sentences;
+    const examples = this.#examples ?? [];
     // An old caption does not say which consensus group it describes, so use the group with the fewest stale ones.
     const byGroup = observed.map((group) => findStaleCaptions(story, ticks, group, accounts, examples));
     const [stale] = byGroup.sort((a, b) => countStatements(a) - countStatements(b));
