@@ -1,6 +1,5 @@
 /** “Fuzz this run”, crash points and Charts: fuzzing with and without workers, shrinking, failure probability, latency and comparisons. */
 
-import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { isClean } from "../axe.mjs";
 import { expect, poll } from "../expect.mjs";

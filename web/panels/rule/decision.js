@@ -32,7 +32,12 @@ export function wrongDecision(decision, steps) {
       <ul class="rows" aria-label="What your rule read and gave">${rows.map((row) => rowOf(row, decision))}</ul>
       ${isTold(decision, steps) ? nothing : html`<p>${conclusion}</p>`}
     </div>
-    ${isRaftChoice(decision) ? html`<p class="soft raft">${RAFT_NOTE}</p>` : nothing}`;
+    ${raftNote(decision)}`;
+}
+
+/** @param {RuleDecision | null | undefined} decision */
+export function raftNote(decision) {
+  return decision && isRaftChoice(decision) ? html`<p class="soft raft">${RAFT_NOTE}</p>` : nothing;
 }
 
 /** @param {RuleRow} row @param {RuleDecision} decision */

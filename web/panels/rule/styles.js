@@ -219,7 +219,20 @@ const result = css`
     align-items: baseline;
   }
   .raft {
-    font-size: 13px;
+    font-size: 14px;
+  }
+  .editor .raft {
+    display: none;
+    margin-top: 10px;
+  }
+  /* The editor has room to spare here, and the steps have none. */
+  @container (width >= 1000px) and (height >= 740px) {
+    .editor .raft {
+      display: block;
+    }
+    .body .raft {
+      display: none;
+    }
   }
   .quoted {
     margin-left: auto;
@@ -325,8 +338,15 @@ const result = css`
     }
   }
   @container decision (width >= 580px) {
+    .rows:has(vsr-picture) {
+      grid-template-columns: 36px minmax(168px, 1fr) max-content fit-content(26%);
+    }
     .rows li:has(vsr-picture) {
-      grid-template: "name tiles reads gives" / 24px minmax(0, 1fr) 290px minmax(56px, 13%);
+      grid-column: 1 / -1;
+      grid-template-areas: "name tiles reads gives";
+      grid-template-rows: auto;
+      grid-template-columns: subgrid;
+      column-gap: 12px;
     }
     .rows vsr-picture + .reads {
       display: grid;
@@ -347,6 +367,34 @@ const result = css`
       position: sticky;
       bottom: 0;
       box-shadow: 0 -3px 4px var(--sheet);
+    }
+    .body {
+      scroll-padding-bottom: 50%;
+    }
+    /* A scroll bar may be hidden. Without anything to scroll, the animation does not apply. */
+    @supports (animation-timeline: scroll()) {
+      .decision::before {
+        content: "Scroll for more ↓" / "";
+        position: absolute;
+        top: -13px;
+        left: 50%;
+        translate: -50%;
+        padding: 0 10px;
+        border-radius: 9px;
+        background: var(--ink);
+        color: var(--on);
+        font-size: 12px;
+        line-height: 18px;
+        visibility: hidden;
+        animation: more step-end;
+        animation-timeline: scroll();
+        animation-range: 0 calc(100% - 8px);
+      }
+    }
+  }
+  @keyframes more {
+    from {
+      visibility: visible;
     }
   }
 `;
@@ -376,6 +424,9 @@ const small = css`
     section:not(.reading) .decision {
       position: static;
       order: -1;
+      &::before {
+        display: none;
+      }
     }
     .reading {
       & header {

@@ -17,7 +17,7 @@ import { segmentStyles, tabList } from "../controls/tab-list.js";
 import { Panel, shared } from "../panel.js";
 import { UrlCopier } from "../story/url-copier.js";
 import "../what-happened/failure.js";
-import { wrongDecision } from "./decision.js";
+import { raftNote, wrongDecision } from "./decision.js";
 import "./rule-input.js";
 import { stageList } from "./stages.js";
 import { writeRuleStyles } from "./styles.js";
@@ -146,6 +146,7 @@ export class WriteRule extends Panel {
           <div class="top" ?hidden=${!hasTabs}><h3>Your rule</h3>${hasTabs ? this.#tabs(info) : nothing}</div>
           ${this.#isTogether ? this.#allRules(input) : keyed(exercise.id, input)}
           ${this.#isTogether ? togetherStages(checker.catalog, current) : stageList(info, exercise, current)}
+          ${check?.outcome?.kind === "failed" ? raftNote(check.outcome.failure.decision) : nothing}
         </div>
         <div class="card result ${check?.outcome ? "" : "empty"}" role="group" aria-label="Result">
           ${check?.outcome ? this.#outcome(check.outcome, check, !current) : pending(current)}

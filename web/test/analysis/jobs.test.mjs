@@ -11,7 +11,6 @@ import { sized, sweep, test } from "../soak.mjs";
 import { openPage } from "../state/node-page.mjs";
 import { builtCli } from "../tools/shell.mjs";
 
-const { Engine } = await import("../../sim/engine.js");
 const { useFakeWorkers } = await import("./fake-workers.mjs");
 const { Fuzzer } = await import("../../state/analysis/fuzzer.js");
 const { RuleChecker } = await import("../../state/analysis/rule-checker.js");
