@@ -36,7 +36,7 @@ import { sumsOf } from "./sums.js";
  * @property {new (link: string, subject: string, group: number) => { advance: (until: number) => import("../pure/types.js").History | null }} HistoryReplay
  * @property {new (link: string, question: string, group: number, looksAhead: boolean) => {
  *   advance: (until: number) => import("../pure/types.js").WhatHappened | null,
- *   ask: (question: string, group: number) => void }} WhatHappenedReplay
+ *   ask: (question: string, group: number) => void, free: () => void }} WhatHappenedReplay
  * @property {new (order: import("../pure/types.js").Order) => { go_on: (ms: number, heard: (report: import("../pure/types.js").Report) => void) => boolean }} Errand
  */
 

@@ -341,6 +341,8 @@ test("every piece of code in the manual does what it says", async () => {
         await figure.getByText("waiting 6 s for a heartbeat").first().waitFor();
       } else if (code.includes(" rule=")) {
         await expect(figure.getByRole("textbox")).toHaveValue("log.view");
+      } else if (code.includes("what-happened")) {
+        await figure.getByRole("heading", { name: /milk/ }).waitFor();
       } else await figure.getByRole("button", { name: /^Replica 0, / }).waitFor();
     }
     await close();

@@ -36,7 +36,7 @@ test("a figure is as high as its steps at each width, has them in words, and fol
 
   await set(page, { to: 700 });
   await headline(embed, await whatHappenedIn(MILK, 700)).waitFor();
-  assert.equal(await page.evaluate("v.status.isPlaying"), false);
+  await poll(() => page.evaluate("v.status")).toMatchObject({ isPlaying: false, tick: 0 });
   await page.evaluate(() => {
     window.reasons = [];
     window.v.addEventListener("failed", ({ detail }) => window.reasons.push(detail.reason));

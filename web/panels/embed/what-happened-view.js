@@ -87,7 +87,7 @@ export class WhatHappenedView extends Panel {
   neededHeight = 0;
   /** Identifies what was last asked. */
   #key = "";
-  /** It stays until the next one comes, so that nothing flickers. @type {{ result: WhatHappened | null, error: string }} */
+  /** It stays until the next, so that nothing flickers. @type {{ result: WhatHappened | null, error: string }} */
   #answer = { result: null, error: "" };
   #isBusy = true;
   #isAtEnd = false;
@@ -196,15 +196,17 @@ export class WhatHappenedView extends Panel {
     const { result, error } = this.#answer;
     const { width, height } = this.#size;
     if (error) return html`<p role="alert">${this.#message}</p>`;
-    if (!result || width === 0) return html`<p class="soft" aria-busy=${this.#isBusy}>${this.#isBusy ? "Replaying the run…" : ""}</p>`;
+    if (!result || width === 0) return this.#isBusy ? html`<p aria-busy="true">Replaying the run…</p>` : nothing;
     const scrolls = whatHappenedHeight(result, width, ZOOM_MIN) > height;
     // A scrollbar may take some of the width.
     const box = scrolls ? { width: width - 10, height: whatHappenedHeight(result, width - 10) } : { width, height };
     const markup = drawWhatHappened(result, { ...box, colours: PAGE_COLOURS });
-    return html`<section aria-label="What happened" aria-busy=${this.#isBusy} tabindex=${scrolls ? 0 : nothing} @scroll=${this.#scrolled}>
+    const hint = this.#isAtEnd ? "Scroll up for the start" : "Scroll down for more";
+    return html`<section aria-label="What happened" aria-busy=${this.#isBusy}
+      tabindex=${scrolls ? 0 : nothing} @scroll=${this.#scrolled}>
       <svg aria-hidden="true" width=${box.width} height=${Math.floor(box.height)}><g .innerHTML=${markup}></g></svg>
       ${inWords(result)}
-      ${scrolls ? html`<p class="more" aria-hidden="true">${this.#isAtEnd ? "Scroll up for the start" : "Scroll down for more"}</p>` : nothing}
+      ${scrolls ? html`<p class="more" aria-hidden="true">${hint}</p>` : nothing}
     </section>`;
   }
 

@@ -1,4 +1,4 @@
-/** The width of text in the page's sans-serif font, without a browser. A browser test compares it with the font files. */
+/** The width of text in the page's sans-serif font, without a browser. A test compares it with the font files. */
 
 const ASCII = String.fromCharCode(...Array.from({ length: 95 }, (_, index) => 32 + index));
 export const MEASURED_CHARACTERS = `${ASCII}‘’“”–—…×·µ−`;

@@ -10,6 +10,7 @@ import { keyOf, MARKS, markOf } from "./table.js";
 
 /** @import { CellEntry, NarratedStep, ReplicaCell } from "../types.js" */
 /** @import { Colours } from "../strip/marks.js" */
+/** @import { Attributes } from "../draw/svg.js" */
 /** @import { Style } from "./paragraph.js" */
 /** @import { Mark } from "./table.js" */
 
@@ -28,7 +29,7 @@ export const cellHeight = (hasTiles) => ROLE_HEIGHT + (hasTiles ? GAP + TILE_HEI
 /** @param {string} content @param {Style} style centred on the origin */
 export const centred = (content, style) => drawText(content, style, -widthIn(content, style) / 2, 0);
 
-/** @param {number} width @param {number} height @param {import("../draw/svg.js").Attributes} look */
+/** @param {number} width @param {number} height @param {Attributes} look */
 const box = (width, height, look) => tag("rect", { x: -width / 2, y: -height / 2, width, height, ...look });
 
 /** @param {Mark} mark @param {string} colour @returns {string} centred on the origin; empty if it has none */
@@ -43,7 +44,7 @@ function iconOf(mark, colour) {
  * @param {Mark} mark
  * @param {string} hue
  * @param {Colours} colours
- * @returns {{ colour: string, pill?: import("../draw/svg.js").Attributes }}
+ * @returns {{ colour: string, pill?: Attributes }}
  */
 function lookOf(mark, hue, { on, soft }) {
   if (mark === "primary") return { colour: on, pill: { fill: hue } };
@@ -65,7 +66,8 @@ function drawRole(cell, room, colours, hasWord = true) {
   const withViews = [prefix + view, view].map((label) => ({ icon, label }));
   const withWords = hasWord ? [icon, ""].map((each) => ({ icon: each, label: word })) : [];
   const forms = [...(hasView ? withViews : withWords), { icon, label: "" }];
-  const widthOf = (/** @type {(typeof forms)[number]} */ form) => (form.icon ? ICON_WIDTH : 0) + widthIn(form.label, style);
+  /** @param {(typeof forms)[number]} form */
+  const widthOf = (form) => (form.icon ? ICON_WIDTH : 0) + widthIn(form.label, style);
   // The view says more than the pill's padding does, but marks without a pill must not touch.
   const slackOf = (/** @type {string} */ label) => (label === view ? Number(!pill) * GAP : padding);
   const form = forms.find((each) => widthOf(each) + slackOf(each.label) <= room) ?? forms[forms.length - 1];
@@ -92,12 +94,13 @@ function shortened(label, style, room) {
 
 /** @param {CellEntry | null} entry @param {{ width: number, height: number }} size @param {Colours} colours */
 function drawTile(entry, { width, height }, colours) {
-  const outline = (/** @type {import("../draw/svg.js").Attributes} */ look) => box(width - 1.5, height - 1.5, { rx: 3.5, ...look });
+  const outline = (/** @type {Attributes} */ look) => box(width - 1.5, height - 1.5, { rx: 3.5, ...look });
   if (!entry) return outline({ fill: "none", stroke: colours.edge, "stroke-dasharray": "1 2" });
   const hue = colours.views[hueIndex(entry.view)];
   const [isCommitted, isLost] = [entry.holding === "committed", entry.holding === "lost"];
   const opacity = { stored: 0.12, committed: 1, lost: 0 }[entry.holding];
-  const look = { fill: hue, "fill-opacity": opacity, stroke: hue, "stroke-width": 1.5, "stroke-dasharray": isLost && "3 2" };
+  const border = { stroke: hue, "stroke-width": 1.5, "stroke-dasharray": isLost && "3 2" };
+  const look = { fill: hue, "fill-opacity": opacity, ...border };
   const style = { size: LABEL_SIZE, colour: isCommitted ? colours.on : hue, isBold: true };
   const words = (entry.is_rival ? "≠" : "") + (width + GAP >= WORDED_WIDTH_MIN ? entry.label : "");
   // Smaller type is better than a number that is cut short.
@@ -116,7 +119,8 @@ export function drawCells(cells, { width, hasTiles, colours }) {
   const drawn = cells.map((cell, id) => {
     const x = (id + 0.5) * width;
     const role = at({ x, y: ROLE_HEIGHT / 2 }, drawRole(cell, width - GAP, colours).markup);
-    return hasTiles ? role + at({ x, y: ROLE_HEIGHT + GAP + TILE_HEIGHT / 2 }, drawTile(cell.entry, tile, colours)) : role;
+    if (!hasTiles) return role;
+    return role + at({ x, y: ROLE_HEIGHT + GAP + TILE_HEIGHT / 2 }, drawTile(cell.entry, tile, colours));
   });
   return drawn.join("");
 }

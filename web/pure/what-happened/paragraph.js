@@ -1,4 +1,4 @@
-/** Sets a paragraph of mixed styles as SVG, which neither wraps text nor gives it a background. It leaves nothing out. */
+/** Sets a paragraph of mixed styles as SVG, which neither wraps text nor gives it a background. */
 
 import { measure } from "../draw/measure.js";
 import { escaped, tag } from "../draw/svg.js";
@@ -66,7 +66,8 @@ function breakLines(spans, roomOf) {
     let run = null;
     x += bleed;
     for (const piece of words.flatMap((word) => (isTooLong(word) ? segments(word, "grapheme") : word))) {
-      if (x > bleed && x + widthIn(piece.trimEnd(), style) + bleed > roomOf(line)) [x, line, run] = [bleed, line + 1, null];
+      const end = x + widthIn(piece.trimEnd(), style) + bleed;
+      if (x > bleed && end > roomOf(line)) [x, line, run] = [bleed, line + 1, null];
       if (!run) {
         run = { text: "", style, x, line };
         runs.push(run);

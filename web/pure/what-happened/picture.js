@@ -1,4 +1,4 @@
-/** Draws What happened as SVG, for embeds, posters and images. In a box that is too small it shrinks, and cuts nothing. */
+/** Draws What happened as SVG, for embeds, posters and images. In a small box it shrinks, and cuts nothing. */
 
 import { at, line, tag } from "../draw/svg.js";
 import { FAULT, PALETTES } from "../stage/palette.js";
@@ -75,7 +75,8 @@ function drawColumns({ caption, steps }, { width, cellWidth, cellsWidth, colours
   const words = paragraph(caption, { size: SMALL, colour: colours.soft }, left - COLUMN_GAP);
   const style = { size: cellWidth < WORDED_WIDTH_MIN ? 11.5 : SMALL, colour: colours.ink, isBold: true };
   const height = Math.max(words.height, 17);
-  const names = steps[0].cells.map((_, id) => at({ x: left + (id + 0.5) * cellWidth, y: height - 8.5 }, centred(`R${id}`, style)));
+  const y = height - 8.5;
+  const names = steps[0].cells.map((_, id) => at({ x: left + (id + 0.5) * cellWidth, y }, centred(`R${id}`, style)));
   return { markup: words.markup + names.join(""), height: height + 3 };
 }
 
@@ -102,7 +103,7 @@ function drawStep(step, layout) {
   const spans = step.sentences.map((sentence) => spanOf(sentence, layout));
   const box = { x: timeWidth, y: ROW_INSET, width: width - timeWidth };
   // On a phone, the sentences flow around the cells.
-  const corner = { width: cellsWidth + COLUMN_GAP, height: timeWidth ? Number.POSITIVE_INFINITY : cellHeight(hasTiles) };
+  const corner = { width: cellsWidth + COLUMN_GAP, height: timeWidth ? Infinity : cellHeight(hasTiles) };
   const words = drawParagraph(timeWidth ? spans : [time, ...spans], box, corner);
   const column = timeWidth ? drawParagraph([time], { x: 0, y: ROW_INSET + 2, width }).markup : "";
   const cells = drawCells(step.cells, { width: layout.cellWidth, hasTiles, colours });
@@ -148,7 +149,8 @@ export function whatHappenedHeight(result, width, zoom = 1) {
 
 /**
  * @param {WhatHappened} result
- * @param {{ width: number, height: number, colours: Colours, isSlide?: boolean }} form isSlide: it also grows, and is centred
+ * @param {{ width: number, height: number, colours: Colours, isSlide?: boolean }} form
+ *   isSlide: it also grows, and is centred
  * @returns {string} SVG markup that fits the box
  */
 export function drawWhatHappened(result, { width, height, colours, isSlide = false }) {

@@ -1,4 +1,4 @@
-/** What the page's table of What happened and its picture share: the labels of times, the marks of cells, and the key. */
+/** What the page's table of What happened and its picture share: time labels, the marks of cells, and the key. */
 
 import { secondsRangeText, secondsText } from "../format.js";
 
