@@ -8,7 +8,10 @@ import { sentencesOf, withoutFullStop } from "./generated.js";
  * @import { NarratedSentence, NarratedStep } from "../engine-types.js"
  * @import { WhatHappened } from "../types.js"
  * @typedef {{ tick: number, words: string }} DescribedAction
- * @typedef {{ writes: string[], ops: number[] }} Followed what a card's picture follows, even if its words say "it"
+ * @typedef {object} Followed what a card's picture follows, even if its words say "it"
+ * @property {string[]} writes
+ * @property {number[]} ops
+ * @property {string[]} [nodes] in place of those that its words name
  * @typedef {object} Card
  * @property {number} tick
  * @property {string} title
@@ -32,9 +35,11 @@ const ACTIONS_NAMED = 3;
 
 /** @type {Followed} */
 const NOTHING = { writes: [], ops: [] };
+/** Those who wait are often not named, and must not be dimmed. @type {Followed} */
+const EVERYONE = { ...NOTHING, nodes: [] };
 /** @type {NarratedSentence["kind"][]} */
 const CLUSTER_KINDS = ["fault", "fault-end", "operation", "vote", "catch-up", "summary"];
-/** A write that is not the run's subject needs only its beginning and its outcome. @type {NarratedSentence["kind"][]} */
+/** Other writes than the run's subject can do without these. @type {NarratedSentence["kind"][]} */
 const DETAIL_KINDS = ["prepare", "replicate", "commit"];
 
 /** @param {number} tick */
@@ -63,7 +68,7 @@ export function cardsOf(answers, actions, isWanted = () => true) {
       const followed = isOfCluster ? NOTHING : followedIn(answer, step);
       const { group } = answer;
       return [
-        ...layOut(waits, isWanted).map((card) => ({ ...card, group, followed: NOTHING, isOptional: false })),
+        ...layOut(waits, isWanted).map((card) => ({ ...card, group, followed: EVERYONE, isOptional: false })),
         ...layOut(stepPassages(sentences, answer), isWanted).map((card) => {
           return { ...card, group, followed, isOptional: isDetail };
         }),
@@ -84,7 +89,11 @@ function isSameEvent(a, b) {
 /** Its picture shows the last tick of the wait, before what ended it. @param {string} text @param {number} end */
 const waitPassage = (text, end) => ({ title: "Waiting", sentences: [{ text, until: Math.max(end - 1, 1) }] });
 
-/** A harm gets a card of its own. @param {NarratedSentence[]} sentences @param {WhatHappened} answer @returns {Passage[]} */
+/**
+ * @param {NarratedSentence[]} sentences
+ * @param {WhatHappened} answer
+ * @returns {Passage[]} a harm begins a card of its own
+ */
 function stepPassages(sentences, { is_harm, headline }) {
   const harm = is_harm ? sentences.findIndex(({ kind }) => kind === "harm") : -1;
   if (harm < 0) return [{ sentences }];
@@ -95,7 +104,8 @@ function stepPassages(sentences, { is_harm, headline }) {
 
 /** @param {WhatHappened} answer @param {NarratedStep} step @returns {Followed} */
 function followedIn({ steps }, step) {
-  const entriesOf = (/** @type {NarratedStep} */ { cells }) => cells.flatMap(({ entry }) => (entry && !entry.is_rival ? [entry] : []));
+  /** @param {NarratedStep} step */
+  const entriesOf = ({ cells }) => cells.flatMap(({ entry }) => (entry && !entry.is_rival ? [entry] : []));
   const typed = steps.flatMap(entriesOf).find((entry) => entry.is_typed);
   if (typed) return { writes: [typed.label], ops: [] };
   const [entry] = entriesOf(step);
@@ -122,7 +132,7 @@ function untoldActions(actions, told, { folded }) {
 /**
  * @param {Passage[]} passages
  * @param {(sentence: string) => boolean} isWanted
- * @returns {Pick<Card, "tick" | "title" | "text" | "opensInTitle">[]} each appears once all of its sentences have happened
+ * @returns {Pick<Card, "tick" | "title" | "text" | "opensInTitle">[]} each at the tick of its last event
  */
 function layOut(passages, isWanted) {
   return passages.flatMap(({ title, sentences }) => {

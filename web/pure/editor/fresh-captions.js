@@ -30,7 +30,8 @@ export function refreshCaptions(story, ticks, observed, stale, answers) {
   const { parts, rest } = splitAtCards(story);
   const staleAt = (/** @type {number} */ card) => stale.find((each) => each.card === card);
   const isGenerated = (/** @type {string} */ text) => generated.hashes.has(hashOf(text));
-  const isReplaced = (/** @type {number} */ card) => staleAt(card) && isUntouched(story, card, parts[card], isGenerated);
+  /** @param {number} card */
+  const isReplaced = (card) => staleAt(card) && isUntouched(story, card, parts[card], isGenerated);
   const kept = story.cards.map((_, index) => index + 1).filter((card) => !isReplaced(card));
   const said = new Set(kept.flatMap((card) => soundStatements(story.cards[card - 1], staleAt(card))).map(hashOf));
   const actions = [...new Set(observed.flatMap((each) => each.actions ?? []))];
@@ -38,7 +39,11 @@ export function refreshCaptions(story, ticks, observed, stale, answers) {
 
   /** @type {string[]} */
   const added = [];
-  /** @param {number} previous a kept card @param {number} next another, or one past the last @param {number} before a tick */
+  /**
+   * @param {number} previous a kept card
+   * @param {number} next another, or one past the last
+   * @param {number} before a tick
+   */
   const cardsBetween = (previous, next, before) => {
     const isDisturbed = stale.some(({ card }) => card >= Math.max(previous, 1) && card <= next);
     if (!isDisturbed || generated.hashes.size === 0) return "";
@@ -103,7 +108,9 @@ function isUntouched(story, card, markdown, isGenerated) {
 }
 
 /** @param {Caption} caption @param {StaleCaption | undefined} stale */
-const soundStatements = (caption, stale) => statementsOf(caption).filter((text) => text !== stale?.title && !stale?.sentences.includes(text));
+function soundStatements(caption, stale) {
+  return statementsOf(caption).filter((text) => text !== stale?.title && !stale?.sentences.includes(text));
+}
 
 /**
  * @param {Telling} story
@@ -136,7 +143,8 @@ function rewrite(markdown, { card, line, title, sentences }, fresh) {
   const lines = markdown.split("\n");
   const at = card === 0 ? line - 1 : 0;
   const heading = title ? replace(lines[at], title, fresh.title) : lines[at];
-  const body = sentences.reduce((rest, sentence, index) => replace(rest, sentence, index === 0 ? fresh.text : ""), lines.slice(at + 1).join("\n"));
+  const below = lines.slice(at + 1).join("\n");
+  const body = sentences.reduce((rest, text, index) => replace(rest, text, index === 0 ? fresh.text : ""), below);
   return [...lines.slice(0, at), heading, body.replace(/\n{3,}/g, "\n\n")].join("\n");
 }
 

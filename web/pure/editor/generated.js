@@ -1,6 +1,6 @@
 /**
- * The comment that tells a story's generated sentences from its author's. It has a hash of each, so a sentence becomes the
- * author's once it is reworded. It is part of the text, and so travels in files and share URLs.
+ * The comment that tells a story's generated sentences from its author's. It has a hash of each, so a sentence
+ * becomes the author's once it is reworded. As part of the text, it travels in files and share URLs.
  */
 
 import { marksAt } from "../story/card-marks.js";

@@ -45,7 +45,8 @@ export function marksLine({ nodes, ops, writes, requests, kinds, terms, shows })
  * @param {{ title: string, text: string }} caption
  * @param {Partial<import("./cards.js").Followed>} [followed]
  */
-export function marksLineFor(caption, { writes = [], ops = [] } = {}) {
+export function marksLineFor(caption, { writes = [], ops = [], nodes } = {}) {
   const named = marksInProse(caption);
-  return marksLine({ ...named, writes: [...writes, ...named.writes], ops: [...ops, ...named.ops] });
+  const followed = { writes: [...writes, ...named.writes], ops: [...ops, ...named.ops] };
+  return marksLine({ ...named, ...followed, nodes: nodes ?? named.nodes });
 }

@@ -65,4 +65,6 @@ export class CaptionChecker {
 }
 
 /** @param {StaleCaption[]} stale */
-const countStatements = (stale) => stale.reduce((sum, { title, sentences }) => sum + (title ? 1 : 0) + sentences.length, 0);
+function countStatements(stale) {
+  return stale.reduce((sum, { title, sentences }) => sum + (title ? 1 : 0) + sentences.length, 0);
+}

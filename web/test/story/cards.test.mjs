@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cardsOf, thinOut, WORDS_MAX } from "../../pure/editor/cards.js";
+import { marksLineFor } from "../../pure/editor/marks-line.js";
 import { countWords } from "../../pure/story/playback.js";
 
 const sentence = (tick, text, kind = "reply") => ({ text, kind, tick, until: tick, events: [tick] });
@@ -44,4 +45,10 @@ test("an action that no step tells has the engine's sentence or description, whi
   );
   const kept = thinOut(cards).map(({ title }) => title);
   assert.deepEqual([kept.length, kept.includes("Told"), kept.at(-1)], [23, true, "Action 100"]);
+});
+
+test("the card of a wait dims no replica", () => {
+  const waiting = { ...step(sentence(50, "R1 replied.")), waits: ["The backups waited for R0."], wait_ends: [40] };
+  const marks = cardsOf([answer([waiting])], []).map((card) => marksLineFor(card, card.followed));
+  assert.deepEqual(marks, ["Marks: none", "Marks: R1"]);
 });
