@@ -1812,7 +1812,7 @@ export type NamedMarks = {
 
 /** A client's wait for the reply to the subject. */
 export type NarratedRequest = {
-  /** Asks a variant of the run about this request: the same action's, or else the client's nearest of its kind. */
+  /** Asks a variant of the run about this request: its client's request of the same kind that began nearest in time. */
   question: string,
   client: ClientId,
   from: Tick,
@@ -2780,6 +2780,7 @@ export type SentenceKind = "fault"
   | "reply"
   | "copy-lost"
   | "vote"
+  | "merge"
   | "view-start"
   | "catch-up"
   | "decision"

@@ -173,6 +173,17 @@ pub(super) fn label_of(spans: &[Span]) -> String {
     Vec::from_iter(reported.into_iter().map(|it| it.label)).join("; ")
 }
 
+/// The packet that an action is about, and what it does to it.
+pub(super) fn packet_fate(verb: Verb) -> Option<(PacketName, &'static str)> {
+    match verb {
+        Verb::Drop(name) => Some((name, "dropped")),
+        Verb::Dup(name) => Some((name, "duplicated")),
+        Verb::Deliver(name) => Some((name, "delivered early")),
+        Verb::DelayPacket(name, _) => Some((name, "delayed")),
+        _ => None,
+    }
+}
+
 /// Like [`label`], but an action is told as what happened: `R1's disk was wiped`.
 pub(super) fn past_label(incident: &Incident) -> String {
     let Some(origin) = incident
@@ -182,19 +193,11 @@ pub(super) fn past_label(incident: &Incident) -> String {
     else {
         return label(incident);
     };
-    let packet = |name: PacketName, fate: &str| {
-        format!(
-            "packet #{} from {} to {} was {fate}",
-            name.number,
-            process(name.from),
-            process(name.to)
-        )
-    };
+    if let Some((name, fate)) = packet_fate(origin.action.verb) {
+        let [from, to] = [name.from, name.to].map(process);
+        return format!("packet #{} from {from} to {to} was {fate}", name.number);
+    }
     let text = match origin.action.verb {
-        Verb::Drop(name) => packet(name, "dropped"),
-        Verb::Dup(name) => packet(name, "duplicated"),
-        Verb::Deliver(name) => packet(name, "delivered early"),
-        Verb::DelayPacket(name, _) => packet(name, "delayed"),
         Verb::Corrupt(at, op, _) => format!("op {op} was corrupted on R{at}'s disk"),
         Verb::CorruptSnapshot(at) => format!("R{at}'s snapshot was corrupted"),
         Verb::CorruptSuperblock(at, copy) => {

@@ -36,7 +36,6 @@ pub use series::{SecondStats, SlowReply, TimeSeries};
 pub(crate) use text::describe_with;
 pub(crate) use text::labels;
 pub(crate) use text::labels::group as group_label;
-pub(crate) use text::loss_reason;
 pub(crate) use text::reasons::{drop_reason, leave_cause, leave_cause_in};
 pub use text::rules::rule_summary;
 pub use text::script::{action_summary, describe_story_action as story_step};
@@ -44,6 +43,7 @@ pub(crate) use text::script::{
     append_group, describe_action, describe_awaited as condition_text, describe_packet_action,
 };
 pub use text::{Context, Row, describe};
+pub(crate) use text::{loss_reason, loss_reason_in};
 
 // Names of earlier releases.
 #[doc(hidden)]

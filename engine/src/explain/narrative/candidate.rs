@@ -163,6 +163,15 @@ impl Findings<'_> {
         self.subject.name(self.survey).unwrap_or_default()
     }
 
+    /// Whether the reader cares about this very request, and not only about how long a client waited.
+    pub(super) fn follows_write(&self) -> bool {
+        self.subject.is_compared
+            || self
+                .subject
+                .request(self.survey)
+                .is_some_and(|it| it.text().is_some())
+    }
+
     pub(super) fn own_entries(&self) -> impl Iterator<Item = &FollowedEntry> {
         self.follow
             .followed

@@ -10,6 +10,7 @@ use crate::collections::sort_by_key;
 use crate::diagnosis::membership::inspect_running;
 use crate::diagnosis::{Blocker, Obstacle};
 use crate::ids::{Process, Tick};
+use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
 use crate::scenario::words::join_with_and;
 use crate::trace::labels::process;
@@ -42,7 +43,7 @@ impl Findings<'_> {
             sentences.extend(self.other_outages());
             sentences.extend(self.undisturbed_clients());
         }
-        if harm.is_none() && !sentences.is_empty() {
+        if harm.is_none() && !sentences.is_empty() && self.obstacle().is_none() {
             sentences.extend(self.unchanged_view());
         }
         sentences.extend(self.other_harms());
@@ -64,7 +65,10 @@ impl Findings<'_> {
     fn undisturbed_clients(&self) -> Option<String> {
         let (survey, requests) = (self.survey, &self.survey.requests.all);
         let is_worth_saying = match self.subject.harm {
-            Some(_) => self.subject.request(survey).is_none(),
+            Some(ref harm) => {
+                self.subject.request(survey).is_none()
+                    && harm.invariant().is_some_and(Invariant::is_liveness)
+            }
             None => !survey.faults.incidents.is_empty() && self.open_wait().is_none(),
         };
         if !is_worth_saying || !survey.sim.record().outages().is_empty() {
@@ -219,7 +223,12 @@ impl Findings<'_> {
             .violations
             .iter()
             .chain(harms.loss.as_ref().filter(|_| harms.violations.is_empty()));
-        let others = others.filter(|it| own.is_none_or(|own| own.invariant() != it.invariant()));
+        // Two invariants can report the loss of one op.
+        let is_loss = |it: &Harm| it.invariant().is_some_and(Invariant::reports_lost_op);
+        let is_same = |it: &Harm, own: &Harm| {
+            it.invariant() == own.invariant() || is_loss(it) && is_loss(own) && it.tick == own.tick
+        };
+        let others = others.filter(|it| own.is_none_or(|own| !is_same(it, own)));
         let names = Vec::from_iter(others.map(|harm| {
             let name = harm
                 .invariant()

@@ -8,8 +8,9 @@ use super::types::SentenceKind;
 use super::waits::LONG_TICKS;
 use super::words::Words;
 use crate::ids::{Tick, View};
+use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
-use crate::scenario::words::join_with_and;
+
 use crate::sim::roles::Role;
 use crate::trace::leave_cause_in;
 use crate::vsr::ReplicaSet;
@@ -20,6 +21,7 @@ impl Findings<'_> {
         let mut candidates = self.catch_ups();
         self.tell_views(&mut candidates);
         candidates.extend(self.last_vote());
+        candidates.extend(self.halted_log_choice());
         candidates.extend(self.subject.harm.as_ref().map(|it| self.harm_sentence(it)));
         candidates
     }
@@ -34,9 +36,15 @@ impl Findings<'_> {
             .own_entries()
             .filter(|it| it.entry.at.event < start.event);
         let verdicts = earlier.map(|it| start.contains(it.entry.op, it.entry.checksum));
-        verdicts
-            .filter_map(|it| it.or(held.map(|it| !entries[it.0].is_rival)))
-            .max()
+        // A view does not list its older entries. Without a violation, it has all that were committed.
+        let mut commits = self.follow.commits.iter();
+        let is_committed = self.survey.harms.violations.is_empty()
+            && self.survey.harms.loss.is_none()
+            && commits.any(|it| !entries[it.entry].is_rival && it.at.event < start.event);
+        let unlisted = held
+            .map(|it| !entries[it.0].is_rival)
+            .or(is_committed.then_some(true));
+        verdicts.filter_map(|it| it.or(unlisted)).max()
     }
 
     fn tell_views(&self, candidates: &mut Vec<Candidate>) {
@@ -44,10 +52,6 @@ impl Findings<'_> {
         let began = self.subject.began_at(self.survey);
         let has_subject = self.subject.target.is_some() || self.subject.harm.is_some();
         let has_random_faults = self.survey.has_random_faults();
-        let is_typed = self
-            .subject
-            .request(self.survey)
-            .is_some_and(|it| it.text().is_some());
         let mut was_kept = None;
         for start in self.views() {
             let (is_kept, view) = (self.keeps_subject(start), start.view);
@@ -56,7 +60,7 @@ impl Findings<'_> {
             let rank = match (is_during, is_news) {
                 (true, true) => Rank::Decisive,
                 (true, false) if has_subject => Rank::Relevant,
-                (false, true) if is_typed => Rank::Relevant,
+                (false, true) if self.follows_write() => Rank::Relevant,
                 _ if has_random_faults && has_subject => continue,
                 _ => Rank::Useful,
             };
@@ -72,12 +76,11 @@ impl Findings<'_> {
                 tick: start.tick,
                 event: start.event,
             };
-            let decision = self
-                .written_choice(view)
-                .filter(|_| is_during && is_dropped && was_committed);
-            candidates.extend(decision.map(|it| {
-                Candidate::of_event(SentenceKind::Decision, rank, at, it).weighing(start.tick.0)
-            }));
+            let is_choice_told = match self.subject.harm {
+                Some(_) => is_during && is_dropped && was_committed,
+                None => self.subject.is_compared && is_news,
+            };
+            candidates.extend(self.log_choice(view).filter(|_| is_choice_told));
             let text = format!(
                 "R{} became primary in view {view}{}{log}",
                 start.primary,
@@ -100,21 +103,6 @@ impl Findings<'_> {
         let text = format!("R{by} voted for a view change: {reason}");
         (!is_told && at.tick.0 + LONG_TICKS >= harmed.0)
             .then(|| Candidate::of_event(SentenceKind::Vote, Rank::Relevant, at, text))
-    }
-
-    fn written_choice(&self, view: View) -> Option<String> {
-        let choice = self.follow.log_choices.iter().find(|it| it.view == view)?;
-        let ranks = Vec::from_iter(
-            choice
-                .ranks
-                .iter()
-                .map(|(id, rank)| format!("{rank} for R{id}")),
-        );
-        Some(format!(
-            "The written rule chose R{}’s log: it gave {}",
-            choice.ranks[0].0,
-            join_with_and(&ranks)
-        ))
     }
 
     fn new_members(&self, view: View) -> String {
@@ -209,23 +197,51 @@ impl Findings<'_> {
         merged(count_repeats(candidates))
     }
 
+    /// The ids of the faults that are only the subject's failed assertion.
+    pub(super) fn halts(&self) -> Vec<u32> {
+        let failed = self
+            .subject
+            .harm
+            .as_ref()
+            .filter(|it| it.invariant() == Some(Invariant::Assertions));
+        let incidents = self.survey.faults.incidents.iter();
+        let halts =
+            incidents.filter(|it| it.by().is_none() && Some(it.from) == failed.map(|it| it.tick));
+        halts.map(|it| it.id).collect()
+    }
+
     fn harm_sentence(&self, harm: &Harm) -> Candidate {
         let mut remark = String::new();
         let text = match (harm.invariant(), self.subject.name(self.survey)) {
             (Some(invariant), name) => {
                 let answer = self.subject.request(self.survey).and_then(|it| it.answer);
+                let lost = answer.zip(name).filter(|_| harm.fate == Some(Fate::Lost));
                 let named = harm.violation.as_ref().and_then(|it| it.op);
-                if let Some((answer, name)) = answer.zip(name)
-                    && harm.fate == Some(Fate::Lost)
-                    && named != Some(answer.op)
-                {
-                    remark = format!(" Op {}, {name}, was lost too.", answer.op);
-                }
+                let is_view_told = self
+                    .views()
+                    .any(|it| it.tick == harm.tick && self.keeps_subject(it) == Some(false));
+                let clause = match lost {
+                    Some((_, name)) if is_view_told => {
+                        format!("{name} was acknowledged, and is lost")
+                    }
+                    Some((answer, name)) if named != Some(answer.op) => {
+                        remark = format!(" Op {}, {name}, was lost too.", answer.op);
+                        harm.clause.clone()
+                    }
+                    _ => harm.clause.clone(),
+                };
+                let assertion = self
+                    .follow
+                    .assertions
+                    .iter()
+                    .find(|it| it.0.tick == harm.tick && invariant == Invariant::Assertions);
+                let assertion = assertion
+                    .map(|it| format!(" ({})", it.1))
+                    .unwrap_or_default();
                 format!(
-                    "violation of {} ({}): {}",
+                    "violation of {} ({}): {clause}{assertion}",
                     invariant.name(),
-                    invariant.id(),
-                    harm.clause
+                    invariant.id()
                 )
             }
             (None, name) => {
@@ -240,6 +256,7 @@ impl Findings<'_> {
         };
         Candidate {
             events: Vec::from_iter(harm.event),
+            faults: self.halts(),
             remark,
             ..Candidate::new(
                 SentenceKind::Harm,

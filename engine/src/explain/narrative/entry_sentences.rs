@@ -1,13 +1,16 @@
 //! What became of the subject's log entries, and of their rivals.
 
 use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank, merged};
+use super::follow::Commit;
 use super::subject::FollowedEntry;
 use super::types::SentenceKind;
 use super::waits::LONG_TICKS;
 use super::words::Words;
 use crate::sim::roles::Role;
 
+use crate::trace::labels::count;
 use crate::vsr::ReplicaSet;
+use crate::vsr::written::RuleName;
 
 impl Findings<'_> {
     pub(super) fn entry_sentences(&self) -> Vec<Candidate> {
@@ -24,6 +27,10 @@ impl Findings<'_> {
             let (entry, name) = (followed.entry, &followed.name);
             let (primary, op) = (entry.primary, entry.op);
             let sent = self.subject.request(self.survey).and_then(|it| it.sent);
+            let answered = self
+                .subject
+                .request(self.survey)
+                .and_then(|it| Some(it.answer?.at.tick));
             let is_prompt = sent.is_some_and(|it| entry.at.tick.0 <= it.at.tick.0 + MOMENT_TICKS);
             let (rank, what) = match followed.is_rival {
                 true if is_first => (self.rank(Rank::Relevant, Rank::Background), name.clone()),
@@ -32,6 +39,10 @@ impl Findings<'_> {
                     format!("another entry, {name},"),
                 ),
                 false if sent.is_none() => (Rank::Background, name.clone()),
+                false if !is_first && answered.is_some_and(|it| it < entry.at.tick) => (
+                    self.rank(Rank::Decisive, Rank::Background),
+                    format!("a late duplicate of {name}"),
+                ),
                 false if entry.at.tick > self.outcome_at() => {
                     (Rank::Background, format!("a retry of {name}"))
                 }
@@ -113,16 +124,20 @@ impl Findings<'_> {
                 .at(commit.at.tick)
                 .role
                 == Role::Backup;
-            let acks = Some(commit.acks).filter(|it| !it.is_empty() && !is_backup);
-            let acks = acks
-                .map(|it| match it == ReplicaSet::one(by) {
-                    true => ", with only its own ack".to_owned(),
-                    false => format!(
-                        ", with {} from {it}",
-                        if it.len() == 1 { "an ack" } else { "acks" }
-                    ),
-                })
-                .unwrap_or_default();
+            let acks = if is_backup {
+                String::new()
+            } else {
+                acks_clause(commit)
+            };
+            let written = &self.survey.sim.run().mutations.written;
+            let under = |rule| {
+                if written.has(rule) {
+                    "by the written rule, "
+                } else {
+                    ""
+                }
+            };
+            let committed = format!("{}R{by} committed", under(RuleName::Commit));
             let (rank, text) = if is_backup && commit.has_effect {
                 (
                     self.rank(Rank::Decisive, Rank::Useful),
@@ -131,14 +146,17 @@ impl Findings<'_> {
             } else if *is_rival {
                 (
                     self.rank(Rank::Relevant, Rank::Background),
-                    format!("R{by} committed {name} as op {op}{acks}"),
+                    format!("{committed} {name} as op {op}{acks}"),
                 )
             } else if executions > 2 && commit.has_effect {
                 continue;
             } else if executions == 2 && commit.has_effect {
                 (
                     Rank::Essential,
-                    format!("R{by} executed {name} a second time, as op {op}"),
+                    format!(
+                        "{}R{by} executed {name} a second time, as op {op}",
+                        under(RuleName::NewRequest)
+                    ),
                 )
             } else if !commit.has_effect {
                 (
@@ -160,19 +178,19 @@ impl Findings<'_> {
                 (
                     Rank::Decisive,
                     format!(
-                        "R{by} committed op {op}{acks}: {which} that R{} had stored",
+                        "{committed} op {op}{acks}: {which} that R{} had stored",
                         entry.primary
                     ),
                 )
             } else if is_answered && self.subject.harm.is_none() {
-                (Rank::Background, format!("R{by} committed op {op}{acks}"))
+                (Rank::Background, format!("{committed} op {op}{acks}"))
             } else {
                 let rank = if is_answered || answer.is_none() {
                     Rank::Useful
                 } else {
                     Rank::Relevant
                 };
-                (rank, format!("R{by} committed op {op}{acks}"))
+                (rank, format!("{committed} op {op}{acks}"))
             };
             candidates.push(Candidate::of_event(
                 SentenceKind::Commit,
@@ -191,7 +209,7 @@ impl Findings<'_> {
                 let lost = before
                     .held
                     .map(|it| it.0)
-                    .filter(|&it| !entries[it].is_rival);
+                    .filter(|&it| !entries[it].is_rival || self.subject.is_compared);
                 let Some(index) = lost.filter(|&it| after.held.is_none_or(|held| held.0 != it))
                 else {
                     continue;
@@ -201,29 +219,49 @@ impl Findings<'_> {
                     .truncations
                     .iter()
                     .find(|it| (it.0, it.1, it.2.tick) == (index, id, tick));
-                let verb = match (truncation, after.role) {
-                    (Some(_), _) => "truncated {its copy}",
+                let (name, op) = (&entries[index].name, entries[index].entry.op);
+                let of_copy = |verb: &str| {
+                    Words::about(ReplicaSet::one(id), verb).followed_by(&format!(" of {name}"))
+                };
+                let words = match (truncation, after.role) {
+                    (Some(_), _)
+                        if entries[index].is_rival
+                            || self
+                                .own_entries()
+                                .any(|it| it.entry.at.tick <= tick && it.entry.op != op) =>
+                    {
+                        of_copy("truncated {its copy}").followed_by(&format!(" at op {op}"))
+                    }
+                    (Some(_), _) => of_copy("truncated {its copy}"),
+                    (None, _) if entries[index].is_rival => continue,
                     (None, _) if after.held.is_some_and(|it| !entries[it.0].is_rival) => continue,
                     (None, Role::Down) if before.role != Role::Down => {
-                        "lost {its copy}, which {was} not on disk"
+                        of_copy("lost {its copy}").followed_by(", which had not reached the disk")
                     }
-                    (None, _) => "no longer had {its copy}",
+                    (None, _) => of_copy("no longer had {its copy}"),
                 };
                 let rank = match tick <= outcome {
                     true => self.rank(Rank::Relevant, Rank::Scripted),
+                    false if self.subject.is_compared => Rank::Relevant,
                     false if self.survey.has_random_faults() => continue,
                     false => Rank::Useful,
                 };
-                let mut candidate = Candidate::new(
-                    SentenceKind::CopyLost,
-                    rank,
-                    tick,
-                    Words::about(ReplicaSet::one(id), verb),
-                );
+                let mut candidate = Candidate::new(SentenceKind::CopyLost, rank, tick, words);
                 candidate.events.extend(truncation.map(|it| it.2.event));
                 losses.push(candidate.weighing(tick.0));
             }
         }
         merged(losses)
+    }
+}
+
+fn acks_clause(commit: &Commit) -> String {
+    let senders: Option<ReplicaSet> = commit.acks.iter().copied().collect();
+    match senders {
+        None => format!(", counting {}", count(commit.acks.len() as u64, "ack")),
+        Some(senders) if senders.is_empty() => String::new(),
+        Some(senders) if senders == ReplicaSet::one(commit.by) => ", with only its own ack".into(),
+        Some(senders) if senders.len() == 1 => format!(", with only the ack of {senders}"),
+        Some(senders) => format!(", with acks from {senders}"),
     }
 }

@@ -1,7 +1,7 @@
 //! Ranks the faults of a run by how they bear on the subject. That is an overlap in time and place, and no proof.
 
 use super::candidate::{Candidate, Findings, Rank, count_repeats, merged};
-use super::fault_words::{beginning_words, duration_clause, ending_words};
+use super::fault_words::{duration_clause, ending_words};
 use super::faults::is_scripted;
 use super::types::{SentenceKind, WaitPartKind};
 use super::waits::LONG_TICKS;
@@ -20,12 +20,18 @@ const OVERLAP_TICKS_MIN: u64 = 10;
 /// A fault is decisive if it overlaps a quarter of the wait.
 const DECISIVE_DIVISOR: u64 = 4;
 
+/// Longer than a view change takes with the default timeouts.
+const LONG_AGO_TICKS: u64 = 600;
+
 pub(super) fn fault_sentences(findings: &Findings) -> Vec<Candidate> {
     let (history, horizon) = (&findings.survey.faults, findings.horizon);
     let outcome = findings.subject.outcome_at(findings.survey);
+    let halts = findings.halts();
     let (mut scripted, mut random, mut endings) = (Vec::new(), Vec::new(), Vec::new());
     for incident in history.incidents.iter().take_while(|it| it.from <= horizon) {
-        let Some((rank, weight)) = rank(findings, incident) else {
+        let Some((rank, weight)) =
+            rank(findings, incident).filter(|_| !halts.contains(&incident.id))
+        else {
             continue;
         };
         let effect = incident.origins.first().map(|it| it.action.verb.effect());
@@ -48,7 +54,7 @@ pub(super) fn fault_sentences(findings: &Findings) -> Vec<Candidate> {
                 kind,
                 rank,
                 incident.from,
-                beginning_words(incident, findings.replica_count()),
+                history.words(incident, findings.replica_count()),
             )
         };
         let beginnings = if is_scripted(incident) {
@@ -68,7 +74,7 @@ pub(super) fn fault_sentences(findings: &Findings) -> Vec<Candidate> {
                     }
                 }
                 Rank::Decisive if ending.tick <= outcome => Rank::Background,
-                _ if is_scripted(incident) => Rank::Useful,
+                _ if is_scripted(incident) => rank.min(Rank::Useful),
                 _ => continue,
             };
             let is_on_link = incident.fault.is_some_and(|it| it.kind.is_on_link());
@@ -152,6 +158,8 @@ fn rank(findings: &Findings, incident: &Incident) -> Option<(Rank, u64)> {
             _ => Rank::Background,
         };
         Some((rank, overlap))
+    } else if is_scripted(incident) && is_long_before_harm(findings, incident) {
+        Some((Rank::Background, incident.from.0))
     } else if is_scripted(incident) {
         Some((Rank::Scripted, severity))
     } else {
@@ -235,4 +243,19 @@ fn leads_up_to_harm(findings: &Findings, incident: &Incident) -> bool {
         .fault
         .is_some_and(|it| it.kind.impact() == Impact::Harmless);
     incident.overlaps(from, harmed) && !is_harmless
+}
+
+/// Whether a fault was over well before any entry of a harmed subject or of a rival existed.
+fn is_long_before_harm(findings: &Findings, incident: &Incident) -> bool {
+    let entries = findings
+        .follow
+        .followed
+        .entries
+        .iter()
+        .map(|it| it.entry.at.tick);
+    let began = entries.fold(findings.subject.began_at(findings.survey), Tick::min);
+    let ended = incident
+        .until
+        .or(incident.fault.is_none().then_some(incident.from));
+    findings.subject.harm.is_some() && ended.is_some_and(|it| it.0 + LONG_AGO_TICKS < began.0)
 }

@@ -1,12 +1,15 @@
 //! Keeps every fault of a run, with the events that began and ended it.
 
+use super::fault_words::beginning_words;
+use super::words::Words;
+use crate::explain::footprint::packet_fate;
 use crate::ids::{Process, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::scenario::fault::{FaultKind, Impact};
-use crate::scenario::{Action, Effect};
+use crate::scenario::{Action, Effect, PacketName};
 use crate::sim::faults::incidents::Incident;
 use crate::sim::faults::spans::{Fault, Target};
-use crate::trace::{Actor, Event, EventKind};
+use crate::trace::{Actor, Event, EventKind, labels};
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::ProtocolEvent;
@@ -27,6 +30,8 @@ pub(super) struct FaultHistory {
     /// The events of the ticks in which a fault began or ended, by tick and number.
     events: Vec<(Tick, u64, Change)>,
     changed_at: Tick,
+    /// The messages of the packets that actions name.
+    packets: Vec<(PacketName, String)>,
 }
 
 impl FaultHistory {
@@ -65,6 +70,33 @@ impl FaultHistory {
             self.events.push((event.tick, event.number, what));
         }
         true
+    }
+
+    /// Call it before each tick, since a packet that is dropped in it is then gone.
+    pub(super) fn name_packets(&mut self, sim: &Simulation) {
+        let acts = &sim.run().acts;
+        let later = &acts[acts.partition_point(|it| it.tick <= sim.now())..];
+        let due = later.iter().take_while(|it| it.tick.0 == sim.now().0 + 1);
+        for (name, _) in due.filter_map(|it| packet_fate(it.action.verb)) {
+            let mut packets = sim.simulator().network().packets();
+            let found = packets
+                .find(|it| (it.from, it.to, it.packet.number) == (name.from, name.to, name.number));
+            self.packets
+                .extend(found.map(|it| (name, labels::message(&it.packet.payload.frame))));
+        }
+    }
+
+    /// Like [`beginning_words`], and names the message of a packet.
+    pub(super) fn words(&self, incident: &Incident, count: u8) -> Words {
+        let of_packet = || {
+            let (name, fate) = packet_fate(incident.origins.first()?.action.verb)?;
+            let message = &self.packets.iter().find(|it| it.0 == name)?.1;
+            let [from, to] = [name.from, name.to].map(labels::process);
+            Some(Words::Plain(format!(
+                "{from}’s message to {to} ({message}) was {fate}"
+            )))
+        };
+        of_packet().unwrap_or_else(|| beginning_words(incident, count))
     }
 
     fn events_at(&self, tick: Tick, is_wanted: &dyn Fn(Change) -> bool) -> Vec<u64> {

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::cells::{Followed, ReplicaHistory, ReplicaState};
 use super::harm::SubjectRef;
+use super::log_choice::LogChoice;
 use super::requests::Stamp;
 use super::subject::{FollowedEntry, Subject};
 use super::survey::Survey;
@@ -14,27 +15,21 @@ use crate::run::Simulation;
 use crate::trace::moment::checksum_in;
 use crate::trace::{Event, EventKind, PacketOutcome, Recorder, Recording};
 use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent, RequestDropped};
+use crate::vsr::events::protocol::{LeaveCause, MergeOutcome, ProtocolEvent, RequestDropped};
 use crate::vsr::kind::MessageKind;
-use crate::vsr::view_change::dvc_merge::written_winner;
-use crate::vsr::written::{RuleName, log_values};
+use crate::vsr::message::Rejection;
+
+use crate::vsr::written::RuleName;
 
 /// The first execution of a followed entry.
 pub(super) struct Commit {
     pub(super) entry: usize,
     pub(super) at: Stamp,
     pub(super) by: ReplicaId,
-    /// The replicas whose acks its primary had counted.
-    pub(super) acks: ReplicaSet,
+    /// The acks that its primary had counted, with their senders if those are known.
+    pub(super) acks: Vec<Option<ReplicaId>>,
     /// False if it was skipped as a duplicate.
     pub(super) has_effect: bool,
-}
-
-/// How a written rule ranked the logs of a view change.
-pub(super) struct LogChoice {
-    pub(super) view: View,
-    /// Each sender and its rank, the chosen one first.
-    pub(super) ranks: Vec<(ReplicaId, String)>,
 }
 
 pub(super) struct SubjectReplay {
@@ -56,21 +51,34 @@ pub(super) struct SubjectReplay {
     pub(super) packets: Vec<(Stamp, MessageKind, ReplicaId, PacketOutcome)>,
     /// When a replica dropped a request of the client during the wait, as it was not the primary.
     pub(super) refusals: Vec<(Stamp, ReplicaId, RequestNumber)>,
+    /// When the client sent a request again during the wait, and to whom.
+    pub(super) retries: Vec<(Stamp, ReplicaId, RequestNumber)>,
+    /// When a replica answered the client from its sessions: with the saved reply of an op, or with a rejection.
+    pub(super) lookups: Vec<(Stamp, ReplicaId, RequestNumber, Result<Op, Rejection>)>,
+    /// When a merge left out an op, and the nacks that it counted.
+    pub(super) nacked: Vec<(Tick, Op, u8)>,
+    /// Each assertion that failed.
+    pub(super) assertions: Vec<(Stamp, String)>,
     pub(super) log_choices: Vec<LogChoice>,
     /// Each vote to leave a view.
     pub(super) votes: Vec<(ReplicaId, View, LeaveCause, Stamp)>,
     pub(super) hits: Hits,
     /// Whether the client has lost its session in the wait, and so waits for another request.
     is_given_up: bool,
-    /// Each ack of a followed op: the primary that counted it, and its sender.
-    acks: Vec<(ReplicaId, Op, ReplicaId)>,
+    /// Each ack of a followed op: the primary that counted it, and its sender. A disabled rule can miscredit one.
+    acks: Vec<(ReplicaId, Op, Option<ReplicaId>)>,
+    /// The number of the last event in which a disabled rule decided.
+    last_hit: Option<u64>,
 }
 
 impl SubjectReplay {
     pub(super) fn new(survey: &Survey, subject: &Subject) -> Self {
         let run = survey.sim.run();
         // Only a run that records everything remembers the logs of a view change.
-        let recorder = match run.mutations.written.has(RuleName::Log) {
+        let needs_logs = run.mutations.written.has(RuleName::Log)
+            || subject.harm.is_some()
+            || subject.is_compared;
+        let recorder = match needs_logs {
             true => Recorder::new(Recording::Everything, usize::MAX),
             false => Recorder::filtered(is_followed),
         };
@@ -97,6 +105,11 @@ impl SubjectReplay {
             truncations: Vec::new(),
             packets: Vec::new(),
             refusals: Vec::new(),
+            retries: Vec::new(),
+            lookups: Vec::new(),
+            nacked: Vec::new(),
+            assertions: Vec::new(),
+            last_hit: None,
             log_choices: Vec::new(),
             votes: Vec::new(),
             hits: Hits::default(),
@@ -110,11 +123,12 @@ impl SubjectReplay {
 
     /// Takes in what the survey has found since. Returns false if the replay has passed some of that, and must restart.
     pub(super) fn extend(&mut self, survey: &Survey, subject: &Subject) -> bool {
-        let identity = |it: &Subject| -> (_, Option<SubjectRef>, _) {
+        let identity = |it: &Subject| -> (_, Option<SubjectRef>, _, _) {
             (
                 it.group,
                 it.target,
                 it.harm.as_ref().map(|it| (it.invariant(), it.tick)),
+                it.is_compared,
             )
         };
         let (entries, now) = (subject.entries(survey), self.sim.now());
@@ -182,6 +196,15 @@ impl SubjectReplay {
             EventKind::Noted {
                 replica, ref note, ..
             } => self.on_decision(at, replica, note, index),
+            EventKind::Requested {
+                client,
+                to,
+                request,
+                attempts: 1..,
+                ..
+            } if self.is_waiting(client, at) => {
+                self.retries.push((at, to, request));
+            }
             EventKind::SessionLost { client, .. } if self.wait.contains(&event.tick) => {
                 self.is_given_up |= Some(client) == self.client
             }
@@ -225,6 +248,10 @@ impl SubjectReplay {
             })
     }
 
+    fn is_waiting(&self, client: ClientId, at: Stamp) -> bool {
+        Some(client) == self.client && self.wait.contains(&at.tick)
+    }
+
     fn on_decision(
         &mut self,
         at: Stamp,
@@ -236,7 +263,8 @@ impl SubjectReplay {
             (&ProtocolEvent::AckCounted { op, from, .. }, _)
                 if self.followed.entries.iter().any(|it| it.entry.op == op) =>
             {
-                self.acks.push((by, op, from));
+                let is_sender_known = self.last_hit.is_none_or(|it| it + 1 != at.event);
+                self.acks.push((by, op, is_sender_known.then_some(from)));
             }
             (ProtocolEvent::ViewEntered { .. } | ProtocolEvent::Booted { .. }, _) => {
                 self.acks.retain(|it| it.0 != by)
@@ -289,32 +317,59 @@ impl SubjectReplay {
                     reason: RequestDropped::NotPrimary { .. },
                 },
                 _,
-            ) if Some(client) == self.client && self.wait.contains(&at.tick) => {
+            ) if self.is_waiting(client, at) => {
                 self.refusals.push((at, by, request));
             }
             (&ProtocolEvent::LeaveVoted { view, cause }, _) => {
                 self.votes.push((by, view, cause, at))
             }
-            (&ProtocolEvent::ViewStarted { view, .. }, _) => {
-                self.log_choices.extend(self.log_choice(view))
+            (
+                ProtocolEvent::Merged {
+                    outcome: MergeOutcome::Chosen { .. },
+                    ..
+                },
+                _,
+            ) => {
+                self.log_choices
+                    .extend(LogChoice::find(&self.sim, self.followed.group, by, at));
             }
+            (ProtocolEvent::RuleBroken { rule, .. }, _) => {
+                self.log_choices
+                    .extend(LogChoice::find(&self.sim, self.followed.group, by, at));
+                self.assertions.push((at, rule.to_string()));
+            }
+            (
+                &ProtocolEvent::ReplyRepeated {
+                    client,
+                    request,
+                    op,
+                },
+                _,
+            ) if self.is_waiting(client, at) => {
+                self.lookups.push((at, by, request, Ok(op)));
+            }
+            (
+                &ProtocolEvent::RequestRejected {
+                    client,
+                    request,
+                    rejection,
+                },
+                _,
+            ) if Some(client) == self.client => {
+                self.lookups.push((at, by, request, Err(rejection)));
+            }
+            (
+                &ProtocolEvent::OpDecided {
+                    op,
+                    kept: false,
+                    nacks,
+                    ..
+                },
+                _,
+            ) => self.nacked.push((at.tick, op, nacks)),
+            (ProtocolEvent::Mutated { .. }, _) => self.last_hit = Some(at.event),
             _ => {}
         }
-    }
-
-    fn log_choice(&self, view: View) -> Option<LogChoice> {
-        let (rule, record) = (
-            self.sim.run().mutations.written.get(RuleName::Log)?,
-            self.sim.record(),
-        );
-        let mut changes = record.mechanisms(self.followed.group)?.view_changes.iter();
-        let attempt = changes.find(|it| it.view == view)?.attempt.as_ref()?;
-        let received = || attempt.received.iter().filter(|it| !it.predates_wipe);
-        let winner = written_winner(rule, &Vec::from_iter(received().map(|it| &*it.dvc)))?;
-        let mut ranks =
-            Vec::from_iter(received().map(|it| (it.from, rule.result_text(&log_values(&it.dvc)))));
-        ranks[..=winner].rotate_right(1);
-        Some(LogChoice { view, ranks })
     }
 }
 

@@ -8,6 +8,7 @@ use crate::ids::{GroupId, Op, Tick};
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
 use crate::trace::{Event, EventKind};
+use crate::vsr::events::protocol::ProtocolEvent;
 
 /// What a subject follows, as an index among the survey's requests or entries.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -98,7 +99,8 @@ impl Harms {
                 clause: log.clause(index).to_owned(),
                 target: harmed
                     .map(|it| it.0)
-                    .or_else(|| named_target(sim, past.0, violation, op)),
+                    .or_else(|| named_target(sim, past.0, violation, op))
+                    .or_else(|| rejected_request(past.0, violation, events)),
                 fate: harmed.map(|it| it.1),
             });
         }
@@ -213,6 +215,35 @@ fn lost_request(
 ) -> Option<SubjectRef> {
     most_telling(requests, &|it| {
         it.group == group && it.answer.is_some_and(|it| it.op >= first) && is_lost(sim, views, it)
+    })
+}
+
+/// The request that a replica rejected in the tick of a violation that names no op.
+fn rejected_request(
+    requests: &Requests,
+    violation: &Violation,
+    events: &[Event],
+) -> Option<SubjectRef> {
+    let mut rejections = events
+        .iter()
+        .filter(|_| violation.property == Invariant::ExactlyOnce);
+    rejections.find_map(|event| match event.kind {
+        EventKind::Noted {
+            group,
+            note: ProtocolEvent::RequestRejected {
+                client, request, ..
+            },
+            ..
+        } if group == violation.group => {
+            let is_it =
+                |it: &Request| (it.client, it.group, it.number()) == (client, group, request);
+            requests
+                .all
+                .iter()
+                .rposition(is_it)
+                .map(SubjectRef::Request)
+        }
+        _ => None,
     })
 }
 

@@ -57,6 +57,15 @@ impl Findings<'_> {
                     }
                 )
             }
+            (Some(Invariant::ExactlyOnce), Some(name))
+                if self
+                    .follow
+                    .lookups
+                    .iter()
+                    .any(|it| it.3.is_err() && it.0.tick == harm.tick) =>
+            {
+                format!("{name} was wrongly rejected")
+            }
             (_, Some(name)) if matches!(harm.fate, Some(Fate::Missed(_))) => {
                 format!("{name} was acknowledged, but a later read missed it")
             }
@@ -87,29 +96,27 @@ impl Findings<'_> {
             _ => ", across several view changes",
         };
         // An outage can outlast the request that began it.
-        let text = request
-            .text()
-            .filter(|_| request.ended().is_none_or(|it| it == ticks.end));
-        match (text, is_answered) {
-            (None, true) => format!(
+        let is_named = self.follows_write() && request.ended().is_none_or(|it| it == ticks.end);
+        match (is_named, is_answered) {
+            (false, true) => format!(
                 "client C{client} waited {waited} for a reply{}",
                 self.main_wait().unwrap_or(during)
             ),
-            (None, false) => format!("client C{client} has had no reply for {waited}"),
-            (Some(_), false) if request.abandoned.is_some() => {
+            (false, false) => format!("client C{client} has had no reply for {waited}"),
+            (true, false) if request.abandoned.is_some() => {
                 format!("{name} got no reply, and its outcome is unknown")
             }
-            (Some(_), false) => format!("{name} has had no reply for {waited}"),
-            (Some(_), true) if is_retry && was_truncated => {
+            (true, false) => format!("{name} has had no reply for {waited}"),
+            (true, true) if is_retry && was_truncated => {
                 format!("{name} was truncated, but its retry was acknowledged")
             }
-            (Some(_), true) if is_retry => {
+            (true, true) if is_retry => {
                 format!("{name} was left out of a new view, but its retry was acknowledged")
             }
-            (Some(_), true) if self.survived_view().is_some() => {
+            (true, true) if self.survived_view().is_some() => {
                 format!("{name} was acknowledged, and survived a view change")
             }
-            (Some(_), true) => match self
+            (true, true) => match self
                 .longest_other_outage()
                 .filter(|it| it.ticks > 2 * (ticks.end.0 - ticks.start.0))
             {
@@ -128,7 +135,7 @@ impl Findings<'_> {
         let request = self
             .subject
             .request(self.survey)
-            .filter(|it| it.text().is_some() && self.subject.harm.is_none())?;
+            .filter(|_| self.follows_write() && self.subject.harm.is_none())?;
         let start = self.views().find(|it| it.tick >= request.began.tick)?;
         (start.tick >= request.answer?.at.tick && self.keeps_subject(start)?).then_some(start.tick)
     }

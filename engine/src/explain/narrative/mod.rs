@@ -15,6 +15,7 @@ mod faults;
 mod follow;
 mod harm;
 mod headline;
+mod log_choice;
 mod request_sentences;
 mod requests;
 mod steps;

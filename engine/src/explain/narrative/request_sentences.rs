@@ -7,14 +7,19 @@ use super::types::SentenceKind;
 use super::words::Words;
 use crate::ids::Process;
 use crate::scenario::duration::duration_text;
-use crate::trace::loss_reason;
+use crate::trace::{PacketOutcome, loss_reason_in};
 use crate::vsr::kind::MessageKind;
+use crate::vsr::message::Rejection;
+
+/// With deduplication disabled, every retry becomes an entry.
+const RETRIES_MAX: usize = 2;
 
 impl Findings<'_> {
     pub(super) fn request_sentences(&self) -> Vec<Candidate> {
         let mut candidates = Vec::new();
         if let Some(request) = self.subject.request(self.survey) {
             self.tell_sending(request, &mut candidates);
+            self.tell_retries(request, &mut candidates);
             self.tell_ending(request, &mut candidates);
         }
         self.tell_reads(&mut candidates);
@@ -61,12 +66,12 @@ impl Findings<'_> {
         let first = packets().find(|it| (it.1, it.2) == (MessageKind::Request, sent.to));
         let was_stored = |tick| self.own_entries().any(|it| it.entry.at.tick <= tick);
         if let Some(&(at, _, to, fate)) = first.filter(|it| !was_stored(it.0.tick))
-            && let Some(reason) = loss_reason(Process::Replica(to), fate)
+            && let Some(reason) = bracketed_reason(Process::Replica(to), fate)
         {
             add(
                 Rank::Useful,
                 at,
-                format!("The request did not arrive ({reason})"),
+                format!("The request did not arrive{reason}"),
             );
         }
         let mut refusals = self.follow.refusals.iter();
@@ -84,15 +89,67 @@ impl Findings<'_> {
             Some((
                 at,
                 from,
-                loss_reason(Process::Client(client), fate).filter(|_| is_ours)?,
+                bracketed_reason(Process::Client(client), fate).filter(|_| is_ours)?,
             ))
         });
         if let Some((at, from, reason)) = lost_reply {
             add(
                 Rank::Relevant,
                 at,
-                format!("R{from}’s reply did not reach C{client} ({reason})"),
+                format!("R{from}’s reply did not reach C{client}{reason}"),
             );
+        }
+    }
+
+    /// The retries that a primary took up at once, and what it answered from its sessions.
+    fn tell_retries(&self, request: &Request, candidates: &mut Vec<Candidate>) {
+        let client = request.client;
+        let name = request
+            .text()
+            .map_or(format!("its {}", request.purpose.noun()), |_| {
+                request.name()
+            });
+        let is_its =
+            |at: Stamp, number| number == request.number() && request.began.event < at.event;
+        let mut lookups = self.follow.lookups.iter().filter(|it| is_its(it.0, it.2));
+        let lookup = lookups
+            .next_back()
+            .filter(|it| it.0.tick <= self.outcome_at());
+        let mut add = |rank, at, text| {
+            candidates.push(Candidate::of_event(SentenceKind::Request, rank, at, text))
+        };
+        let entries = self.own_entries().map(|it| (it.entry.at, it.entry.primary));
+        for (at, by) in entries
+            .take(RETRIES_MAX)
+            .chain(lookup.map(|it| (it.0, it.1)))
+        {
+            let retry = self
+                .follow
+                .retries
+                .iter()
+                .rfind(|it| it.1 == by && it.0.event < at.event && is_its(it.0, it.2));
+            if let Some(retry) = retry.filter(|it| it.0.tick.0 + MOMENT_TICKS >= at.tick.0) {
+                add(
+                    Rank::Useful,
+                    retry.0,
+                    format!("C{client} sent {name} again, to R{by}"),
+                );
+            }
+        }
+        match lookup {
+            Some(&(at, by, _, Ok(op))) => add(
+                Rank::Relevant,
+                at,
+                format!(
+                    "R{by} answered the retry with its saved reply for op {op}, and executed nothing"
+                ),
+            ),
+            Some(&(at, by, number, Err(Rejection::RequestTooOld))) => add(
+                Rank::Decisive,
+                at,
+                format!("R{by} took it, request #{number}, for an old one, and rejected it"),
+            ),
+            _ => {}
         }
     }
 
@@ -219,5 +276,13 @@ impl Findings<'_> {
                 );
             }
         }
+    }
+}
+
+/// `None` if the packet arrived. An action that dropped it has a sentence of its own.
+fn bracketed_reason(to: Process, fate: PacketOutcome) -> Option<String> {
+    match fate {
+        PacketOutcome::Dropped => Some(String::new()),
+        _ => Some(format!(" ({})", loss_reason_in("was", to, fate)?)),
     }
 }

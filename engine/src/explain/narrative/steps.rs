@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
-use super::fault_words::beginning_words;
+
 use super::faults::is_scripted;
 use super::harm::Fate;
 use super::subject::Question;
@@ -12,6 +12,7 @@ use super::types::{
 };
 use super::wait_lines;
 use super::waits::Interval;
+use super::words::with_curly_apostrophes;
 use crate::collections::sort_by_key;
 use crate::ids::Tick;
 use crate::trace::labels::count;
@@ -157,13 +158,16 @@ impl Findings<'_> {
             let primary = self
                 .primary_before(candidate.tick)
                 .filter(|_| candidate.kind == SentenceKind::Fault);
-            let duration = self.duration_of(candidate, chosen).unwrap_or_default();
+            let duration = self
+                .duration_of(candidate, chosen)
+                .filter(|_| is_fault(candidate))
+                .unwrap_or_default();
             NarratedSentence {
-                text: format!(
+                text: with_curly_apostrophes(&format!(
                     "{}{duration}.{}",
                     candidate.words.text(primary),
                     candidate.remark
-                ),
+                )),
                 kind: candidate.kind,
                 tick: candidate.tick,
                 until: candidate.last_tick,
@@ -184,7 +188,7 @@ impl Findings<'_> {
         let now = self.survey.end_of(self.subject.group);
         for text in closing {
             let sentence = NarratedSentence {
-                text,
+                text: with_curly_apostrophes(&text),
                 kind: SentenceKind::Summary,
                 tick: now,
                 until: now,
@@ -267,7 +271,9 @@ impl Findings<'_> {
             if is_scripted(incident) || random <= FOLDED_RANDOM_MAX {
                 folded.push(FoldedFault {
                     tick: incident.from,
-                    text: beginning_words(incident, self.replica_count()).text(None) + ".",
+                    text: with_curly_apostrophes(
+                        &history.words(incident, self.replica_count()).text(None),
+                    ) + ".",
                     events: history.beginning(incident),
                 });
             }

@@ -67,15 +67,12 @@ impl Question {
     }
 
     pub(super) fn about(request: &Request) -> Self {
-        match &request.scripted {
-            Some(scripted) => Self::Write(scripted.id),
-            None => Self::Request(
-                request.group,
-                request.client,
-                request.purpose,
-                request.began.tick,
-            ),
-        }
+        Self::Request(
+            request.group,
+            request.client,
+            request.purpose,
+            request.began.tick,
+        )
     }
 
     /// Only the checks at the end of a run find some violations of these two invariants.
@@ -109,6 +106,8 @@ pub(super) struct Subject {
     pub(super) harm: Option<Harm>,
     /// The outage that was asked about. It outlasts its first request if the client lost its session.
     pub(super) outage: Option<Wait>,
+    /// Whether the request was asked about as that of another run. What became of it after its reply is then told too.
+    pub(super) is_compared: bool,
 }
 
 impl Subject {
@@ -137,7 +136,11 @@ impl Subject {
                 let all = survey.requests.all.iter().enumerate();
                 all.filter(|(_, it)| (it.group, it.client, it.purpose) == (group, client, purpose))
                     .min_by_key(|(_, it)| it.began.tick.0.abs_diff(tick.0))
-                    .map(|(index, _)| Self::of_request(survey, index))
+                    .map(|(index, _)| Self {
+                        question,
+                        is_compared: true,
+                        ..Self::of_request(survey, index)
+                    })
             }
             Question::Outage(group, tick) => Self::of_longest_outage(survey, &|it| {
                 it.group == group && it.from <= tick && tick <= it.until()
@@ -175,6 +178,7 @@ impl Subject {
             target: None,
             harm: None,
             outage: None,
+            is_compared: false,
         }
     }
 
@@ -185,6 +189,7 @@ impl Subject {
             target: harm.target,
             harm: Some(harm.clone()),
             outage: None,
+            is_compared: false,
         }
     }
 
@@ -202,11 +207,15 @@ impl Subject {
             .filter(|it| it.target == target)
             .min_by_key(|it| it.fate.is_none());
         Self {
-            question: Question::about(request),
+            question: request
+                .scripted
+                .as_ref()
+                .map_or(Question::about(request), |it| Question::Write(it.id)),
             group: request.group,
             target,
             harm: harm.cloned(),
             outage: None,
+            is_compared: false,
         }
     }
 
@@ -226,6 +235,7 @@ impl Subject {
             target: index.map(SubjectRef::Request),
             harm: None,
             outage: Some(wait),
+            is_compared: false,
         })
     }
 
@@ -289,9 +299,12 @@ impl Subject {
         // Without harm, another client's op is no part of the story.
         let is_told = |entry: &Entry| match &self.harm {
             Some(harm) => entry.at.tick <= harm.tick,
-            None => entry
-                .request
-                .is_some_and(|it| requests.all[it].text().is_some()),
+            None => {
+                self.is_compared
+                    || entry
+                        .request
+                        .is_some_and(|it| requests.all[it].text().is_some())
+            }
         };
         let told = Vec::from_iter(at_ops.filter(|it| is_own(it.0, it.1) || is_told(it.1)));
         let has_rival = told.iter().any(|it| !is_own(it.0, it.1));

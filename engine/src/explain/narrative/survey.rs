@@ -96,6 +96,7 @@ impl Survey {
     }
 
     pub(super) fn tick(&mut self) {
+        self.faults.name_packets(&self.sim);
         self.sim.tick();
         let events = Vec::from(self.sim.take_events());
         let views_before = self.views.len();
@@ -206,7 +207,9 @@ impl Survey {
 }
 
 fn is_surveyed(kind: &EventKind) -> bool {
-    use ProtocolEvent::{HandoverPrepared, Hosting, Prepared, ReadLocally, ViewStarted};
+    use ProtocolEvent::{
+        HandoverPrepared, Hosting, Prepared, ReadLocally, RequestRejected, ViewStarted,
+    };
     match kind {
         EventKind::Sent { .. } | EventKind::Ended { .. } => false,
         EventKind::Noted { note, .. } => matches!(
@@ -215,6 +218,7 @@ fn is_surveyed(kind: &EventKind) -> bool {
                 | HandoverPrepared { .. }
                 | ViewStarted { .. }
                 | ReadLocally { .. }
+                | RequestRejected { .. }
                 | Hosting(HostEvent::SyncFailed)
         ),
         _ => true,

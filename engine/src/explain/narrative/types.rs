@@ -98,6 +98,8 @@ pub enum SentenceKind {
     CopyLost,
     /// A replica voted for a view change.
     Vote,
+    /// A new primary chose among the reported logs.
+    Merge,
     ViewStart,
     CatchUp,
     /// A disabled or written rule decided.
@@ -170,7 +172,7 @@ pub struct FoldedFault {
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct NarratedRequest {
-    /// Asks a variant of the run about this request: the same action's, or else the client's nearest of its kind.
+    /// Asks a variant of the run about this request: its client's request of the same kind that began nearest in time.
     pub question: String,
     pub client: ClientId,
     pub from: Tick,

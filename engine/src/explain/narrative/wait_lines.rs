@@ -5,6 +5,7 @@ use std::ops::Range;
 use super::text::seconds;
 use super::types::WaitPartKind;
 use super::waits::{Interval, LONG_TICKS};
+use super::words::with_curly_apostrophes;
 use crate::ids::Tick;
 use crate::scenario::duration::duration_text;
 
@@ -106,7 +107,7 @@ pub(super) fn between(
         let since = match previous
             .is_some_and(|it| first.ticks.start.0 + GAP_TICKS_MAX < it.0 || ticks > tick.0 - it.0)
         {
-            true => format!(" since {}", seconds(first.ticks.start)),
+            true => format!(", from {} on", seconds(first.ticks.start)),
             false => String::new(),
         };
         let is_elsewhere = |it: &&&MergedWait| {
@@ -127,7 +128,7 @@ pub(super) fn between(
         if first.kind == WaitPartKind::RetryTimeout && drops > 0 {
             line += &format!(" The network dropped {drops} of its requests or replies.");
         }
-        lines.push((line, longest.ticks.end));
+        lines.push((with_curly_apostrophes(&line), longest.ticks.end));
     }
     lines
 }

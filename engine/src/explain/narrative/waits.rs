@@ -157,7 +157,7 @@ impl Interval {
             }
             (WaitPartKind::ViewChangeTimeout, _) if self.obstacle.has_view_started => {
                 format!(
-                    "some replicas had not joined R{primary}’s view {view}, and waited for their view change timeout"
+                    "a replica that had missed the start of view {view} waited for its view change timeout"
                 )
             }
             (WaitPartKind::ViewChangeTimeout, _)
@@ -198,7 +198,7 @@ impl Interval {
                 format!("the link between C{client} and the primary, R{primary}, was blocked")
             }
             (WaitPartKind::BlockedLink, Stage::NewView) => format!(
-                "it was R{primary}’s turn to start view {view}, but messages were blocked or lost ({seen})"
+                "it was R{primary}’s turn to start view {view}, but messages were blocked or lost"
             ),
             (WaitPartKind::BlockedLink, _) => {
                 format!("messages between replicas were blocked or lost ({seen})")

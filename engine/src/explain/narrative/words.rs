@@ -36,6 +36,14 @@ impl Words {
         Self::About(replicas, forms)
     }
 
+    /// Appends text that may be a user's, and so must not be read as a pattern.
+    pub(super) fn followed_by(self, rest: &str) -> Self {
+        match self {
+            Self::Plain(text) => Self::Plain(text + rest),
+            Self::About(replicas, forms) => Self::About(replicas, forms.map(|it| it + rest)),
+        }
+    }
+
     /// Returns whether it took in the other's replicas.
     pub(super) fn merge(&mut self, other: &Self) -> bool {
         match (&mut *self, other) {
@@ -66,4 +74,18 @@ impl Words {
             }
         }
     }
+}
+
+/// Checkers and labels write `R0's` for terminals. A user's text, which is in quotation marks, stays as it is.
+pub(super) fn with_curly_apostrophes(text: &str) -> String {
+    let (first, last) = (text.find('“'), text.rfind('”'));
+    let quoted = first.unwrap_or_default()..last.unwrap_or_default();
+    let curl = |(index, letter)| {
+        if letter == '\'' && !quoted.contains(&index) {
+            '’'
+        } else {
+            letter
+        }
+    };
+    text.char_indices().map(curl).collect()
 }

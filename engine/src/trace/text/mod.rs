@@ -446,17 +446,22 @@ fn describe_packet_outcome(what: &str, from: Process, to: Process, fate: PacketO
 
 /// Why a packet did not arrive, or `None` if it did.
 pub(crate) fn loss_reason(to: Process, fate: PacketOutcome) -> Option<String> {
+    loss_reason_in("is", to, fate)
+}
+
+/// Like [`loss_reason`], in the tense of `is`.
+pub(crate) fn loss_reason_in(is: &str, to: Process, fate: PacketOutcome) -> Option<String> {
     let to = labels::process(to);
     let reason = match fate {
         PacketOutcome::Delivered => return None,
         PacketOutcome::Lost => "random packet loss".to_string(),
-        PacketOutcome::Cut => "the link is cut".to_string(),
+        PacketOutcome::Cut => format!("the link {is} cut"),
         PacketOutcome::Partitioned => "random network partition".to_string(),
-        PacketOutcome::Filtered => "its message type is filtered".to_string(),
+        PacketOutcome::Filtered => format!("its message type {is} filtered"),
         PacketOutcome::Evicted => "the link's queue overflowed".to_string(),
-        PacketOutcome::TargetDown => format!("{to} is down"),
+        PacketOutcome::TargetDown => format!("{to} {is} down"),
         PacketOutcome::Dropped => "dropped by a drop action".to_string(),
-        PacketOutcome::InboxFull => format!("{to}'s inbox is full"),
+        PacketOutcome::InboxFull => format!("{to}'s inbox {is} full"),
     };
     Some(reason)
 }
