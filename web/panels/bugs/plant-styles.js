@@ -178,6 +178,10 @@ export const plantStyles = css`
     footer .link {
       display: none;
     }
+    footer a {
+      flex: 0 1 20%;
+      line-height: 1.1;
+    }
     footer button:not(.link) {
       flex: 1 1 0;
       padding-inline: 4px;

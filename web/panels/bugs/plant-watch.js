@@ -16,7 +16,7 @@ import { openRun } from "./task.js";
 const styles = css`
   :host {
     display: grid;
-    grid-template: auto clamp(230px, 100cqh - 150px, 480px) / minmax(0, 1fr);
+    grid-template: auto clamp(190px, 100cqh - 150px, 480px) / minmax(0, 1fr);
     gap: 8px 24px;
   }
   header {

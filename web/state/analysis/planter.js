@@ -102,14 +102,24 @@ export class Planter {
     const { sweep, preset } = this;
     const tried = this.#tried;
     if (!tried || !sweep || sweep.isChoosing) return;
-    const next = sweep.found.find((finding) => !tried.has(finding.seed) && (!preset || hasHarm(preset, finding)));
+    if (!preset) return this.#chooseAny(sweep.found);
+    const next = sweep.found.find((finding) => !tried.has(finding.seed) && hasHarm(preset, finding));
     if (next) void this.#consider(next, tried);
   }
 
-  /** A preset needs a failure that shows its harm, which is quicker to see than to shrink. @param {Finding} finding @param {Set<number>} tried */
+  /** Only a violation can be shrunk, so any other failure is shown only until one is found. @param {Finding[]} found */
+  #chooseAny(found) {
+    const violation = found.find(({ property }) => property !== null);
+    if (violation) this.choose(violation.seed);
+    else if (found.length > 0 && !this.#store.state.jobs.selected.bug) void this.#select(found[0].seed);
+  }
+
+  /**
+   * A preset needs a clear example, which is quicker to see than to shrink.
+   * @param {Finding} finding
+   * @param {Set<number>} tried
+   */
   async #consider({ seed, link, property }, tried) {
-    const { preset } = this;
-    if (!preset) return this.choose(seed);
     const { jobs } = this.#store;
     const isWanted = () => this.#tried === tried;
     tried.add(seed);

@@ -93,6 +93,23 @@ test("a rule without a preset is compared too, and the comparison follows the se
   planter.stop();
 });
 
+test("a failure without an invariant is shown only until a violation is found", async (t) => {
+  t.mock.method(WorkerPool.prototype, "start", () => {});
+  const app = await openPage("v=1");
+  const planter = app.jobs.get(Planter);
+  planter.follow(false);
+  planter.plant("M40", 1);
+  const stall = { seed: 1, property: null, words: "", tick: 5, link: "v=1&seed=1&at=5" };
+  const violation = { ...stall, seed: 2, property: ["I13", ""], link: "v=1&seed=2&at=5" };
+  const selectedAfter = async (found) => {
+    app.store.jobs.update("plantedSweep", { found });
+    await new Promise(setImmediate);
+    return app.store.state.jobs.selected.bug?.number;
+  };
+  assert.deepEqual([await selectedAfter([stall]), await selectedAfter([stall, violation])], [1, 2]);
+  planter.stop();
+});
+
 const RETRIED = `${CLUSTER}&seed=1&mutations=M23&act=58.drop.0toc0.3&at=232`;
 
 test("without the bug, the run goes on until a retry is answered", async () => {
