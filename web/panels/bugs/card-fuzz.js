@@ -12,6 +12,7 @@ import { emptyField, seedField } from "./field.js";
 import { COLOURS } from "./selected-run.js";
 import { Task } from "./task.js";
 
+/** @import { NarratedStep } from "../../pure/types.js" */
 /** @import { Sweep } from "../../state/analysis/fuzzer.js" */
 /** @import { State } from "../panel.js" */
 
@@ -57,7 +58,7 @@ const styles = css`
     gap: 4px;
     margin: 0 auto;
     padding-left: 24px;
-    font-size: clamp(13.5px, 1.15vw, 16px);
+    font-size: clamp(13px, 1.15vw, 16px);
     line-height: 1.3;
   }
   .decision,
@@ -118,7 +119,7 @@ export class CardFuzz extends Task {
     const { sweep } = this.#planter;
     const failure = sweep && this.state.jobs.selected.bug;
     if (stage === "steps" && failure?.whatHappened) {
-      const { steps } = failure.whatHappened;
+      const steps = listedSteps(failure.whatHappened.steps);
       return html`<p role="status">Seed ${failure.number}, shrunk</p>
         ${failure.shrunk ? numberedStrip(failure.shrunk, steps) : nothing}
         <ol>${steps.map(stepItem)}</ol>`;
@@ -136,7 +137,16 @@ export class CardFuzz extends Task {
   }
 }
 
-/** @param {import("../../pure/types.js").NarratedStep} step */
+/** A card has little room, and its strip shows the earlier faults and the end of each. @param {NarratedStep[]} steps */
+function listedSteps(steps) {
+  const hasOnly = (/** @type {NarratedStep} */ { sentences }, /** @type {string[]} */ kinds) => {
+    return sentences.every(({ kind }) => kinds.includes(kind));
+  };
+  const first = steps.findIndex((step) => !hasOnly(step, ["fault", "fault-end", "vote", "view-start"]));
+  return steps.slice(Math.max(0, first)).filter((step) => !hasOnly(step, ["fault-end", "vote"]));
+}
+
+/** @param {NarratedStep} step */
 function stepItem({ sentences }) {
   return html`<li>${sentences.map(({ kind, text }) => html`<span class=${kind}>${text}</span> `)}</li>`;
 }
