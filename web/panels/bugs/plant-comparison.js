@@ -41,7 +41,11 @@ export function verdictText({ result }) {
   return `The same faults violate no invariant in ${secondsText(result.until)}.`;
 }
 
-/** @param {ToldRun["result"]} result @param {number} tick of a step or a folded fault @returns {number} the first step from then on */
+/**
+ * @param {ToldRun["result"]} result
+ * @param {number} tick of a step or a folded fault
+ * @returns {number} the first step from then on
+ */
 export function stepAt({ steps }, tick) {
   const index = steps.findIndex((step) => step.tick >= tick);
   return index < 0 ? steps.length - 1 : index;

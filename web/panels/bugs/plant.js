@@ -82,8 +82,8 @@ export class Plant extends Task {
     const lesson = preset?.lesson ?? rule?.rule ?? "";
     const watch = (/** @type {CustomEvent<Watched>} */ { detail }) => this.app.store.jobs.watchPlanted(detail);
     // An embed has a fixed height, so its steps are only beside the replay.
-    const steps = html`<vsr-plant-comparison ?hidden=${isEmbed || !comparison} .comparison=${isEmbed ? null : comparison}
-      .lesson=${lesson} @watch=${watch}></vsr-plant-comparison>`;
+    const steps = html`<vsr-plant-comparison ?hidden=${isEmbed || !comparison}
+      .comparison=${isEmbed ? null : comparison} .lesson=${lesson} @watch=${watch}></vsr-plant-comparison>`;
     const replay = html`<vsr-plant-watch .app=${this.app} .bug=${preset?.name ?? rule?.instead} .lesson=${lesson}>
     </vsr-plant-watch>`;
     return html`${comparison?.watched ? replay : [this.#search(), steps]}
@@ -178,10 +178,12 @@ export class Plant extends Task {
    */
   #footer(sweep, planted) {
     const { comparison } = this.state.jobs;
-    const [second, main] = comparison?.watched ? this.#replayActions(comparison, planted) : this.#searchActions(sweep, planted);
+    const inReplay = comparison?.watched && this.#replayActions(comparison, planted);
+    const [second, main] = inReplay ?? this.#searchActions(sweep, planted);
     const button = (/** @type {string} */ kind, /** @type {Action} */ [label, work]) =>
       html`<button class=${kind} aria-disabled=${!work} @click=${() => work?.()}>${label}</button>`;
-    return html`${this.#pageLink(planted)}${this.#stepsLink()}${button("", second)}${main ? button("main", main) : nothing}`;
+    return html`${this.#pageLink(planted)}${this.#stepsLink()}
+      ${button("", second)}${main ? button("main", main) : nothing}`;
   }
 
   /** @param {Comparison} comparison @param {Planted} planted @returns {[second: Action, main: Action | null]} */
@@ -190,7 +192,8 @@ export class Plant extends Task {
     /** @type {Action} */
     const back = ["Back to the search", () => jobs.watchPlanted(null)];
     if (isFixed || error) return [back, null];
-    if (watched?.side === "fixed") return [back, ["Run all seeds with the fix", () => jobs.plant({ bug, isFixed: true })]];
+    const retest = () => jobs.plant({ bug, isFixed: true });
+    if (watched?.side === "fixed") return [back, ["Run all seeds with the fix", retest]];
     return [back, ["Play it with the fix", fixed && (() => jobs.watchPlanted({ side: "fixed", start: null }))]];
   }
 

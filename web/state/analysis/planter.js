@@ -46,7 +46,7 @@ export class Planter {
     this.#examiner = jobs.get(Examiner);
   }
 
-  /** Acts on requests from now on, also while another screen is shown. @param {boolean} isEmbed an embed runs fewer seeds */
+  /** Acts on requests from now on, on any screen. @param {boolean} isEmbed an embed runs fewer seeds */
   follow(isEmbed) {
     const check = () => queueMicrotask(() => this.#check());
     this.#isEmbed = isEmbed;

@@ -1,4 +1,4 @@
-/** Plays a planted bug's shrunk failure again without the bug, and asks the engine what happened to the same request. */
+/** Plays a planted bug's shrunk failure again without the bug, and asks what happened to the same request. */
 
 import { mergeLink } from "../../pure/link.js";
 import { whatHappenedIn } from "../../sim/what-happened.js";

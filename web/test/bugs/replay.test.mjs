@@ -1,4 +1,4 @@
-/** “Plant a bug” with the page's real state layer: the failure that it picks, and what it says of the run without the bug. */
+/** “Plant a bug” with the real state layer: the failure that it picks, and its replay without the bug. */
 
 import assert from "node:assert/strict";
 import { BUGS, bugRun, CLUSTER, hasHarm, isClearExample } from "../../pure/bugs/ladder.js";
@@ -61,7 +61,7 @@ const kindsOf = ({ steps }) => steps.flatMap(({ sentences }) => sentences.map(({
 const told = async (link, question) => ({ link, result: await whatHappenedIn(link, lastTick({ link }), { question }) });
 
 for (const bug of BUGS) {
-  sweep(`${bug.id}: the failure shows the bug's harm, and is compared with the same request without the bug`, async (t) => {
+  sweep(`${bug.id}: the failure shows its harm, and is compared with the same request`, async (t) => {
     useNoWorkers(t);
     for (let range = 0; range < sized(1, 20); range += 1) {
       const { broken, fixed, selected } = await plant(bug.id, 1 + 1000 * range);
