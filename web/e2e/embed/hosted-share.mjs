@@ -9,7 +9,8 @@ import { frameOf } from "../host-page.mjs";
 import { openFigureEditor } from "../share/figure-editor.mjs";
 
 const FORMATS = ["HTML or Markdown", "MDX", "VitePress", "Hugo"];
-const VIEWS = ["cluster"];
+/** A figure with steps and an inline story, and a still one. */
+const VIEWS = ["cluster", "what-happened"];
 
 /**
  * The playground is closed afterwards, so a post cannot depend on it.
@@ -80,6 +81,10 @@ export async function assertSharedFiguresWork(page, { posters, codes, playground
     assert.ok(href.startsWith(playground), `${href} leads to the full playground`);
   }
 
+  const still = frameOf(page, "[show=what-happened]");
+  await expect(still.getByRole("list", { name: "Steps" }).getByRole("listitem").nth(1)).toBeAttached();
+  await expect(page.locator("[show=what-happened] iframe:not(.loading)"), "the figure has replaced its poster").toBeVisible();
+
   const stepped = page.locator("vsr-playground[show=cluster]");
   await stepped.scrollIntoViewIfNeeded();
   const [story] = codes[FORMATS[0]];
@@ -90,6 +95,6 @@ export async function assertSharedFiguresWork(page, { posters, codes, playground
     await frame.getByRole("slider", { name: "Steps" }).press(step === 1 ? "Home" : "ArrowRight");
     await poll(() => stepped.evaluate(({ status }) => status)).toMatchObject({ step, steps });
   }
-  // The last step comes after the failover, which takes the script and the settings of the inline story.
+  // The last step comes after the failover, which happens only if the story's script was read.
   await poll(() => stepped.evaluate(({ status }) => status)).toMatchObject({ primary: 1, view: 1 });
 }
