@@ -21,7 +21,7 @@ import { showExercise, showExperiment, showPlanted } from "../view-query.js";
 import { actForHost } from "./act.js";
 import { ArchivedEmbed, FIRST_EMBED_EPOCH } from "./archived.js";
 import { openComparison } from "./comparison.js";
-import { FigurePlayer } from "./figure.js";
+import { FigurePlayer, storyForSteps } from "./figure.js";
 import { Inbox, isRepeatable } from "./inbox.js";
 import { listenToEmbedKeys } from "./keys.js";
 import { isChallenge, posterTick, showPoll } from "./opening.js";
@@ -259,10 +259,18 @@ export class EmbedController {
     showExercise(this.#app.store, this.options, false);
   }
 
+  /** @param {boolean} isRestored the run has the reader's actions, which must not become steps */
+  #reteller(isRestored) {
+    if (!this.isFigure || !isOn(this.options, "steps")) return null;
+    const shown = branchOf(this.#app.store.state)?.telling;
+    return isRestored && shown?.isBrokenRun ? async () => shown : storyForSteps;
+  }
+
   /** @param {{ run: string, settings: string }} source @param {boolean} isRestored @returns whether it is shown */
   async #open({ run, settings }, isRestored = false) {
     const { store, commands, beside, now } = this.#app;
-    const how = { isCalm: true, isGiven: run !== "", changes: Object.fromEntries(pairsOf(settings)) };
+    const retell = this.#reteller(isRestored);
+    const how = { isCalm: true, isGiven: run !== "", changes: Object.fromEntries(pairsOf(settings)), retell };
     this.#archived?.close();
     this.#archived = null;
     this.exactReplay = "";

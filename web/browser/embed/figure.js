@@ -6,16 +6,28 @@
 import { figureViews } from "../../pure/share/embed-views.js";
 import { figureOf } from "../../pure/share/figure.js";
 import { hasStoryEnded } from "../../pure/story/playback.js";
+import { Engine } from "../../sim/engine.js";
+import { ignoreTrap, inSlices } from "../../sim/replay.js";
+import { lacksCards, withViolationCards } from "../../sim/violation-cards.js";
 import { branchOf } from "../../state/store.js";
 import { goOn, goToCard } from "../../state/story/moves.js";
 
 /** @import { Controls } from "../../state/run/commands.js" */
+/** @import { Telling } from "../../pure/types.js" */
 
 /** How long the last picture of a loop stays. */
 const LOOP_REST_MS = 2500;
 
 /** @param {Controls} controls @param {number} tick */
 const seek = ({ moves }, tick) => moves.seek({ tick, step: 0 });
+
+/** @param {Telling} story @param {string} link of its run @returns {Promise<Telling>} with cards that describe that run */
+export async function storyForSteps(story, link) {
+  if (!lacksCards(story, link)) return story;
+  const engine = await Engine.make();
+  const work = engine.use((glue) => withViolationCards(glue, story, link));
+  return (await inSlices(() => engine.use(() => work.next().value) ?? null).catch(ignoreTrap)) ?? story;
+}
 
 export class FigurePlayer {
   #app;

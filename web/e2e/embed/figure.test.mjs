@@ -164,3 +164,20 @@ test("a figure that cannot be shown says why above its poster, shows no other ru
   }
   await close();
 });
+
+test("with its story's rule disabled, a figure plays to the failing poll, and rests there", async () => {
+  const { page, embed, close } = await host.post('<vsr-playground figure steps story="borrow" mutations="M73"></vsr-playground>');
+  const status = () => page.locator("vsr-playground").evaluate((figure) => figure.status);
+  await embed.getByRole("button", { name: "Replay" }).waitFor({ timeout: 60_000 });
+  await embed.getByText("fails", { exact: true }).waitFor();
+  await poll(async () => (await status()).isViolated).toBe(true);
+  const { tick, step, steps } = await status();
+  await embed
+    .getByText(new RegExp(`^Tasks at poll \\d+ of tick ${tick} `))
+    .first()
+    .waitFor();
+  assert.equal(step, steps);
+  await embed.getByRole("button", { name: "Replay" }).click();
+  await poll(async () => (await status()).isViolated).toBe(false);
+  await close();
+});

@@ -1,10 +1,11 @@
 /** Plays each answer of a story that has its own actions and cards, as `workload-fuzz story` does. */
 
 import { mergeLink, tickOf } from "../../pure/link.js";
+import { STORY_TICKS_MAX } from "../../pure/story/limits.js";
 import { replayTo, startRun } from "../../sim/replay.js";
 import { messageOf } from "../errors.js";
 import { loadAnswers } from "../find-run.js";
-import { playAhead, STORY_TICKS_MAX } from "../story/lookahead.js";
+import { playAhead } from "../story/lookahead.js";
 
 /** @import { StoryAlternative, Telling } from "../../pure/types.js" */
 /** @import { Playable, Problem } from "./check.js" */

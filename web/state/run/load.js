@@ -19,6 +19,7 @@ import { findRun, fitStory, loadAnswers } from "../find-run.js";
  * @property {string | null} [words] the Markdown of the link's story, if it is known
  * @property {Record<string, string | null>} [changes] link keys to override
  * @property {string | null} [note] the sender's, if the text is only the fragment of its URL
+ * @property {((story: Telling, run: string) => Promise<Telling>) | null} [retell] replaces the story's cards
  */
 
 /**
@@ -54,7 +55,7 @@ export async function loadRun(text, source) {
 }
 
 /** @param {Engine} engine @param {string} text @param {Source} source @returns {Promise<Loaded>} */
-async function load(engine, text, { isGiven = false, words = null, changes = {}, note: given }) {
+async function load(engine, text, { isGiven = false, words = null, changes = {}, note: given, retell }) {
   const found = await findRun(engine, text, { isGiven, words, changes });
   // With other settings, it is no longer the sender's run.
   const note = Object.keys(changes).length > 0 ? null : (given ?? found.note ?? null);
@@ -78,7 +79,13 @@ async function load(engine, text, { isGiven = false, words = null, changes = {},
     epoch.text = build?.text ?? "";
   }
   const sim = engine.start(link);
-  const telling = await storyOf(sim.link(), story, builtIn);
+  const written = await storyOf(sim.link(), story, builtIn);
+  const telling = written && retell ? await retell(written, sim.link()) : written;
+  if (telling?.given && telling !== written && actsOf(link).length === 0) {
+    // The new cards describe a run that has actions.
+    const withActions = { ...changes, act: telling.given.join("_") };
+    return load(await Engine.make(), text, { isGiven, words, changes: withActions, retell: async () => telling });
+  }
   return { kind: "run", source, found, sim, name: nameOf(sim, link, telling), telling, epoch, note };
 }
 

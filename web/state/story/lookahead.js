@@ -1,20 +1,12 @@
 /** Runs ahead of playback in a second engine instance to find the ticks of upcoming events. */
 
 import { actsOf, mergeLink, tickOf, valueIn } from "../../pure/link.js";
+import { FAULT_PHASE_TICKS, FINAL_VERDICTS, PENDING_VERDICTS, QUIESCE_ACTION, STORY_TICKS_MAX } from "../../pure/story/limits.js";
 import { OUTCOME_TICKS } from "../../pure/story/outcomes.js";
 import { eachTick, ignoreTrap, replayRun } from "../../sim/replay.js";
 
-/** The most ticks that a story may take. */
-export const STORY_TICKS_MAX = 100_000;
-/** If a disabled rule causes no violation within this many ticks, it may still cause one in the quiesce phase. */
-const FAULT_PHASE_TICKS = 10_000;
 /** The verdict is expensive to compute, so it is checked only at this interval, in ticks. */
 const VERDICT_INTERVAL_TICKS = 64;
-
-/** Verdicts that end a run. */
-const FINAL_VERDICTS = new Set(["violation", "converged", "excused", "stuck", "engine-fault"]);
-/** Verdicts of a run in which nothing has gone wrong yet. */
-const PENDING_VERDICTS = new Set(["running", "vacuous"]);
 
 /** @typedef {(sim: import("../../sim/engine.js").Sim, tick: number) => boolean} OnTick called at each tick; returns whether to continue */
 /** @typedef {{ tick: number, index: number }} OutcomeChange a tick at which another outcome begins to hold */
@@ -56,8 +48,7 @@ export async function quiesceAction(link) {
     isBroken = tick % VERDICT_INTERVAL_TICKS === 0 && sim.verdict().kind === "violation";
     return !isBroken;
   });
-  // Start quiesce at the same tick as the CLI, because the random choice of replicas that stay up depends on the tick.
-  return isBroken ? null : `${FAULT_PHASE_TICKS + 1}.settle`;
+  return isBroken ? null : QUIESCE_ACTION;
 }
 
 /**

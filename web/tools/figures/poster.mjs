@@ -8,6 +8,7 @@ import { withAnswerIn } from "../../pure/story/alternatives.js";
 import { isTitled, narrationFor } from "../../pure/story/playback.js";
 import { STORY_BYTES_MAX, splitChallenge, splitStory } from "../../pure/story/url.js";
 import { cardTicks, renderPoster } from "../../sim/poster.js";
+import { lacksCards } from "../../sim/violation-cards.js";
 
 /** @typedef {import("../../pure/types.js").Telling} Telling */
 
@@ -32,7 +33,7 @@ export function posterOfUrl({ engine, readStory, site }, url) {
   const link = mergeLink(found.link, Object.fromEntries(pairsOf(options.get("settings") ?? "")));
   const story = own ?? builtInStory(site, valueIn(link, "story"));
   let told = story && narrationFor(story, link);
-  if (told?.alternatives && options.has("steps")) {
+  if (told?.alternatives && options.has("steps") && !lacksCards(told, link)) {
     told = withAnswerIn(told, actsOf(link), [0, ...cardTicks(engine, mergeLink(link, { act: null }), told)]);
   }
   return renderPoster(engine, { link, at: found.tick, story: told }, options, faces);
