@@ -86,9 +86,9 @@ const CLAIMS = {
     ticks: [["is due in tick 22", "all: tick, 20, 22, Request, Prepare, PrepareOk, Reply, !.*\\d m?s.*; R0: .*commits “hi”"]],
     order: [
       ["Two tasks are ready", "all: R0 pump, stores “pear” in g1, disk result, ready, holds .*lock.*, !running"],
-      ["The append finishes", "all: finished, in poll 2, disk result ×2|2 messages, !holds .*, !fails", answer("Poll the append")],
-      ["reads the first result", "all: disk result, .*commits op 3, !fails"],
-      ["R0 halts", "all: fails, R0 halts, dropped", answer("Poll the pump")],
+      ["finishes, and unlocks g1", "all: finished, in poll 2, disk result ×2|2 messages, !holds .*, !fails", answer("Finish storing")],
+      ["runs next", "all: disk result, .*commits op 3, !fails"],
+      ["R0 halts", "all: fails, R0 halts, dropped", answer("Delete g1")],
     ],
     await: [
       ["awaits the write", "all: stores “hi”, awaits write"],
@@ -219,11 +219,11 @@ test("a playing figure waits at its decision, and the keyboard plays one answer 
   await show(page, "order");
   const figure = frameOf(page, "#order");
   await figure.getByRole("button", { name: "Play", exact: true }).waitFor();
-  await figure.getByRole("button", { name: "Poll the pump" }).waitFor();
+  await figure.getByRole("button", { name: "Delete g1" }).waitFor();
   await expect(figure.getByRole("button", { pressed: true })).toHaveCount(0);
-  await figure.getByRole("button", { name: "Poll the pump" }).press("Enter");
+  await figure.getByRole("button", { name: "Delete g1" }).press("Enter");
   await check(page, "order", "all: R0 halts");
-  await figure.getByRole("button", { name: "Poll the pump", pressed: true }).and(figure.locator(":focus")).waitFor();
+  await figure.getByRole("button", { name: "Delete g1", pressed: true }).and(figure.locator(":focus")).waitFor();
   await page.keyboard.press("Tab");
   await page.keyboard.press("Space");
   await check(page, "order", "all: in poll 2, !R0 halts");
