@@ -3,7 +3,7 @@
  * `name`s, and the keys of an experiment, a planted bug or a rule to write. Share adds `panels` and `select`. The fragment holds only the run, so the CLI and older builds read such URLs too.
  */
 
-import { EXPERIMENT_KEYS, parseExperiment, writeExperiment } from "../pure/analysis/experiment.js";
+import { EXPERIMENT_KEYS, measureIn, parseExperiment, writeExperiment } from "../pure/analysis/experiment.js";
 import { parseFollow } from "../pure/analysis/history.js";
 import { cursorOf, parseCursor } from "../pure/analysis/poll-cursor.js";
 import { decodeCompared } from "../pure/link.js";
@@ -71,7 +71,9 @@ export function viewQuery(state, view = viewOf(state.route)) {
   if (branch?.telling && hasClosedStory(branch.acts, branch.telling.given) !== (state.story.caption === null)) {
     query.set("card", state.story.caption ? "on" : "off");
   }
-  if (view === "experiment" && state.jobs.experiment && branch) writeExperiment(state.jobs.experiment, linkOf(branch, null), query);
+  if (view === "experiment" && state.jobs.experiment && branch) {
+    writeExperiment(state.jobs.experiment, linkOf(branch, null), query, state.jobs.forms.experiment?.distribution);
+  }
   if (view === "bug" && state.jobs.planted) {
     const { bug, first, isFixed } = state.jobs.planted;
     query.set("bug", bug);
@@ -169,7 +171,9 @@ export async function showExtras({ store, beside }, query) {
 export function showExperiment(store, query) {
   const branch = branchOf(store.state);
   const experiment = branch && parseExperiment(query, linkOf(branch, null));
-  if (experiment && JSON.stringify(experiment) !== JSON.stringify(store.state.jobs.experiment)) store.jobs.requestExperiment(experiment);
+  if (!experiment) return;
+  if (JSON.stringify(experiment) !== JSON.stringify(store.state.jobs.experiment)) store.jobs.requestExperiment(experiment);
+  store.jobs.fillForm("experiment", { distribution: measureIn(query) });
 }
 
 /**

@@ -53,6 +53,8 @@ export interface PlaygroundOptions {
   seeds: string | number;
   /** The length of each run of an experiment. */
   ticks: string | number;
+  /** What an experiment plots, such as `availability` or `failover`. */
+  measure: string;
   /** The second run, shown side by side: a share URL, or the keys that differ. */
   compare: string;
   /** The consensus group to show, such as `meta`. */

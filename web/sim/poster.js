@@ -1,15 +1,15 @@
 /** Renders the poster of a figure with the same functions that draw it live. Share and the npm command both use it, so it needs no browser. */
 
-import { parseExperiment } from "../pure/analysis/experiment.js";
+import { measureIn, parseExperiment } from "../pure/analysis/experiment.js";
 import { BUGS, bugRun, seedCount, TICKS } from "../pure/bugs/ladder.js";
 import { comparisonOf } from "../pure/comparison.js";
 import { isOn } from "../pure/embed-options.js";
 import { crashJob, drawCrashGrid, NO_CRASHES, withReport } from "../pure/figure/crash-grid.js";
-import { drawDistribution } from "../pure/figure/distribution.js";
-import { valueIn } from "../pure/link.js";
+import { drawDistribution, measureError } from "../pure/figure/distribution.js";
+import { mergeLink, valueIn } from "../pure/link.js";
 import { focusOf } from "../pure/logs/brief.js";
 import { drawExercise } from "../pure/rule/draw.js";
-import { parseExercise } from "../pure/rule/exercise.js";
+import { parseExercise, singleRules } from "../pure/rule/exercise.js";
 import { writtenLabel } from "../pure/rule/written.js";
 import { figureViews } from "../pure/share/embed-views.js";
 import { figureOf, sentencesOf, widened } from "../pure/share/figure.js";
@@ -20,7 +20,8 @@ import { outlooksOf } from "../pure/stage/forecast.js";
 import { splitOf } from "../pure/stage/sides.js";
 import { marksAt } from "../pure/story/card-marks.js";
 import { planCardPicture } from "../pure/story/card-picture.js";
-import { cueAt } from "../pure/story/playback.js";
+import { STORY_TICKS_MAX } from "../pure/story/limits.js";
+import { cueAt, playbackSetting } from "../pure/story/playback.js";
 import { cuedTable, parseTable } from "../pure/table/choice.js";
 import { parseRange } from "../pure/timeline/range.js";
 import { drawWhatHappened } from "../pure/what-happened/picture.js";
@@ -28,6 +29,7 @@ import { requestOf, subjectError } from "../pure/what-happened/request.js";
 import { withCacheFaults } from "./frames.js";
 import { packetsOf } from "./packets.js";
 import { replayCardPicture, replayPicture } from "./pictures.js";
+import { lacksCards, withViolationCards } from "./violation-cards.js";
 
 /**
  * @typedef {import("./engine.js").Glue} Glue
@@ -40,7 +42,6 @@ import { replayCardPicture, replayPicture } from "./pictures.js";
 /** About three hours of cluster time, which take a few seconds. */
 const TICKS_MAX = 1_000_000;
 const TOO_LONG = "a poster can show only the first 1,000,000 ticks";
-const STORY_TICKS_MAX = 100_000;
 /** The live crash grid keeps this much room for the result of a pressed cell. */
 const CRASH_RESULT_HEIGHT = 60;
 /** That of an element with the attribute `rule`. */
@@ -76,6 +77,7 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   const drawn = views.flatMap((view) => (isPicture(view) ? picture.bind(null, view) : (PANES[view] ?? [])));
   const known = Object.keys({ ...PANES, ...PICTURES }).join(", ");
   if (drawn.length === 0) throw new Error(`there is no poster of ${views.join(" or ")}. Show one of ${known}`);
+  if (figure.hasSteps && story && lacksCards(story, link)) return posterWithoutRules(glue, link, story, options, faces);
   const moment = figure.hasSteps ? stepOf(glue, link, story, options) : momentOf(figure, at, options, views.includes("experiment"));
   if (Math.max(moment.tick, Number.isFinite(moment.range.to) ? moment.range.to : 0) > TICKS_MAX) throw new Error(TOO_LONG);
   const subject = { ...moment, glue, link, options, figure };
@@ -86,8 +88,28 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   );
 }
 
+/**
+ * @param {Glue} glue
+ * @param {string} link
+ * @param {import("../pure/types.js").Telling} story whose cards do not describe that run
+ * @param {URLSearchParams} options
+ * @param {string} faces
+ * @returns {string}
+ */
+function posterWithoutRules(glue, link, story, options, faces) {
+  const work = withViolationCards(glue, story, link);
+  let told = work.next().value;
+  while (!told) told = work.next().value;
+  const run = { link: mergeLink(link, { act: told.given?.join("_") || null, hash: null }), at: null, story: told };
+  const group = playbackSetting(told, "group", 1);
+  return renderPoster(glue, run, new URLSearchParams({ ...Object.fromEntries(options), ...(group && { group }) }), faces);
+}
+
 /** @param {Glue} glue @param {import("../pure/rule/exercise.js").Exercise} exercise @returns {Pane} */
-function editor(glue, { rule, start }) {
+function editor(glue, exercise) {
+  // An editor of several rules opens on the first.
+  const [{ rule, start: lines, line }] = singleRules(exercise);
+  const start = line === undefined ? lines : lines?.split("\n")[line];
   const catalog = glue.rule_catalog();
   const info = catalog.find(({ name }) => name === rule);
   if (!info) throw new Error(`there is no rule "${rule}". Use one of ${catalog.map(({ name }) => name).join(", ")}`);
@@ -239,12 +261,15 @@ function whatHappened(subject) {
 function experiment({ glue, link, options }) {
   const request = parseExperiment(options, link);
   if (!request) throw new Error("an experiment needs vary, such as vary=replicas=3,5,7");
+  const measure = measureIn(options);
+  if (measureError(measure)) throw new Error(measureError(measure));
   const { base: run, vary, seeds, ticks } = request;
   const results = new glue.ExperimentResults(run, vary, seeds, ticks);
   runJob(glue, { kind: "compare", run, vary, seeds, ticks, first: 0, step: 1 }, (report) => {
     for (const text of report.kind === "measured" ? report.runs : []) results.add(text);
   });
-  return [{ draw: (form) => drawDistribution({ summaries: results.summaries(), table: results.table(), points: (metric) => results.points(metric) }, form) }];
+  const [summaries, table] = [results.summaries(), results.table()];
+  return [{ draw: (form) => drawDistribution({ summaries, table, points: (metric) => results.points(metric) }, form, measure) }];
 }
 
 /** @param {Subject} subject @returns {Pane[]} */

@@ -7,6 +7,7 @@ import { isEmbed } from "../../browser/host.js";
 import { save } from "../../browser/picture-files.js";
 import { METRICS, notesOf, runsText, scenarioText, thresholdText } from "../../pure/analysis/experiment-text.js";
 import { findReady } from "../../pure/analysis/ready-experiments.js";
+import { isMetric } from "../../pure/figure/distribution.js";
 import { countText, durationText } from "../../pure/format.js";
 import { Experimenter } from "../../state/analysis/experimenter.js";
 import { openRun } from "./task.js";
@@ -219,8 +220,8 @@ export class Results extends Panel {
 
   /** @param {ExperimentState} state */
   #distribution({ plan, summaries, table }) {
-    const chosen = /** @type {import("./distribution.js").Shown | undefined} */ (this.state.jobs.forms.experiment?.distribution);
-    const shown = chosen || (table.rows[table.lead]?.metric ?? "availability");
+    const chosen = this.state.jobs.forms.experiment?.distribution;
+    const shown = chosen === "requests" || isMetric(chosen) ? chosen : (table.rows[table.lead]?.metric ?? "availability");
     const options = [...Object.entries(METRICS).map(([name, { label }]) => [name, `${label}, per run`]), ["requests", "Latency, per reply"]];
     const choose = (/** @type {Event} */ event) => {
       this.app.store.jobs.fillForm("experiment", { distribution: /** @type {HTMLSelectElement} */ (event.target).value });

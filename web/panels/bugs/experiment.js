@@ -4,9 +4,9 @@ import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { isEmbed } from "../../browser/host.js";
 import { SEEDS_DEFAULT } from "../../pure/analysis/experiment.js";
-import { CLUSTER_CHOICES, suggestedValues } from "../../pure/analysis/experiment-text.js";
+import { CLUSTER_CHOICES, METRICS, suggestedValues } from "../../pure/analysis/experiment-text.js";
 import { findReady, READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
-import { drawDistribution } from "../../pure/figure/distribution.js";
+import { drawDistribution, measureError, plottedMetric } from "../../pure/figure/distribution.js";
 import { capitalised } from "../../pure/format.js";
 import { runOf } from "../../pure/link.js";
 import { rowOf } from "../../pure/settings/rows.js";
@@ -83,8 +83,14 @@ export class ExperimentView extends Task {
   }
 
   get #error() {
-    const { experimentError } = this.state.jobs;
-    return experimentError && `Cannot compare. ${capitalised(experimentError)}.`;
+    const { jobs, playback } = this.state;
+    // Elsewhere, the reader can choose another measure.
+    const error = jobs.experimentError || (playback.figure ? measureError(this.#measure) : "");
+    return error && `Cannot compare. ${capitalised(error)}.`;
+  }
+
+  get #measure() {
+    return this.state.jobs.forms.experiment?.distribution ?? "";
   }
 
   /** @override */
@@ -148,9 +154,14 @@ export class ExperimentView extends Task {
 
   /** A figure has only the chart. @param {import("../../state/analysis/experimenter.js").ExperimentState} state */
   #chart({ summaries, table, isRunning }) {
+    const measure = plottedMetric(table, this.#measure);
     const results = { summaries, table, points: (/** @type {import("../../pure/types.js").Metric} */ metric) => this.#experimenter.points(metric) };
-    const draw = (/** @type {import("../../pure/figure/forms.js").Form} */ form) => drawDistribution(results, form);
-    return html`<vsr-picture role="img" aria-label=${table.headline || "Measuring"} aria-busy=${isRunning} .draw=${draw}></vsr-picture>`;
+    const draw = (/** @type {import("../../pure/figure/forms.js").Form} */ form) => drawDistribution(results, form, measure);
+    const row = table.rows.find(({ metric }) => metric === measure);
+    const figures = row?.cells.map(({ text }, variant) => `${text} (${summaries[variant]?.label})`).join(", ");
+    const isLead = measure === table.rows[table.lead]?.metric && this.#measure === "";
+    const description = isLead ? table.headline : `${row?.label ?? METRICS[measure].label}: ${figures ?? "one dot per run"}.`;
+    return html`<vsr-picture role="img" aria-label=${description || "Measuring"} aria-busy=${isRunning} .draw=${draw}></vsr-picture>`;
   }
 
   #options() {
@@ -184,6 +195,7 @@ export class ExperimentView extends Task {
     this.app.audience.touch();
     this.app.store.takeOver();
     const { key, values, seeds, ticks } = this.#form.values;
+    this.app.store.jobs.fillForm("experiment", { distribution: "" });
     void this.#experimenter.start({
       base: this.#experimenter.base,
       vary: `${key}=${values.trim().replace(/\s*,\s*/g, ",")}`,

@@ -195,7 +195,7 @@ export class FigureMaker extends Panel {
   #pageOptions() {
     const query = new URLSearchParams(speedParameters(this.state.playback));
     const request = this.#draft.edits.options.show === "experiment" && this.state.jobs.experimentState?.request;
-    if (request) writeExperiment(request, "", query);
+    if (request) writeExperiment(request, "", query, this.state.jobs.forms.experiment?.distribution);
     if (this.#draft.edits.options.show === "logs") writeTable(this.state.selection.table, query);
     return Object.fromEntries(query);
   }
@@ -299,10 +299,7 @@ export class FigureMaker extends Panel {
   #subjects({ strip, writes: all }) {
     const writes = all.filter(({ op }) => op).slice(-WRITES_OFFERED);
     const replicas = Array.from({ length: strip.replicas }, (_, id) => /** @type {[string, string]} */ ([`R${id}`, `R${id}`]));
-    return [
-      ...replicas,
-      ...writes.map(({ op, text }) => /** @type {[string, string]} */ ([`op${op}`, text ? quoted(text) : `op ${op}`])),
-    ];
+    return [...replicas, ...writes.map(({ op, text }) => /** @type {[string, string]} */ ([`op${op}`, text ? quoted(text) : `op ${op}`]))];
   }
 
   /** @param {string} title @param {string} key of a list among the options @param {[string, string][]} choices */

@@ -274,7 +274,8 @@ export class Post extends Panel {
     const link = isOtherRun ? experiment.request.base : this.#link();
     const address = new URL(`embed.html#${link}`, location.href);
     const query = address.searchParams;
-    if (experiment) writeExperiment(experiment.request, experiment.request.base, query);
+    const measure = this.state.jobs.forms.experiment?.distribution;
+    if (experiment) writeExperiment(experiment.request, experiment.request.base, query, measure);
     if (this.#views.includes("bug")) {
       const planted = new URLSearchParams(viewQuery(this.state, "bug"));
       for (const [key, value] of planted) if (key === "bug" || key === "first") query.set(key, value);
@@ -282,7 +283,7 @@ export class Post extends Panel {
     if (this.#views.includes("rule")) writeExercise(this.state.jobs.exercise, this.state.jobs.ruleDrafts, query);
     const cluster = captionedStill(frame, packets, now.ticks, { marks: shownMarks(this.state), cue: shownCue(this.state), forecast });
     const compare = this.#views.includes("compare") ? this.#second.still : "";
-    const others = { compare, experiment: experimentCode(experiment), rule: this.#ruleSketch(), ...this.#sketches() };
+    const others = { compare, experiment: experimentCode(experiment, measure), rule: this.#ruleSketch(), ...this.#sketches() };
     query.set("still", posterCode(codeOf(cluster), others));
     if (this.#theme !== "auto") query.set("theme", this.#theme);
     query.set("caption", this.#caption);

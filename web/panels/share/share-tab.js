@@ -1,6 +1,7 @@
 /** The parts of Share, and the body of a tab, which offers two of them. */
 
 import { css, html, nothing } from "lit";
+import { keyed } from "lit/directives/keyed.js";
 import { SCREENS } from "../../pure/routes.js";
 import { branchOf } from "../../state/store.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
@@ -11,6 +12,7 @@ import "./link.js";
 import "./portrait.js";
 import "./post.js";
 
+/** @import { BugTask } from "../../pure/routes.js" */
 /** @import { App, State } from "../panel.js" */
 
 /**
@@ -19,12 +21,15 @@ import "./post.js";
  * @property {keyof typeof TABS} tab
  * @property {string} label
  * @property {string} [hint]
- * @property {string[]} [tasks] the tabs of Find bugs that it can share in place of the run
+ * @property {BugTask[]} [tasks] the tabs of Find bugs that it can share in place of the run
  * @property {(app: App) => unknown} render
  */
 
 const clip = lazy("the clip export", () => import("./clip.js"));
 const figure = lazy("the figure editor", () => import("./figure-maker.js"));
+const taskFigure = lazy("the figure editor", () => import("./task-figure.js"));
+
+const TASK_FIGURE_HINT = "What this tab shows, on your page’s background.";
 
 export const TABS = { link: { label: "Link" }, picture: { label: "Picture" }, embed: { label: "Embed" } };
 
@@ -60,10 +65,22 @@ export const PARTS = {
     tab: "embed",
     label: "Figure",
     hint: "A small animation, in your own words.",
-    tasks: ["crashes", "experiment"],
-    render: (app) => figure(html`<vsr-figure-maker .app=${app}></vsr-figure-maker>`),
+    tasks: ["bug", "rule", "crashes", "experiment"],
+    render: (app) =>
+      sharesTask(app.store.state)
+        ? taskFigure(html`<vsr-task-figure .app=${app}></vsr-task-figure>`)
+        : figure(html`<vsr-figure-maker .app=${app}></vsr-figure-maker>`),
   },
 };
+
+/** @param {Readonly<State>} state @returns {boolean} whether the open part shares the work of a tab of Find bugs, in place of the run */
+function sharesTask({ route: { screen, task, shareTab }, jobs, run }) {
+  if (screen !== "bugs" || !PARTS[shareTab].tasks?.includes(task)) return false;
+  if (task === "experiment") return jobs.experimentState !== null;
+  // A playground lets its reader start the task, but a figure shows results.
+  if (shareTab !== "figure" || task === "rule") return true;
+  return task === "bug" ? jobs.planted !== null : run.branches.some(({ id }) => id === jobs.crashes?.branch);
+}
 
 /** @param {Part["tab"]} tab */
 export const partsOf = (tab) => /** @type {[PartName, Part][]} */ (Object.entries(PARTS)).filter(([, part]) => part.tab === tab);
@@ -92,16 +109,18 @@ export class ShareTab extends Panel {
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
-    return [state.route.shareTab];
+    return [state.route.shareTab, state.route.screen, branchOf(state)?.run];
   }
 
   /** @override */
   render() {
     const { shareTab } = this.state.route;
     const { tab, hint, render } = PARTS[shareTab];
+    const isTaskFigure = shareTab === "figure" && sharesTask(this.state);
     const parts = tabList(`Kind of ${tab}`, Object.fromEntries(partsOf(tab)), shareTab, (next) => this.app.store.route.share(next));
-    return html`<div class="parts row">${parts}<span class="soft small">${hint}</span></div>
-      ${this.#hiddenRunNote()} ${render(this.app)}`;
+    // Each part reads its run when it opens, so another run gets a new one.
+    return html`<div class="parts row">${parts}<span class="soft small">${isTaskFigure ? TASK_FIGURE_HINT : hint}</span></div>
+      ${this.#hiddenRunNote()} ${keyed(branchOf(this.state)?.run, render(this.app))}`;
   }
 
   /** Focuses Copy URL, if it is shown. @override */
@@ -114,11 +133,20 @@ export class ShareTab extends Panel {
   #hiddenRunNote() {
     const { route, run, jobs } = this.state;
     if (SCREENS[route.screen].hasRun || route.shareTab === "link") return nothing;
-    const hasTask = route.screen === "bugs" && (route.task !== "experiment" || jobs.experimentState !== null);
-    if (hasTask && PARTS[route.shareTab].tasks?.includes(route.task)) return nothing;
+    if (sharesTask(this.state)) return nothing;
+    const selected = route.screen === "bugs" ? jobs.selected[route.task] : null;
+    const link = selected?.shrunkLink || selected?.link;
+    const button = link ? html`<button class="link" @click=${() => this.#shareInstead(link)}>Share ${selected?.name} instead</button>` : nothing;
     const story = branchOf(this.state)?.telling;
     const name = story ? `“${story.title}”` : `seed ${run.frame?.seed}`;
-    return html`<p role="note" class="small">This is the run that was open last: ${name}, at tick ${run.shown.tick}.</p>`;
+    return html`<p role="note" class="small">This is the run that was open last: ${name}, at tick ${run.shown.tick}. ${button}</p>`;
+  }
+
+  /** Opens the run that is selected in Find bugs, and returns to this part. @param {string} link */
+  async #shareInstead(link) {
+    const { commands, store } = this.app;
+    const { shareTab } = this.state.route;
+    await commands.open(link, { isCalm: true, isGiven: true }, () => store.route.share(shareTab));
   }
 }
 

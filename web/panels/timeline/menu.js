@@ -93,7 +93,10 @@ export class TimelineMenu {
   /** The engine cannot be read during a seek, so the last totals stay. */
   #replies() {
     const headline = this.#host.app.now.strip(0, 0, 1)?.headline;
-    if (headline) this.#totals = [headline.acknowledged, otherRepliesText(headline)].filter(Boolean).join(", ");
+    if (headline) {
+      const explanation = headline.refusals && " (the workload sends some invalid requests on purpose)";
+      this.#totals = [headline.acknowledged, otherRepliesText(headline)].filter(Boolean).join(", ") + explanation;
+    }
     return html`<hr /><p class="soft small num">${this.#totals}</p>`;
   }
 }

@@ -10,18 +10,20 @@ import { runOf } from "../link.js";
  * @property {string} ticks the length of a run; empty lets the engine choose
  */
 
-export const EXPERIMENT_KEYS = ["vary", "seeds", "ticks", "base"];
+export const EXPERIMENT_KEYS = ["vary", "seeds", "ticks", "base", "measure"];
 export const SEEDS_DEFAULT = "200";
 
 /**
  * @param {ExperimentRequest} request
  * @param {string} shown the link that the URL's fragment will hold
  * @param {URLSearchParams} query
+ * @param {string} [measure] whose distribution is shown, unless that is left to the results
  */
-export function writeExperiment({ base, vary, seeds, ticks }, shown, query) {
+export function writeExperiment({ base, vary, seeds, ticks }, shown, query, measure) {
   query.set("vary", vary);
   query.set("seeds", seeds);
   if (ticks !== "") query.set("ticks", ticks);
+  if (measure) query.set("measure", measure);
   // Base64 keeps the parser of pasted URLs from finding two runs in one URL.
   if (runOf(base) !== runOf(shown)) query.set("base", btoa(base).replaceAll("=", ""));
 }
@@ -42,6 +44,9 @@ export function parseExperiment(query, shown) {
   }
   return { base: runOf(base), vary, seeds: query.get("seeds") || SEEDS_DEFAULT, ticks: query.get("ticks") ?? "" };
 }
+
+/** @param {URLSearchParams} query @returns {string} the name of a metric, which may be misspelled; empty if none is chosen */
+export const measureIn = (query) => (query.get("measure") ?? "").trim().toLowerCase().replaceAll("-", "_");
 
 /**
  * @param {ExperimentRequest} request one that the engine has accepted

@@ -36,15 +36,34 @@ export function linearAxis(metric, points) {
   return { x, labels: hasNever ? [...labels, [100, "never"]] : labels };
 }
 
+/** @param {string | undefined} name @returns {name is import("../types.js").Metric} */
+export const isMetric = (name) => Object.hasOwn(METRICS, name ?? "");
+
+/** @param {string} measure from `measureIn` @returns {string} empty if a figure can plot it, or if none is chosen */
+export function measureError(measure) {
+  return measure === "" || isMetric(measure) ? "" : `there is no measure "${measure}". Use one of ${Object.keys(METRICS).join(", ")}`;
+}
+
+/** @param {import("../types.js").ExperimentTable} table @param {string | undefined} measure by default, what leads the results */
+export function plottedMetric({ rows, lead }, measure) {
+  if (isMetric(measure)) return measure;
+  const leading = rows[lead];
+  if (leading?.metric !== "outage_per_fault") return leading?.metric ?? "availability";
+  // A variant with more faults can wait longer in all, and yet less per fault. A figure has no table to show that.
+  const availability = rows.find(({ metric }) => metric === "availability")?.cells ?? [];
+  const variants = availability.map(({ bar }, variant) => ({ available: bar, wait: leading.cells[variant].bar }));
+  const isMisleading = variants.some((one) => variants.some((other) => one.wait < other.wait && one.available < other.available));
+  return isMisleading ? "availability" : leading.metric;
+}
+
 /**
- * Plots the metric that leads the results.
  * @param {{ summaries: import("../types.js").VariantSummary[], table: import("../types.js").ExperimentTable, points: (metric: import("../types.js").Metric) => Point[][] }} results
  * @param {import("./forms.js").Form} form
+ * @param {string} [measure] the name of a metric
  * @returns {string}
  */
-export function drawDistribution(results, { width, height, colours }) {
-  const { rows, lead } = results.table;
-  const metric = rows[lead]?.metric ?? "availability";
+export function drawDistribution(results, { width, height, colours }, measure) {
+  const metric = plottedMetric(results.table, measure);
   const [summaries, points] = [results.summaries, results.points(metric)];
   const axis = linearAxis(metric, points.flat());
   const x = (/** @type {number} */ percent) => round(MARGIN.side + (percent * (width - 2 * MARGIN.side)) / 100);

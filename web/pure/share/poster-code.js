@@ -88,11 +88,14 @@ function text(x, y, label) {
 }
 
 /**
- * Sketches the row that leads an experiment's results.
+ * Sketches the row that leads an experiment's results, or that of the chosen measure.
  * @param {{ summaries: VariantSummary[], table: ExperimentTable } | null} results
+ * @param {string} [measure]
  */
-export function experimentCode(results) {
-  const lead = results?.table.rows[results.table.lead];
+export function experimentCode(results, measure) {
+  if (!results) return "";
+  const { rows, lead: first } = results.table;
+  const lead = rows.find(({ metric }) => metric === measure) ?? rows[first];
   if (!lead) return "";
   const row = Math.min(240, 820 / lead.cells.length);
   const bars = lead.cells.flatMap(({ text: figure, bar }, index) => {

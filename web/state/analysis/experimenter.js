@@ -142,7 +142,6 @@ export class Experimenter {
     this.#cancel = finish;
     this.#seen = request;
     this.#store.jobs.set({ experiment: request, experimentError: "" });
-    this.#store.jobs.fillForm("experiment", { distribution: "" });
     publish();
   }
 }

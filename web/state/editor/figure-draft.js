@@ -1,6 +1,7 @@
 /** The figure that an author is making in Share. It outlives the dialog and a reload, until another run opens. */
 
 import { axisOf, defaultSteps, hasOutcome, posterStep, scaleOf, textAlternative } from "../../pure/figure/ranges.js";
+import { posterName } from "../../pure/figure/poster-name.js";
 import { intactStory } from "../../pure/figure/snippet.js";
 import { ordered, proposedSentence, proposeSteps, STEPS_MAX, storyOfSteps } from "../../pure/figure/steps.js";
 import { changedKeys, mergeLink, runOf } from "../../pure/link.js";
@@ -15,6 +16,7 @@ import { whatHappenedHeight } from "../../pure/what-happened/picture.js";
 import { Engine } from "../../sim/engine.js";
 import { renderPoster } from "../../sim/poster.js";
 import { builtInMarkdown, callParser, parseStory } from "../../sim/stories.js";
+import { lacksCards } from "../../sim/violation-cards.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
 import { currentEpoch } from "./epoch.js";
@@ -92,7 +94,9 @@ export class FigureDraft {
     const question = this.edits.subject || "run";
     const recording = await recordFigure({ link, settings, copyAt, question, kept, ...position }, isWanted);
     if (!recording) return;
-    [this.recording, this.openStory] = [recording, intactStory(branch)];
+    // With other rules disabled, the story's cards do not describe the run.
+    const story = branch.telling && lacksCards(branch.telling, branch.cluster) ? null : intactStory(branch);
+    [this.recording, this.openStory] = [recording, story];
     this.#link = mergeLink(link, { hash: null });
     this.#group = recording.group === group ? (state.run.group ?? "") : recording.group;
     this.#cluster = runOf(branch.cluster);
@@ -220,7 +224,7 @@ export class FigureDraft {
     const told = { show: options.show, to: answer.until, subject: subject === answer.subject && subject };
     const drawn = queryOf({ figure: 1, ...told, height: this.height, theme: options.theme });
     const link = mergeLink(this.#link, { at: answer.until });
-    const poster = { name: `vsr-${options.show}-${shortHash(link + drawn)}.svg`, options: drawn, link };
+    const poster = { name: posterName(options.show, link + drawn), options: drawn, link };
     const query = queryOf({ ...Object.fromEntries(drawn), caption: this.caption });
     return { link: this.#link, query, story: null, poster };
   }
@@ -254,7 +258,7 @@ export class FigureDraft {
     const link = mergeLink(this.#link, { at: tick });
     // The cluster emphasises what its sentence names.
     const shown = [link, options, steps[0].tick, show === "cluster" ? sentence : ""].join();
-    return { name: `vsr-${show}-${shortHash(shown)}.svg`, options, link };
+    return { name: posterName(show, shown), options, link };
   }
 
   /** @param {Made} made @param {string} faces @returns {Promise<string>} SVG */
@@ -275,7 +279,7 @@ async function makeOfStory(kept, cluster, query) {
   query.set("controls", `decide ${tools}`.trim());
   const options = new URLSearchParams(`${query}&step=1&words=no`);
   options.delete("caption");
-  const poster = { name: `vsr-${query.get("show")}-${shortHash(story.link + options)}.svg`, options, link: cluster };
+  const poster = { name: posterName(query.get("show") ?? "", story.link + options), options, link: cluster };
   const link = mergeLink(story.link, { epoch: await currentEpoch() });
   return { link: withStory(link, await packStory(markdown)), query, story, changes, poster };
 }
@@ -295,12 +299,6 @@ function checkStory({ cards, problems }, steps) {
   if (missing) throw new Error(`“${missing.sentence}” begins with a keyword of the story format. Reword that step.`);
   const problem = problems.find(({ warning }) => !warning);
   if (problem) throw new Error(`The steps do not make a story: ${problem.found}; expected ${problem.expected}.`);
-}
-
-/** FNV-1a. @param {string} text */
-function shortHash(text) {
-  const hash = new TextEncoder().encode(text).reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5);
-  return (hash >>> 0).toString(16).padStart(8, "0");
 }
 
 /**

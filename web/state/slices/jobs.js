@@ -95,6 +95,7 @@ export class JobsSlice extends Slice {
   /** Runs it again even if it is unchanged. @param {ExperimentRequest} request */
   requestExperiment(request) {
     this.set({ experiment: { ...request } });
+    this.fillForm("experiment", { distribution: "" });
   }
 
   /** @param {BugTask} task @param {Record<string, string>} fields */

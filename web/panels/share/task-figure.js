@@ -1,0 +1,228 @@
+/** Share's Figure for a tab of Find bugs: a preview of what the tab shows, and the code to paste. */
+
+import { css, html, nothing } from "lit";
+import { keyed } from "lit/directives/keyed.js";
+import { live } from "lit/directives/live.js";
+import { copyText } from "../../browser/clipboard.js";
+import { facesInline } from "../../browser/fonts.js";
+import { save, svgFile } from "../../browser/picture-files.js";
+import { embedUrl } from "../../browser/public-address.js";
+import { FRONT_PAGE } from "../../browser/site.js";
+import { METRICS } from "../../pure/analysis/experiment-text.js";
+import { plottedMetric } from "../../pure/figure/distribution.js";
+import { posterName } from "../../pure/figure/poster-name.js";
+import { FORMATS, figureCode, isElement } from "../../pure/figure/snippet.js";
+import { bugFigure, crashesFigure, experimentFigure, ruleFigure } from "../../pure/figure/task.js";
+import { SANS } from "../../pure/fonts.js";
+import { mergeLink, valueIn } from "../../pure/link.js";
+import { frameName } from "../../pure/share/snippets.js";
+import { RuleChecker } from "../../state/analysis/rule-checker.js";
+import { linkOf } from "../../state/branches.js";
+import { posterOfRun } from "../../state/editor/task-poster.js";
+import { messageOf } from "../../state/errors.js";
+import { Panel, shared } from "../panel.js";
+import "./embeds-copy.js";
+import { exportStyles } from "./export-styles.js";
+import { frameUrl, posterPlace, posterUrl } from "./own-copy.js";
+import "./public-address.js";
+
+/** @import { TaskFigure as Figure } from "../../pure/figure/task.js" */
+/** @import { State } from "../panel.js" */
+
+const HEIGHT = { min: 200, max: 900 };
+const ALTERNATIVE_MAX = 1000;
+
+const typed = (/** @type {Event} */ { target }) => /** @type {HTMLInputElement} */ (target).value;
+
+export class TaskFigure extends Panel {
+  /** @override */
+  static styles = [
+    shared,
+    exportStyles,
+    css`
+      @media (min-width: 960px) {
+        .columns {
+          display: grid;
+          grid-template-columns: minmax(0, 3fr) minmax(0, 2fr);
+          gap: 24px;
+        }
+      }
+      .preview {
+        margin-top: 0;
+      }
+      .wide {
+        flex: 1 1 100%;
+      }
+      input[type="number"] {
+        width: 5.5em;
+      }
+      p,
+      [role="status"] {
+        margin-block: 8px;
+        font-size: 14px;
+      }
+      .code {
+        height: 8em;
+      }
+      .copy {
+        flex-wrap: wrap-reverse;
+      }
+      [role="status"] {
+        flex: 1 1 14em;
+      }
+    `,
+  ];
+
+  /** @type {keyof typeof FORMATS} */
+  #format = "element";
+  #caption = "";
+  /** Zero until the author sets it. */
+  #height = 0;
+  #savedPoster = "";
+  #message = "";
+  #error = "";
+
+  /** @override @param {Readonly<State>} state */
+  watched({ jobs }) {
+    return [jobs.forms.experiment?.distribution, jobs.experimentState?.table.lead];
+  }
+
+  /** @returns {Figure | null} */
+  #ofTask() {
+    const { route, jobs, run } = this.state;
+    const { exercise, planted, plantedSweep, crashes, experimentState } = jobs;
+    if (route.task === "rule") return ruleFigure(exercise, this.app.jobs.get(RuleChecker).draftOf(exercise));
+    if (route.task === "bug") return planted && bugFigure(planted.bug, plantedSweep?.first ?? planted.first ?? 1);
+    if (route.task === "crashes") {
+      const branch = run.branches.find(({ id }) => id === crashes?.branch);
+      return crashes && branch ? crashesFigure(linkOf(branch, null), crashes.range) : null;
+    }
+    if (!experimentState) return null;
+    const { request, summaries, table } = experimentState;
+    const variants = summaries.map(({ label }) => label);
+    return experimentFigure(request, variants, plottedMetric(table, jobs.forms.experiment?.distribution));
+  }
+
+  /** @returns {(Figure & { poster: string }) | null} with the author's choices, and the name of its poster */
+  #figure() {
+    const figure = this.#ofTask();
+    if (!figure) return null;
+    const link = mergeLink(figure.link, { epoch: valueIn(this.app.now.link(), "epoch") });
+    const height = this.#height || figure.height;
+    const poster = posterName(this.state.route.task, [link, figure.query, height].join());
+    return { ...figure, link, height, poster, caption: this.#caption.trim() || figure.caption };
+  }
+
+  /** @override */
+  render() {
+    const figure = this.#figure();
+    if (!figure) return nothing;
+    const { link, query, height } = figure;
+    const theme = document.documentElement.dataset.theme ?? "";
+    const preview = `embed.html?figure=1&${query}&theme=${theme}#${link}`;
+    const code = this.#code(figure);
+    const redraw = () => this.requestUpdate();
+    const selectAll = (/** @type {Event} */ { target }) => /** @type {HTMLTextAreaElement} */ (target).select();
+    return html`<vsr-public-address @change=${redraw}></vsr-public-address>
+      <div class="columns">
+        ${keyed(preview, html`<iframe class="preview" name=${frameName(preview)} src=${preview} title="Preview" height=${height}></iframe>`)}
+        <div>
+          ${this.#fields(figure)} ${this.#error ? html`<p role="alert">${this.#error}</p>` : nothing}
+          <p class="soft">${FORMATS[this.#format].hint}</p>
+          <vsr-embeds-copy posters @change=${redraw}></vsr-embeds-copy>
+          <textarea class="code" readonly aria-label="Code" .value=${code} @focus=${selectAll}></textarea>
+        </div>
+      </div>
+      <div class="row copy">
+        <button @click=${() => this.#savePoster(figure)}>Save poster</button>
+        <button class="main" @click=${() => this.#copy(code)}>Copy code</button>
+        <span role="status"><span>${this.#message}</span> <span class="soft">${this.#posterNote(figure.poster)}</span></span>
+      </div>`;
+  }
+
+  /** @param {Figure} figure */
+  #fields({ query, caption, height }) {
+    const measure = query.get("measure");
+    const setMeasure = (/** @type {string} */ distribution) => this.app.store.jobs.fillForm("experiment", { distribution });
+    const setFormat = (/** @type {string} */ format) => {
+      this.#format = /** @type {keyof typeof FORMATS} */ (format);
+    };
+    const setHeight = (/** @type {string} */ text) => {
+      this.#height = text === "" ? 0 : Math.min(HEIGHT.max, Math.max(HEIGHT.min, Math.round(Number(text))));
+    };
+    const setCaption = (/** @type {string} */ text) => {
+      this.#caption = text;
+    };
+    const measures = Object.entries(METRICS).map(([name, { label }]) => [name, label]);
+    const formats = Object.entries(FORMATS).map(([kind, { name }]) => [kind, name]);
+    return html`<div class="fields">
+      ${measure ? this.#select("Measure", measures, measure, setMeasure) : nothing}
+      ${this.#select("Format", formats, this.#format, setFormat)}
+      <label>Height
+        <input type="number" min=${HEIGHT.min} max=${HEIGHT.max} step="10" .value=${live(String(height))} @change=${this.#edit(setHeight)} />
+      </label>
+      <label class="wide">Text alternative
+        <input type="text" dir="auto" maxlength=${ALTERNATIVE_MAX} .value=${caption} @change=${this.#edit(setCaption)} />
+      </label>
+    </div>`;
+  }
+
+  /** @param {string} label @param {string[][]} choices @param {string} chosen @param {(value: string) => void} choose */
+  #select(label, choices, chosen, choose) {
+    const options = choices.map(([value, name]) => html`<option value=${value} .selected=${live(value === chosen)}>${name}</option>`);
+    return html`<label>${label}<select @change=${this.#edit(choose)}>${options}</select></label>`;
+  }
+
+  /** @param {(value: string) => void} set @returns {(event: Event) => void} the change handler of a field */
+  #edit(set) {
+    return (event) => {
+      set(typed(event));
+      [this.#message, this.#error] = ["", ""];
+      this.requestUpdate();
+    };
+  }
+
+  /** @param {string} name of the poster that would be saved now */
+  #posterNote(name) {
+    if (!isElement(this.#format)) return "";
+    if (!this.#savedPoster) return "Save the poster first, for print and reader modes.";
+    return this.#savedPoster === name ? `Put ${name} ${posterPlace()}.` : "The figure has changed. Save its poster again.";
+  }
+
+  /** @param {Figure} figure */
+  #code({ link, query, height, caption }) {
+    const options = new URLSearchParams({ figure: "1", ...Object.fromEntries(query), height: String(height), caption });
+    const isCrashes = query.has("from");
+    const page = isCrashes ? `?view=crashes#${mergeLink(link, { at: query.get("from") })}` : `?${query}#${link}`;
+    return figureCode(this.#format, {
+      address: frameUrl(new URL(`embed.html?${options}#${link}`, location.href).href),
+      page: embedUrl(new URL(FRONT_PAGE + page, location.href).href),
+      image: posterUrl(this.#savedPoster),
+      markdown: "",
+      caption,
+      height,
+    });
+  }
+
+  /** @param {string} code */
+  async #copy(code) {
+    const isCopied = await copyText(code, this.renderRoot);
+    if (!isCopied) this.renderRoot.querySelector("textarea")?.focus();
+    this.#message = isCopied ? "Copied." : "Clipboard access was denied. The code is selected, so you can copy it yourself.";
+    this.requestUpdate();
+  }
+
+  /** @param {Figure & { poster: string }} figure */
+  async #savePoster({ link, query, height, poster }) {
+    const options = new URLSearchParams({ ...Object.fromEntries(query), height: String(height) });
+    try {
+      save(svgFile(await posterOfRun(link, options, await facesInline(SANS))), poster);
+      [this.#savedPoster, this.#message, this.#error] = [poster, "", ""];
+    } catch (error) {
+      this.#error = `Cannot draw the poster: ${messageOf(error)}`;
+    }
+    this.requestUpdate();
+  }
+}
+
+customElements.define("vsr-task-figure", TaskFigure);
