@@ -33,7 +33,8 @@ test("Write a rule offers its exercise, with the rule in the editor", async () =
   const code = await codeField(dialog).inputValue();
   assert.doesNotMatch(code, /crash\.0/);
   await isClean(person, "the figure of a rule");
-  assert.match(await savedPoster(person), />log\.length</);
+  const poster = await savedPoster(person);
+  assert.match(poster, />log\.length</);
   await person.close();
   const { embed, close } = await pasted(code);
   await expect(embed.locator("vsr-write-rule").getByRole("textbox")).toHaveValue("log.length");
@@ -54,7 +55,8 @@ test("Compare's measure is in its URL, its figure and its poster, whichever run 
   await dialog.getByRole("combobox", { name: "Measure" }).selectOption("availability");
   await expect(codeField(dialog)).toHaveValue(/measure="availability"/);
   const code = await codeField(dialog).inputValue();
-  assert.match(await savedPoster(person), />Availability, one dot per run</);
+  const poster = await savedPoster(person);
+  assert.match(poster, />Availability, one dot per run</);
   await person.close();
   const { page, embed, close } = await pasted(code);
   await embed.getByText("Availability, one dot per run").waitFor();

@@ -4,8 +4,8 @@ import { refreshCaptions } from "../../pure/editor/fresh-captions.js";
 import { generatedIn } from "../../pure/editor/generated.js";
 import { findStaleCaptions } from "../../pure/editor/stale-captions.js";
 import { callParser } from "../../sim/stories.js";
-import { STORY_TICKS_MAX } from "../story/lookahead.js";
 import { askWhatHappened } from "./narration.js";
+import { STORY_TICKS_MAX } from "../../pure/story/limits.js";
 
 /**
  * @import { StaleCaption } from "../../pure/editor/stale-captions.js"
