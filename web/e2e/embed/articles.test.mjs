@@ -104,7 +104,7 @@ const CLAIMS = {
     ],
     search: [
       ["many of the 120 seeds fail", "all: [3-9]\\d of 120 clusters lost an acknowledged write."],
-      ["In seed 17, the first square", "all: op 5 acknowledged. then lost, .*cut off.*|R0 cut from.*", firstSeed],
+      ["In seed 17, the first square", "all: .*write.*acknowledged.*lost, .*cut off.*|R0 cut from.*", firstSeed],
     ],
     lost: [["while only R0 has a copy", "all: .*“fig”.*lost.*, .*M25.*, .*I4.*, fig, committed, no copy"]],
     rule: [],
