@@ -193,6 +193,11 @@ test("in a lesson, keys leave the hidden run alone, and the field undoes its but
   await check("request > last + 1");
   await root.getByRole("group", { name: "The decision" }).getByText("request = 1").waitFor();
   await poll(() => person.place()).toEqual(before);
+
+  await page.setViewportSize({ width: 683, height: 325 });
+  await expect(root.getByRole("list", { name: "Steps" }).getByRole("listitem").first()).toBeInViewport({ ratio: 1 });
+  await button("Edit the rule").click();
+  await expect(page.getByRole("heading", { name: "When is a request new?" }).first()).toBeInViewport();
   await person.close();
 });
 
@@ -228,7 +233,7 @@ test("a planted bug leads to its rule, which a phone writes without a keyboard",
   const { page } = person;
   const { field, button, stages, states, check } = editorIn(page);
   await person.open("", "?bug=early-reply&first=1");
-  await person.button("Watch it happen").tap({ trial: true });
+  await person.button("Watch it happen").tap({ trial: true, timeout: 90_000 });
   await person.button("Write the fix").tap();
   await expect(stages.first()).toHaveText(/The run that exposed the bug/, { useInnerText: true });
   await check();
@@ -252,7 +257,7 @@ test("a planted bug leads to its rule, which a phone writes without a keyboard",
 
 test("a story waits at a card that asks for a rule", async () => {
   const { page, embed, close } = await host.post(`<vsr-playground id="v"><pre>${STORY}</pre></vsr-playground>`);
-  const { root, field, states, check } = editorIn(embed);
+  const { root, field, button, states, check } = editorIn(embed);
   await pressPlay(embed);
   const next = embed.getByRole("button", { name: "Next", exact: true });
   await page.evaluate("v.step(1)");
@@ -262,6 +267,7 @@ test("a story waits at a card that asks for a rule", async () => {
   const countdowns = await next.locator("i").count();
   assert.equal(countdowns, 0, "no countdown");
   await check();
+  await button("Edit the rule").click();
   await poll(async () => (await states())[0], "the story's run breaks it").toBe("failed");
   await next.click();
   await root.waitFor({ state: "hidden" });

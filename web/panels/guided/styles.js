@@ -360,6 +360,10 @@ export const guidedStyles = css`
   .short .guided-picture:has(.guided-editor) {
     grid-row-end: status;
   }
+  /* A failed rule needs the room of the lesson's text, which returns with the editor. */
+  .short.fixing:has(vsr-write-rule[reading]) > vsr-card {
+    display: none;
+  }
   .embed .guided-picture > .guided-editor {
     min-height: 260px;
   }

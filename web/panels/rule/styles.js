@@ -439,7 +439,8 @@ const small = css`
         padding: 6px;
       }
       & .editor,
-      & .lost-write::part(setup) {
+      & .case::part(setup),
+      & .attack::part(setup) {
         display: none;
       }
       & :is(.edit, .verdict) {

@@ -1,6 +1,6 @@
 /**
  * “Write a rule”: the editor, the stages of its check, and the result. It fills its box, and leaves the shown run alone,
- * so that Find bugs, an embed and a story's card can all hold it.
+ * so that Find bugs, an embed and a story's card can all hold it. It has the attribute `reading` while a new failure is shown.
  */
 
 import { html, nothing } from "lit";
@@ -116,6 +116,7 @@ export class WriteRule extends Panel {
 
   /** @override */
   updated() {
+    this.toggleAttribute("reading", this.renderRoot.querySelector(".reading") !== null);
     const hasEnded = this.#wasRunning && !this.#isRunning;
     const { outcome, error } = this.#checker.checkOf(this.#exercise) ?? {};
     if (hasEnded && (outcome || error)) this.#scrollTo(".result");
@@ -219,7 +220,7 @@ export class WriteRule extends Panel {
     const run = failure.stage === "attack" ? this.#exercise.attack?.name : failure.title;
     const verdict = html`<b class="verdict">${failure.headline} · </b>`;
     const source = html`<p class="source soft">${verdict}${run}. ${this.#openButton(failure)} ${stale}</p>`;
-    const steps = html`<vsr-failure class=${failure.harm} .link=${failure.link} .result=${whatHappened}
+    const steps = html`<vsr-failure class="${failure.harm} ${failure.stage}" .link=${failure.link} .result=${whatHappened}
       .isCalm=${this.state.preferences.isCalm} @toggle=${() => this.#scrollTo(".result")}>${source}</vsr-failure>`;
     return html`<div class="body" tabindex="0">
         ${whatHappened ? steps : html`${source}<p class="harm">${failure.harm_text}</p>`}
