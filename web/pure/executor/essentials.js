@@ -70,10 +70,10 @@ function followedWrite(places, prepares, now) {
   if (!prepare) return null;
   const start = places.indexOf(prepare);
   const later = places.slice(start);
-  /** @param {string} kind */
-  const next = (kind) => later.slice(1).find(({ entry: { decision } }) => decision?.kind === kind && decision.op === prepare.entry.decision?.op);
+  const op = prepare.entry.decision?.op ?? 0;
   // The op of a truncated entry is used again.
-  const [reuse, commit] = [next("prepared"), next("commit")];
+  const reuse = later.slice(1).find(({ entry: { decision } }) => decision?.kind === "prepared" && decision.op === op);
+  const commit = later.find(({ entry: { decision } }) => decision?.kind === "commit" && (decision.op ?? 0) >= op);
   const end = Math.max(now, commit?.traced.tick ?? Infinity);
   const write = writeIn(later.slice(0, reuse && later.indexOf(reuse)).filter(({ traced }) => traced.tick <= end));
   if (!write) return null;
@@ -91,7 +91,12 @@ function followedWrite(places, prepares, now) {
     const { replica } = place.entry.poll.task;
     return { tick: traced.tick, replica, kind: "pump", item, words: pollLabels(entry).at(-1) ?? "", x: 0 };
   });
-  const polls = [...milestones, ...write.polls].sort((a, b) => a.tick - b.tick);
+  // An entry that the next view commits has too many polls for one page, so the view change begins another.
+  const turn = later.find(({ entry }) => entry.decision?.kind === "merge")?.traced.tick ?? Infinity;
+  const isInherited = turn <= (commit?.traced.tick ?? Infinity);
+  const isOnPage = (/** @type {WritePoll} */ { tick }) => !isInherited || tick < turn === now < turn;
+  const all = [...milestones, ...write.polls].sort((a, b) => a.tick - b.tick);
+  const polls = commit && !reuse ? all.filter(isOnPage) : all;
   const isBefore = now < prepare.traced.tick;
   const firstPrimary = isBefore && !merge && followsMerge(places, prepare) ? null : write.primary;
   return { ...write, polls, primary: merge ? Number(merge.entry.decision?.lane) : firstPrimary };
@@ -177,7 +182,11 @@ export function writeTasksPicture({ ticks, faults: all, carriers }, { now, colou
   const places = placesOf(ticks);
   const write = followed ? followedWrite(places, preparesOf(places, carriers, followed), now) : writeIn(places);
   if (!write) return "";
-  const { polls, op, view, primary } = write;
+  const { op, view, primary } = write;
+  // A followed write gives up its append tasks before it gives up its page.
+  const isCrowded = followed && (GUTTER + placePolls(write.polls) + LATE_FAULT_WIDTH) * SCALE_MIN > box.width;
+  const polls = isCrowded ? write.polls.filter(({ kind }) => kind === "pump") : write.polls;
+  if (polls.length === 0) return "";
   const [start, last] = [Math.min(now, polls[0].tick), polls[polls.length - 1].tick];
   const faults = followed ? all.filter(({ from, until }) => from <= now && (until ?? Infinity) > start) : all;
   const lanes = ticks[0].context.views.flatMap((_, replica) => lanesOfReplica(polls, faults, replica));

@@ -1,7 +1,10 @@
 /** What the pictures of figures share: their size and colours, and the range of Overview. */
 
 /** @typedef {{ width: number, height: number, colours: import("../strip/marks.js").Colours }} Form */
-/** @typedef {{ from: number, to: number, isOnePage?: boolean }} Range in ticks. isOnePage: Tasks follows one write */
+/**
+ * @typedef {{ from: number, to: number, isOnePage?: boolean, isFollowing?: boolean }} Range in ticks.
+ *   isOnePage: Tasks follows one write; isFollowing: Tasks and Messages follow the write that each step marks
+ */
 
 /** The least length of a strip without an end. */
 const OPEN_TICKS = 1000;

@@ -62,8 +62,8 @@ export function defaultSteps(recording, view) {
   if (statements.length === 0) return routineSteps(recording, scale);
   const stops = stopsOf(statements, RESOLUTIONS[scale]);
   return stops.map((stop, index) => {
-    const limit = (stops[index + 1]?.statements[0].tick ?? recording.axis.to + 1) - 1;
-    const tick = Math.max(stop.tick, Math.min(limit, visibleAt(recording, scale, stop, index === stops.length - 1)));
+    const limit = (stops[index + 1]?.statements[0].tick ?? Infinity) - 1;
+    const tick = Math.max(stop.tick, Math.min(limit, visibleAt(recording, scale, stop, limit)));
     return { tick, sentence: "", proposed: textOf(stop.statements) };
   });
 }
@@ -106,16 +106,16 @@ function joiningCost(a, b) {
  * @param {Recording} recording
  * @param {Scale} scale
  * @param {Stop} stop
- * @param {boolean} isLast
+ * @param {number} limit the last tick before the next stop
  * @returns {number} the tick at which a view has drawn what the statements say
  */
-function visibleAt({ moments }, scale, { tick, statements }, isLast) {
+function visibleAt({ moments }, scale, { tick, statements }, limit) {
   // These give a length of time or a state, which holds only at their own tick.
   if (statements.some(({ kind }) => kind === "summary" || kind === "wait")) return tick;
   if (scale === "clients") {
     // An event has no width at its own tick, and a chart only estimates the throughput of an unfinished second.
     const wanted = tick + TICKS.visible;
-    return isLast ? wanted - (wanted % TICKS.second) + TICKS.second - 1 : wanted;
+    return limit === Infinity ? wanted - (wanted % TICKS.second) + TICKS.second - 1 : wanted;
   }
   const soon = moments.filter((moment) => moment.tick >= tick && moment.tick <= tick + TICKS.reaction);
   const { kind } = statements[statements.length - 1];
@@ -127,7 +127,10 @@ function visibleAt({ moments }, scale, { tick, statements }, isLast) {
     const isOwnFsync = (/** @type {Moment} */ it) => it.kind === "synced" && it.replica === prepare?.replica && it.op === prepare.op;
     return soon.find(isOwnFsync)?.tick ?? tick;
   }
-  return scale === "messages" && (kind === "fault" || kind === "fault-end") ? tick + TICKS.leadIn : tick;
+  if (scale !== "messages") return tick;
+  // A fault's label needs some width, and the idle time after it is folded.
+  if (kind === "fault") return tick + Math.min(TICKS.baseline, Math.floor((limit - tick) / 2));
+  return kind === "fault-end" || kind === "request" ? tick + TICKS.leadIn : tick;
 }
 
 /**
@@ -166,16 +169,19 @@ function crashSteps({ write, axis }) {
  * @param {Step[]} steps
  * @returns {Range | null}
  */
-export function axisOf({ moments, axis }, view, steps) {
+export function axisOf({ moments, happened, axis }, view, steps) {
   const [first, to] = [steps[0].tick, steps[steps.length - 1].tick];
   // An outage stands out only beside normal operation.
   const baseline = first - (first % TICKS.second) - TICKS.baseline;
   // The totals count from tick 0, so an axis that starts there has a mark for each reply.
   if (scaleOf(view) === "clients") return { from: baseline > TICKS.opening ? baseline : 0, to };
-  if (view !== "messages") return null;
-  const sent = moments.findLast(({ kind, tick }) => kind === "request" && tick <= first && tick >= first - TICKS.reaction);
+  if (view !== "messages" && view !== "executor") return null;
+  // The first step may rest a little after what it tells.
+  const told = happened.steps.flatMap(({ sentences }) => sentences.map(({ tick }) => tick));
+  const sent = moments.findLast(({ kind, tick }) => kind === "request" && tick <= first)?.tick ?? first;
+  const [start = Math.max(sent, first - TICKS.reaction)] = told.filter((tick) => tick <= first && tick >= first - TICKS.opening);
   // The lead-in keeps the first arrows off the label of a fault.
-  return { from: Math.max(axis.from, (sent?.tick ?? first) - TICKS.leadIn), to };
+  return { from: Math.max(axis.from, start - TICKS.leadIn), to };
 }
 
 /** @param {Recording} recording @param {string} view @param {string[]} sentences of its steps */

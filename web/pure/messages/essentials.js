@@ -89,7 +89,7 @@ function pageOfWrite(run, range, now, marks) {
  */
 function writeMarked(run, { writes, nodes, ops }, now) {
   const worded = run.arrows.filter(({ word }) => word !== null && writes.includes(word));
-  const requests = worded.filter(({ kind }) => kind === "Request");
+  const requests = worded.filter(({ kind }) => kind === "Request").sort((a, b) => a.sent - b.sent);
   const client = requests[0]?.from;
   const answer = run.waits.find(({ kind, lane, from, until }) => {
     return kind === "reply" && lane === client && from <= requests[0].sent && (until ?? Infinity) >= requests[0].sent;
@@ -110,6 +110,7 @@ function writeMarked(run, { writes, nodes, ops }, now) {
     // Retries that came to nothing would hide the rest.
     if (kind === "Request") return requests.includes(arrow) && (arrow === requests[0] || arrow.op !== null);
     if (kind === "Prepare") return prepares.includes(arrow) && sent <= end && isFirstOfItsKind(arrow, prepares);
+    if (kind === "RepairPrepare" && isOwn(arrow) && sent <= end) return effect === "counted";
     if (topic === "repair") return effect === "counted" && isRecent(sent) && (isCatchingUp(to) || bringsLog(arrow));
     if (kind === "Reply") return arrow === otherReply || (to === client && isOwn(arrow) && sent <= end);
     return kind === "PrepareOk" && isOwn(arrow) && sent <= end && (effect === "counted" || effect === null);

@@ -102,8 +102,10 @@ export function figureOf(options) {
 }
 
 /** @param {Figure} figure @param {Figure["range"]} range of its steps */
-export function widened({ axisFrom, hasSteps, hidesExtras }, range) {
-  return { ...range, from: Math.min(axisFrom ?? range.from, range.from), isOnePage: hasSteps && hidesExtras };
+export function widened({ axisFrom, hasSteps, hidesExtras, hidesOthers }, range) {
+  const isOnePage = hasSteps && hidesExtras;
+  const from = Math.min(axisFrom ?? range.from, range.from);
+  return { ...range, from, isOnePage, isFollowing: isOnePage && hidesOthers };
 }
 
 /** @param {import("../types.js").Telling} story @returns {{ title: string, text: string }[]} all that a step can say */

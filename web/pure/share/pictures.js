@@ -61,6 +61,8 @@ import { AUTOMATIC } from "../table/choice.js";
 const MESSAGE_PAGE_TICKS = 200;
 /** A range up to this length is read whole, so that no page cuts a failover in two. */
 const MESSAGE_TICKS_MAX = 2000;
+/** In a long range, a followed write is read in windows that move by this much, and so overlap. */
+const FOLLOWING = { ticks: 2000, stride: 500, ahead: 100 };
 const TASK_PAGE_TICKS = 4;
 /** Keeps the descenders of an axis or a key inside the box. */
 const BOTTOM_MARGIN = 4;
@@ -73,12 +75,17 @@ export const PICTURES = {
   messages: {
     pageTicks: MESSAGE_PAGE_TICKS,
     plan({ tick, range, isFitted }) {
+      if (isFollowing(tick, range)) {
+        const window = followingWindow(tick, range);
+        return { tick: window.to, range: window };
+      }
       const isWhole = isFitted || (tick <= range.to && range.to - range.from <= MESSAGE_TICKS_MAX);
       const read = isWhole ? range : pageOf(range.from, tick, MESSAGE_PAGE_TICKS);
       return { tick: read.to, range: read };
     },
     read(source, { range }) {
       const recording = readMessages(source, range);
+      if (range.isFollowing) recording.arrows.push(...lostRequests(source, range));
       // Heartbeats are all that an idle cluster has to show.
       return recording.arrows.length > 0 ? recording : readMessages(source, range, true);
     },
@@ -92,6 +99,10 @@ export const PICTURES = {
     pageTicks: TASK_PAGE_TICKS,
     advances: true,
     plan({ tick, range, isFitted }) {
+      if (isFollowing(tick, range)) {
+        const window = followingWindow(tick, range);
+        return { tick: Math.max(0, window.from - 1), range: window };
+      }
       const isOnePage = Boolean(range.isOnePage) && tick <= range.to && range.to - range.from <= WRITE_TICKS_MAX;
       const [from, to] = isFitted || isOnePage ? [range.from, range.to] : windowAround(Math.max(1, tick), range);
       return { tick: Math.max(0, from - 1), range: { from, to, isOnePage } };
@@ -128,6 +139,22 @@ export const PICTURES = {
     },
   },
 };
+
+/** A reader's action can take the run past the last step. @param {number} tick @param {Range} range */
+const isFollowing = (tick, range) => Boolean(range.isFollowing) && tick <= range.to && Number.isFinite(range.to);
+
+/** @param {number} tick @param {Range} range @returns {Range} the whole, or else a part of it with the tick */
+function followingWindow(tick, range) {
+  const { ticks, stride, ahead } = FOLLOWING;
+  const to = Math.min(range.to, Math.max(range.from + ticks, Math.ceil(tick / stride) * stride + ahead));
+  return { ...range, from: Math.max(range.from, to - ticks), to };
+}
+
+/** @param {Source} source @param {Range} range @returns the typed writes that were sent to a crashed replica */
+function lostRequests(source, { from, to }) {
+  const { arrows } = source.sequence(from, to, false);
+  return arrows.filter(({ kind, word, fate }) => kind === "Request" && word !== null && fate === "target-down");
+}
 
 /** @param {boolean} hasCharts @returns {Picture} */
 function overview(hasCharts) {
