@@ -129,7 +129,7 @@ test("from the front page, eight actions and some sentences make a stepped figur
   await person.button("Clog").click();
   await page.getByRole("button", { name: /^Link/ }).first().press("Enter");
   await openTab();
-  await page.getByPlaceholder("A clog held back messages between R0 and R1.").first().waitFor();
+  await page.getByPlaceholder(/clog/i).first().waitFor();
   const strip = page.locator("vsr-range-strip");
   const { width } = await strip.boundingBox();
   await strip.dragTo(strip, { sourcePosition: { x: 10, y: 50 }, targetPosition: { x: width / 3, y: 50 } });

@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import MarkdownIt from "markdown-it";
 import { packStory } from "../../pure/story/url.js";
+import { whatHappenedIn } from "../../sim/what-happened.js";
 import { parse } from "../../test/share/figures.mjs";
 import { expect, poll } from "../expect.mjs";
 import { frameOf, openHost, pressPlay } from "../host-page.mjs";
@@ -24,14 +25,14 @@ test("each view has its own poster, which outlasts an edit, and the figure outla
   await view.selectOption("messages");
   const name = (await savePoster()).suggestedFilename();
   assert.notEqual(name, first);
-  await sentence.fill("The backups wait.");
-  await expect(field).toHaveValue(/^## The backups wait\.$/m);
+  await sentence.fill("The backups idle.");
+  await expect(field).toHaveValue(/^## The backups idle\.$/m);
   await poll(() => field.inputValue()).toContain(`poster="${name}"`);
   await dialog.getByLabel("Height").fill("380");
   await sentence.focus();
   await dialog.getByText("Save its poster again.").waitFor();
   const code = await copy();
-  assert.match(code, /^<script src="\/vsr\/embed\.js">.* height="380".*<pre hidden>.*`epoch=\d.*^## The backups wait\.$/ms);
+  assert.match(code, /^<script src="\/vsr\/embed\.js">.* height="380".*<pre hidden>.*`epoch=\d.*^## The backups idle\.$/ms);
   assert.ok(code.includes(`<img src="${name}"`), "reader modes have a picture");
 
   await person.page.reload();
@@ -39,7 +40,7 @@ test("each view has its own poster, which outlasts an edit, and the figure outla
   await person.share("Figure");
   await expect(field).toHaveValue(code);
   await person.button("New figure").click();
-  await expect(field).toHaveValue(/^(?!.*(backups wait|poster=|height=))<script /s);
+  await expect(field).toHaveValue(/^(?!.*(backups idle|poster=|height=))<script /s);
   await dialog.getByRole("button", { name: "Undo" }).click();
   await expect(field).toHaveValue(code);
   await view.selectOption("crashes");
@@ -65,6 +66,61 @@ test("the code takes its script from the author's copy and its poster from their
   await person.at(900);
   await person.share("Figure");
   for (const part of parts) await poll(code).toContain(part);
+  await person.close();
+});
+
+test("a typed write is proposed as What happened, until the author chooses a view", async () => {
+  const person = await Person.calm(host.site);
+  const link = "v=1&load=0&retry=50&act=100.send.c0.one_200.crash.0_260.send.c0.two";
+  const told = await whatHappenedIn(link, 270, { looksAhead: true });
+  assert.ok(told.outcome_at > 270, "the outcome is ahead of the playhead");
+  await person.open(`${link}&at=270`);
+  const dialog = await person.share("Figure");
+  const [view, field] = [dialog.getByRole("combobox", { name: "View" }), dialog.getByLabel("Code", { exact: true })];
+  await expect(field).toHaveValue(new RegExp(` show="what-happened" to="${told.until}" height="\\d+"`));
+  await expect(dialog.getByLabel("Sentence of step 1", { exact: true })).toBeHidden();
+  const code = await field.inputValue();
+  for (const text of [told.headline, ...told.steps.map((step) => step.text)]) assert.ok(code.includes(text), text);
+  const [download] = await Promise.all([person.page.waitForEvent("download"), person.button("Save poster").click()]);
+  assert.match(await readFile(await download.path(), "utf8"), />two</);
+
+  await dialog.getByRole("combobox", { name: "Follow" }).selectOption("write.0");
+  await expect(field).toHaveValue(/ subject="write\.0".*caption="“one”/);
+  await view.selectOption("logs");
+  await expect(field).toHaveValue(/^Marks: .*“one”/m);
+  await person.button("Close").click();
+  await person.share("Figure");
+  await expect(view).toHaveValue("logs");
+  await person.close();
+
+  const { page, embed, close } = await host.post(`<div style="width:680px">${code}</div>`);
+  await embed.getByText("two", { exact: true }).first().waitFor();
+  const height = Number(/ height="(\d+)"/.exec(code)[1]);
+  await poll(() => page.locator("vsr-playground").boundingBox()).toMatchObject({ height });
+  await close();
+});
+
+test("steps that an earlier build stored keep their view and the author's sentences", async () => {
+  const person = await Person.calm(host.site);
+  const link = "v=1&load=0&act=100.send.c0.one_200.crash.0";
+  await person.open(`${link}&at=900`);
+  const steps = [
+    { tick: 150, sentence: "Mine" },
+    { tick: 200, sentence: "", proposed: "R0 crashed." },
+  ];
+  const options = { show: "cluster", caption: "" };
+  const edits = { steps: { cluster: steps }, hasSteps: true, keepsStory: true, options, posters: {}, format: "element" };
+  const dialog = await person.share("Figure");
+  await dialog.getByLabel("Height").fill("400");
+  await dialog.getByLabel("Height").blur();
+  await person.page.evaluate((edits) => {
+    const { link } = JSON.parse(sessionStorage.getItem("vsr-figure"));
+    sessionStorage.setItem("vsr-figure", JSON.stringify({ link, edits }));
+  }, edits);
+  await person.page.reload();
+  await person.at(900);
+  await person.share("Figure");
+  await expect(dialog.getByLabel("Code", { exact: true })).toHaveValue(/show="cluster".*^## Mine$.*^## R0 crashed\.$/ms);
   await person.close();
 });
 
