@@ -47,11 +47,13 @@ export function hasOutcome({ happened, writes }) {
   return happened.steps.length > 0 && (happened.is_harm || writes.some(({ text }) => text !== null));
 }
 
-/** @param {Recording["happened"]} happened @returns {Statement[]} without the totals of a run that went on for long */
+/** @param {Recording["happened"]} happened @returns {Statement[]} without the totals after a harm, or long after the rest */
 export function proposedStatements(happened) {
   const statements = statementsOf(happened);
   const last = statements.findLast(({ kind }) => kind !== "summary" && kind !== "wait");
-  return last ? statements.filter(({ tick }) => tick <= last.tick + TICKS.aftermath) : [];
+  if (!last) return [];
+  const end = last.kind === "harm" ? last.tick : last.tick + TICKS.aftermath;
+  return statements.filter(({ tick }) => tick <= end);
 }
 
 /** @param {Recording} recording @param {string} view @returns {Step[]} */
@@ -60,7 +62,7 @@ export function defaultSteps(recording, view) {
   if (scale === "crashes") return crashSteps(recording);
   const statements = proposedStatements(recording.happened);
   if (statements.length === 0) return routineSteps(recording, scale);
-  const stops = stopsOf(statements, RESOLUTIONS[scale]);
+  const stops = stopsOf(statements, scale);
   return stops.map((stop, index) => {
     const limit = (stops[index + 1]?.statements[0].tick ?? Infinity) - 1;
     const tick = Math.max(stop.tick, Math.min(limit, visibleAt(recording, scale, stop, limit)));
@@ -71,8 +73,9 @@ export function defaultSteps(recording, view) {
 /** @param {Statement[]} statements */
 const textOf = (statements) => statements.map(({ text }) => text).join(" ");
 
-/** @param {Statement[]} statements @param {number} resolution @returns {Stop[]} */
-function stopsOf(statements, resolution) {
+/** @param {Statement[]} statements @param {keyof typeof RESOLUTIONS} scale @returns {Stop[]} */
+function stopsOf(statements, scale) {
+  const foldsTime = scale === "messages" || scale === "executor";
   /** @type {Stop[]} */
   const stops = [];
   for (const statement of statements) {
@@ -80,7 +83,9 @@ function stopsOf(statements, resolution) {
     const gap = statement.tick - (last?.tick ?? -Infinity);
     const together = [...(last?.statements ?? []), statement];
     const isBrief = textOf(together).length <= TEXT_MAX && together.every(({ kind }) => kind !== "wait");
-    if (last && (gap === 0 || (gap <= resolution && isBrief))) {
+    // Between two faults, these views have nothing to draw.
+    const isClose = gap <= RESOLUTIONS[scale] || (foldsTime && together.every(({ kind }) => kind === "fault"));
+    if (last && (gap === 0 || (isClose && isBrief))) {
       Object.assign(last, { tick: statement.tick, statements: together });
     } else {
       stops.push({ tick: statement.tick, statements: [statement] });
@@ -127,9 +132,11 @@ function visibleAt({ moments }, scale, { tick, statements }, limit) {
     const isOwnFsync = (/** @type {Moment} */ it) => it.kind === "synced" && it.replica === prepare?.replica && it.op === prepare.op;
     return soon.find(isOwnFsync)?.tick ?? tick;
   }
+  if (kind === "catch-up") return tick + TICKS.reaction;
   if (scale !== "messages") return tick;
+  const hasFault = statements.some((statement) => statement.kind === "fault");
   // A fault's label needs some width, and the idle time after it is folded.
-  if (kind === "fault") return tick + Math.min(TICKS.baseline, Math.floor((limit - tick) / 2));
+  if (hasFault) return tick + Math.min(TICKS.baseline, Math.floor((limit - tick) / 2));
   return kind === "fault-end" || kind === "request" ? tick + TICKS.leadIn : tick;
 }
 
@@ -169,7 +176,8 @@ function crashSteps({ write, axis }) {
  * @param {Step[]} steps
  * @returns {Range | null}
  */
-export function axisOf({ moments, happened, axis }, view, steps) {
+export function axisOf(recording, view, steps) {
+  const { moments, happened, axis } = recording;
   const [first, to] = [steps[0].tick, steps[steps.length - 1].tick];
   // An outage stands out only beside normal operation.
   const baseline = first - (first % TICKS.second) - TICKS.baseline;
@@ -179,7 +187,9 @@ export function axisOf({ moments, happened, axis }, view, steps) {
   // The first step may rest a little after what it tells.
   const told = happened.steps.flatMap(({ sentences }) => sentences.map(({ tick }) => tick));
   const sent = moments.findLast(({ kind, tick }) => kind === "request" && tick <= first)?.tick ?? first;
-  const [start = Math.max(sent, first - TICKS.reaction)] = told.filter((tick) => tick <= first && tick >= first - TICKS.opening);
+  // An author's own range may begin anywhere.
+  const isProposed = first <= defaultSteps(recording, view)[0].tick && told[0] <= first;
+  const start = isProposed ? told[0] : Math.max(sent, first - TICKS.reaction);
   // The lead-in keeps the first arrows off the label of a fault.
   return { from: Math.max(axis.from, start - TICKS.leadIn), to };
 }

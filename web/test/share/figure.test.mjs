@@ -34,9 +34,8 @@ function stepTelling(run, view, kind) {
 }
 
 test("every view has the engine's sentences in order, and no others, each once it has happened", async () => {
-  const lost = "114.lie.0_480.lie.1_554.lie.2_565.send.c0.hello_707.crash.0_1202.crash.1_1204.crash.2";
   const stalled = await record(`${FREE_PLAY}&replicas=5`, "200.cut.01c0-234_300.send.c0.fig_1000.heal", 1500);
-  for (const run of [failover, retried, survived, stalled, await record(FREE_PLAY, lost, 2000)]) {
+  for (const run of [failover, retried, survived, stalled]) {
     const { recording } = run;
     const waits = recording.happened.steps.flatMap((step) => step.waits);
     assert.ok(waits.length > 0);
@@ -54,6 +53,26 @@ test("every view has the engine's sentences in order, and no others, each once i
       const story = parse(storyOfSteps(recording, steps, "Figure", view));
       assert.deepEqual([story.cards.map(({ title }) => title), story.problems], [steps.map((it) => it.proposed), []]);
     }
+  }
+});
+
+test("a lost write's figure ends with its loss", async () => {
+  const script = "114.lie.0_480.lie.1_554.lie.2_565.send.c0.hello_707.crash.0_1202.crash.1_1204.crash.2";
+  const lost = await record(FREE_PLAY, script, 2000);
+  for (const view of VIEWS) {
+    const [reply, harm] = ["reply", "harm"].map((kind) => stepTelling(lost, view, kind));
+    assert.ok(reply > 0 && reply < harm, view);
+    assert.equal(harm, defaultSteps(lost.recording, view).length, view);
+  }
+});
+
+test("Messages and Tasks follow a write over a range that is too long for one page", async () => {
+  const long = await record(FREE_PLAY, "200.crash.0_260.send.c0.tea_2900.restart.0", 3100);
+  const shown = async (view, step) => wordsOf(await long.stepOf(view, OWN, step));
+  const sent = defaultSteps(long.recording, "messages").findIndex(({ tick }) => tick >= 260) + 1;
+  assert.match(await shown("messages", sent), /Request “tea”/, "although R0 is down");
+  for (const view of ["messages", "executor"]) {
+    assert.match(await shown(view, stepTelling(long, view, "commit")), /commits “tea”/);
   }
 });
 
