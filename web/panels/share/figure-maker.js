@@ -230,7 +230,7 @@ export class FigureMaker extends Panel {
       ${this.#preview ? keyed(this.#preview, preview) : html`<div class="preview"></div>`}
       </div><div>
       ${this.#storyFields()} ${this.#subjectField(recording)}
-      ${isStill ? html`<p class="soft">One picture of the whole run. To choose and reword its steps, pick another view.</p>` : nothing}
+      <p class="soft" ?hidden=${!isStill}>One picture of the whole run. To edit its steps, choose another view.</p>
       <div ?hidden=${isStill || options.show === "experiment" || keptStory !== null}>
         <p class="soft">Drag over the strip to choose the range, or press it to add a step.</p>
         <vsr-range-strip .recording=${recording} .ticks=${steps.map(({ tick }) => tick)} @range=${setRange} @step=${addStep}></vsr-range-strip>
@@ -265,13 +265,16 @@ export class FigureMaker extends Panel {
   /** @param {import("../../pure/figure/steps.js").Recording} recording */
   #subjectField({ writes }) {
     const { edits, keptStory } = this.#draft;
-    const choices = writes.flatMap(({ id, text, tick }) => (text === null ? [] : [[`write.${id}`, `${quoted(text)} at ${secondsText(tick)}`]]));
+    const choices = writes.flatMap(({ id, text, tick }) => {
+      return text === null ? [] : [[`write.${id}`, `${quoted(text)} at ${secondsText(tick)}`]];
+    });
     if (choices.length < 2 || keptStory || ["crashes", "experiment"].includes(edits.options.show)) return nothing;
     const follow = (/** @type {string} */ subject) => {
       this.#draft.follow(subject);
       this.#record();
     };
-    return html`<div class="fields">${select("Follow", [["", "The most important"], ...choices], edits.subject, follow)}</div>`;
+    const field = select("Follow", [["", "The most important"], ...choices], edits.subject, follow);
+    return html`<div class="fields">${field}</div>`;
   }
 
   /** @param {number} tick */

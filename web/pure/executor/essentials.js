@@ -55,7 +55,8 @@ function preparesOf(places, carriers, { writes, ops }) {
   return places.filter(({ entry: { decision } }) => {
     if (decision?.kind !== "prepared") return false;
     if (writes.length === 0) return ops.includes(decision.op ?? 0);
-    return own.some(({ kind, op, from, to }) => op === decision.op && decision.lane === (kind === "Request" ? to : from));
+    const primaries = own.filter(({ op }) => op === decision.op).map((it) => (it.kind === "Request" ? it.to : it.from));
+    return primaries.includes(decision.lane);
   });
 }
 

@@ -47,7 +47,10 @@ export function hasOutcome({ happened, writes }) {
   return happened.steps.length > 0 && (happened.is_harm || writes.some(({ text }) => text !== null));
 }
 
-/** @param {Recording["happened"]} happened @returns {Statement[]} without the totals after a harm, or long after the rest */
+/**
+ * @param {Recording["happened"]} happened
+ * @returns {Statement[]} without the totals after a harm, or long after the rest
+ */
 export function proposedStatements(happened) {
   const statements = statementsOf(happened);
   const last = statements.findLast(({ kind }) => kind !== "summary" && kind !== "wait");
@@ -129,8 +132,8 @@ function visibleAt({ moments }, scale, { tick, statements }, limit) {
   if (kind === "prepare") {
     // Until its fsync, an entry is drawn as being only in memory.
     const prepare = soon.find((moment) => moment.kind === "prepared" && moment.tick === tick);
-    const isOwnFsync = (/** @type {Moment} */ it) => it.kind === "synced" && it.replica === prepare?.replica && it.op === prepare.op;
-    return soon.find(isOwnFsync)?.tick ?? tick;
+    const own = soon.filter(({ replica, op }) => replica === prepare?.replica && op === prepare.op);
+    return own.find((moment) => moment.kind === "synced")?.tick ?? tick;
   }
   if (kind === "catch-up") return tick + TICKS.reaction;
   if (scale !== "messages") return tick;
@@ -202,7 +205,7 @@ export function textAlternative({ strip, answer }, view, sentences) {
 }
 
 /**
- * @param {{ frame: () => Frame, moments: (from: number, kinds: MomentKind[]) => Moment[] }} source a little after the range
+ * @param {{ frame: () => Frame, moments: (from: number, kinds: MomentKind[]) => Moment[] }} source just after the range
  * @param {Range} range
  * @returns {Moment[]} the Prepare of one of its last writes, and the fsyncs after it; empty if there is none
  */

@@ -109,7 +109,8 @@ export function storyOfSteps(recording, steps, title, view = "cluster") {
     const script = codeBlock(own.map(({ tick, action }) => `${tick}.${action}`));
     const title = sentence.trim() || proposedSentence(recording, steps[index]);
     // A wait is spent by the replicas that its line does not name, so it must not dim them.
-    const named = { ...marksInText(title, words), ...(waits.some(({ text }) => title.includes(text)) && { nodes: [] }) };
+    const isWait = waits.some(({ text }) => title.includes(text));
+    const named = { ...marksInText(title, words), ...(isWait && { nodes: [] }) };
     const marks = hasSubject ? withSubject(recording, named, tick, view) : named;
     return [`## ${escapeMarkdown(title)}`, script, `Wait: tick ${tick}`, escapeMarkdown(marksLine(marks))];
   });

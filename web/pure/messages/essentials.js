@@ -48,13 +48,14 @@ export function essentialsOf(run, range, now, followed = null) {
   return { runs: [write], range: { ...range, from } };
 }
 
-/** @param {Recording} run @param {Range} range @returns {(Range & { merge: LaneDecision })[]} from first vote to new log */
+/** Each lasts from its first vote until the new log has arrived. @param {Recording} run @param {Range} range */
 function viewChangesIn({ decisions, arrows }, range) {
   let free = range.from;
   return decisions.flatMap((merge) => {
     if (merge.kind !== "merge" || merge.tick < free) return [];
-    const opening = decisions.find(({ topic, kind, tick }) => topic === "view-change" && kind !== "truncation" && tick >= free);
-    const starts = arrows.filter(({ kind, sent, view }) => kind === "StartView" && view === merge.view && sent >= merge.tick);
+    const later = decisions.filter(({ tick }) => tick >= free);
+    const opening = later.find(({ topic, kind }) => topic === "view-change" && kind !== "truncation");
+    const starts = arrows.filter(({ kind, view }) => kind === "StartView" && view === merge.view);
     const arrivals = starts.filter(({ sent }) => sent === starts[0].sent).map(({ ended }) => ended ?? range.to);
     const to = Math.min(range.to, Math.max(merge.tick, ...arrivals) + TICKS_AFTER_START);
     free = to + 1;
@@ -103,7 +104,8 @@ function writeMarked(run, { writes, nodes, ops }, now) {
   };
   const isRecent = (/** @type {number | null} */ tick) => tick !== null && tick <= now && tick > now - RECENT_TICKS;
   const others = nodes.filter((node) => node !== client);
-  const otherReply = run.arrows.findLast(({ kind, to, ended }) => kind === "Reply" && others.includes(to) && isRecent(ended));
+  const replies = run.arrows.filter(({ kind }) => kind === "Reply");
+  const otherReply = replies.findLast(({ to, ended }) => others.includes(to) && isRecent(ended));
   const isCatchingUp = (/** @type {string} */ lane) => now > end && others.includes(lane);
   const isKept = (/** @type {Arrow} */ arrow) => {
     const { kind, topic, effect, sent, to } = arrow;

@@ -106,7 +106,8 @@ export class FigureDraft {
   #proposeView() {
     const { edits, recording, openStory } = this;
     const isUntouched = edits.isViewProposed && Object.keys(edits.steps).length === 0;
-    if (isUntouched && recording) edits.options.show = hasOutcome(recording) && !openStory ? "what-happened" : "cluster";
+    if (!isUntouched || !recording) return;
+    edits.options.show = hasOutcome(recording) && !openStory ? "what-happened" : "cluster";
   }
 
   /** What happened is one picture of the whole run, so it has no range and no steps to edit. */
@@ -166,7 +167,8 @@ export class FigureDraft {
   get height() {
     const { height, show } = this.edits.options;
     if (this.keptStory) return Number(height) || STORY_HEIGHT;
-    if (this.isStill && this.recording) return Number(height) || whatHappenedHeight(this.recording.answer, COLUMN_WIDTH);
+    const answer = this.isStill && this.recording?.answer;
+    if (answer) return Number(height) || whatHappenedHeight(answer, COLUMN_WIDTH);
     if (show === "crashes") return Number(height) || CRASH_GRID_HEIGHT;
     const isLarge = (this.recording?.strip.replicas ?? 0) > LARGE_CLUSTER.replicas;
     return Number(height) || this.#elementHeight + (isLarge && show !== "experiment" ? LARGE_CLUSTER.extraHeight : 0);
