@@ -87,7 +87,10 @@ function stopsOf(statements, scale) {
     const together = [...(last?.statements ?? []), statement];
     const isBrief = textOf(together).length <= TEXT_MAX && together.every(({ kind }) => kind !== "wait");
     // Between two faults, these views have nothing to draw.
-    const isClose = gap <= RESOLUTIONS[scale] || (foldsTime && together.every(({ kind }) => kind === "fault"));
+    const isAmongFaults = foldsTime && together.every(({ kind }) => kind === "fault");
+    // Only the cluster draws a request that has yet to arrive.
+    const isArrival = scale !== "cluster" && together.at(-2)?.kind === "request" && gap <= TICKS.reaction;
+    const isClose = gap <= RESOLUTIONS[scale] || isAmongFaults || isArrival;
     if (last && (gap === 0 || (isClose && isBrief))) {
       Object.assign(last, { tick: statement.tick, statements: together });
     } else {
