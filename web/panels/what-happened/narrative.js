@@ -41,7 +41,7 @@ export function foldedFaults({ folded, folded_label: label }, goTo) {
 
 /**
  * Fires `go-to` when a step or a folded fault is pressed. Its detail has the `tick`, and for a step its `index`.
- * The slot `eyebrow` is above the headline, `button` beside it, and `last` in the last step. Other children follow the table.
+ * The slot `eyebrow` is above the headline, and `button` beside it. Other children follow the table.
  * With the attribute `collapsed`, it shows only its header.
  */
 export class Narrative extends LitElement {
@@ -66,11 +66,10 @@ export class Narrative extends LitElement {
     const playhead = this.playhead ?? { reached: result.steps.length, current: -1 };
     /** @type {GoTo} */
     const goTo = (tick, index) => this.dispatchEvent(new CustomEvent("go-to", { detail: { tick, index } }));
-    const last = html`<slot name="last"></slot>`;
     return html`<section class=${lengthClass(result)} aria-label="What happened">
       ${resultHeader(result, html`<slot name="eyebrow"></slot>`, html`<slot name="button"></slot>`)}
       <p class="setup" part="setup">${result.setup.join(" ")}</p>
-      ${result.steps.length > 0 ? stepTable(result, playhead, goTo, last) : last}
+      ${result.steps.length > 0 ? stepTable(result, playhead, goTo) : nothing}
       <slot></slot>
       ${foldedFaults(result, goTo)}
     </section>`;

@@ -20,9 +20,8 @@ export const sentenceSpans = ({ sentences }) => sentences.map(({ text, kind }) =
  * @param {WhatHappened} result with at least one step
  * @param {Playhead} playhead
  * @param {GoTo} goTo
- * @param {unknown} ending more of the last step
  */
-export function stepTable({ steps, caption }, { reached, current }, goTo, ending = nothing) {
+export function stepTable({ steps, caption }, { reached, current }, goTo) {
   const hasTiles = hasEntries(steps);
   const { cells } = steps[0];
   const row = (/** @type {NarratedStep} */ step, /** @type {number} */ index) => {
@@ -40,7 +39,6 @@ export function stepTable({ steps, caption }, { reached, current }, goTo, ending
         <span id="step-${index}">${sentenceSpans(step)}</span>
         ${cellRow(step.cells, hasTiles)}
       </div>
-      ${index === steps.length - 1 ? ending : nothing}
     </li>`;
   };
   const classes = { table: true, tiled: hasTiles, marks: cells.length > WORDED_CELLS_MAX };

@@ -30,7 +30,7 @@ export async function measureRules(site, rounds = 3) {
       times.push(await button("Check my rule").evaluate(timeCheck));
     }
     times.sort((a, b) => a - b);
-    const result = await root.locator("h2").innerText();
+    const result = await root.locator("h2").first().innerText();
     waits.push({ rule: expr, result, medianMs: times[rounds >> 1], worstMs: times[rounds - 1] });
   }
   await person.close();
