@@ -82,7 +82,8 @@ test("a typed write is proposed as What happened, until the author chooses a vie
   const code = await field.inputValue();
   for (const text of [told.headline, ...told.steps.map((step) => step.text)]) assert.ok(code.includes(text), text);
   const [download] = await Promise.all([person.page.waitForEvent("download"), person.button("Save poster").click()]);
-  assert.match(await readFile(await download.path(), "utf8"), />two</);
+  const saved = await readFile(await download.path(), "utf8");
+  assert.match(saved, />two</);
 
   await dialog.getByRole("combobox", { name: "Follow" }).selectOption("write.0");
   await expect(field).toHaveValue(/ subject="write\.0".*caption="“one”/);

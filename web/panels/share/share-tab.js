@@ -64,7 +64,7 @@ export const PARTS = {
   figure: {
     tab: "embed",
     label: "Figure",
-    hint: "A small animation, in your own words.",
+    hint: "A picture or a small animation for your post.",
     tasks: ["bug", "rule", "crashes", "experiment"],
     render: (app) =>
       sharesTask(app.store.state)
