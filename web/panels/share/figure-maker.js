@@ -253,7 +253,8 @@ export class FigureMaker extends Panel {
   #storyFields() {
     const { openStory, keptStory, edits, isStepped } = this.#draft;
     if (!branchOf(this.state)?.telling || !isStepped) return nothing;
-    if (!openStory) return html`<p class="soft">The story’s cards do not describe this run, so the figure has steps of its own. Playground keeps the cards.</p>`;
+    if (!openStory)
+      return html`<p class="soft">The story’s cards do not describe this run, so the figure has steps of its own. Playground keeps the cards.</p>`;
     const toggle = () => this.#edit(() => Object.assign(edits, { keepsStory: !edits.keepsStory }));
     const cards = keptStory?.cards.map(
       ({ title }, index) => html`<li><button class="quiet" dir="auto" @click=${() => this.#showStep(index + 1)}>${title}</button></li>`,
