@@ -1841,7 +1841,7 @@ export type NarratedStep = {
   tick: Tick,
   /** What the time before it was spent on, with a line for each part of over a second. */
   waits: Array<string>,
-  /** For each of those lines, the tick at which its longest wait ended. */
+  /** For each of those lines, the tick at which its longest wait ended, or the step's if that is earlier. */
   wait_ends: Array<Tick>,
   /** Its sentences, joined. */
   text: string,

@@ -51,7 +51,12 @@ impl Findings<'_> {
         let is_end_telling =
             harm.is_some() || self.open_wait().is_some() || !self.survey.has_random_faults();
         if end < self.survey.now() {
-            sentences.push("The topic partition was then deleted.".into());
+            let when = if harm.is_some_and(|it| it.tick > end) {
+                "had been"
+            } else {
+                "was then"
+            };
+            sentences.push(format!("The topic partition {when} deleted."));
         } else if is_end_telling && !is_safety {
             sentences.extend(self.final_state());
         }

@@ -96,7 +96,7 @@ impl Findings<'_> {
 
     /// A vote just before a violation, which no view start tells.
     fn last_vote(&self) -> Option<Candidate> {
-        let harmed = self.subject.harm.as_ref()?.tick;
+        let harmed = self.subject.harm.as_ref()?.violation.as_ref()?.tick;
         let &(by, view, cause, at) = self.follow.votes.iter().rfind(|it| it.3.tick <= harmed)?;
         let is_told = self.views().any(|it| it.view > view && it.tick <= harmed);
         let reason = leave_cause_in(duration_text, view, cause, self.replica_count());
@@ -230,16 +230,8 @@ impl Findings<'_> {
                     }
                     _ => harm.clause.clone(),
                 };
-                let assertion = self
-                    .follow
-                    .assertions
-                    .iter()
-                    .find(|it| it.0.tick == harm.tick && invariant == Invariant::Assertions);
-                let assertion = assertion
-                    .map(|it| format!(" ({})", it.1))
-                    .unwrap_or_default();
                 format!(
-                    "violation of {} ({}): {clause}{assertion}",
+                    "violation of {} ({}): {clause}",
                     invariant.name(),
                     invariant.id()
                 )

@@ -57,8 +57,6 @@ pub(super) struct SubjectReplay {
     pub(super) lookups: Vec<(Stamp, ReplicaId, RequestNumber, Result<Op, Rejection>)>,
     /// When a merge left out an op, and the nacks that it counted.
     pub(super) nacked: Vec<(Tick, Op, u8)>,
-    /// Each assertion that failed.
-    pub(super) assertions: Vec<(Stamp, String)>,
     pub(super) log_choices: Vec<LogChoice>,
     /// Each vote to leave a view.
     pub(super) votes: Vec<(ReplicaId, View, LeaveCause, Stamp)>,
@@ -108,7 +106,7 @@ impl SubjectReplay {
             retries: Vec::new(),
             lookups: Vec::new(),
             nacked: Vec::new(),
-            assertions: Vec::new(),
+
             last_hit: None,
             log_choices: Vec::new(),
             votes: Vec::new(),
@@ -327,16 +325,12 @@ impl SubjectReplay {
                 ProtocolEvent::Merged {
                     outcome: MergeOutcome::Chosen { .. },
                     ..
-                },
+                }
+                | ProtocolEvent::RuleBroken { .. },
                 _,
             ) => {
                 self.log_choices
                     .extend(LogChoice::find(&self.sim, self.followed.group, by, at));
-            }
-            (ProtocolEvent::RuleBroken { rule, .. }, _) => {
-                self.log_choices
-                    .extend(LogChoice::find(&self.sim, self.followed.group, by, at));
-                self.assertions.push((at, rule.to_string()));
             }
             (
                 &ProtocolEvent::ReplyRepeated {

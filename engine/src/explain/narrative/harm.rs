@@ -96,7 +96,8 @@ impl Harms {
                 group: violation.group,
                 tick: violation.tick,
                 event: events.iter().find(is_its_event).map(|it| it.number),
-                clause: log.clause(index).to_owned(),
+                clause: log.clause(index).to_owned()
+                    + &failed_assertion(violation, events).unwrap_or_default(),
                 target: harmed
                     .map(|it| it.0)
                     .or_else(|| named_target(sim, past.0, violation, op))
@@ -215,6 +216,21 @@ fn lost_request(
 ) -> Option<SubjectRef> {
     most_telling(requests, &|it| {
         it.group == group && it.answer.is_some_and(|it| it.op >= first) && is_lost(sim, views, it)
+    })
+}
+
+/// The words of the assertion that a violation reports, in brackets.
+fn failed_assertion(violation: &Violation, events: &[Event]) -> Option<String> {
+    let mut events = events
+        .iter()
+        .filter(|_| violation.property == Invariant::Assertions);
+    events.find_map(|event| match &event.kind {
+        EventKind::Noted {
+            replica,
+            note: ProtocolEvent::RuleBroken { rule, .. },
+            ..
+        } if violation.replicas.contains(*replica) => Some(format!(" ({rule})")),
+        _ => None,
     })
 }
 

@@ -107,14 +107,14 @@ impl Findings<'_> {
                 format!("{name} got no reply, and its outcome is unknown")
             }
             (true, false) => format!("{name} has had no reply for {waited}"),
+            (true, true) if self.survived_view().is_some() => {
+                format!("{name} was acknowledged, and survived a view change")
+            }
             (true, true) if is_retry && was_truncated => {
                 format!("{name} was truncated, but its retry was acknowledged")
             }
             (true, true) if is_retry => {
                 format!("{name} was left out of a new view, but its retry was acknowledged")
-            }
-            (true, true) if self.survived_view().is_some() => {
-                format!("{name} was acknowledged, and survived a view change")
             }
             (true, true) => match self
                 .longest_other_outage()
@@ -130,13 +130,18 @@ impl Findings<'_> {
         }
     }
 
-    /// The first view after a typed write's reply, if there was none during its wait, and if it has the write.
+    /// The first view after a followed write's reply, if it has the write. Unless the write is compared with another
+    /// run's, a view during its wait is the greater news.
     pub(super) fn survived_view(&self) -> Option<Tick> {
         let request = self
             .subject
             .request(self.survey)
             .filter(|_| self.follows_write() && self.subject.harm.is_none())?;
-        let start = self.views().find(|it| it.tick >= request.began.tick)?;
+        let since = match self.subject.is_compared {
+            true => request.answer?.at.tick,
+            false => request.began.tick,
+        };
+        let start = self.views().find(|it| it.tick >= since)?;
         (start.tick >= request.answer?.at.tick && self.keeps_subject(start)?).then_some(start.tick)
     }
 

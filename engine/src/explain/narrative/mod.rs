@@ -241,7 +241,8 @@ impl WhatHappenedReplay {
                 .map_or(Vec::new(), |it| it.candidates(&findings)),
         ]
         .concat();
-        candidates.retain(|it| it.last_tick <= horizon);
+        // A violation can come in the tick that deletes its group.
+        candidates.retain(|it| it.last_tick <= horizon || it.kind == SentenceKind::Harm);
         let closing = findings.closing();
         let end = survey.end_of(subject.group);
         let chosen = steps::choose(candidates, (!closing.is_empty()).then_some(end));

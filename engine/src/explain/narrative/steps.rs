@@ -145,6 +145,14 @@ fn spread(mut steps: Vec<&[Candidate]>, limit: usize) -> Vec<&[Candidate]> {
     steps
 }
 
+/// The last of the steps that follow the first without a pause. A wait that ends among them is told before the first.
+fn moment_end(ticks: &[Tick]) -> Tick {
+    let pause = ticks
+        .windows(2)
+        .position(|it| it[1].0 > it[0].0 + MOMENT_TICKS);
+    ticks[pause.unwrap_or(ticks.len() - 1)]
+}
+
 fn is_fault(candidate: &Candidate) -> bool {
     matches!(
         candidate.kind,
@@ -185,7 +193,8 @@ impl Findings<'_> {
                 (tick, Vec::from_iter(candidates.iter().map(sentence)))
             },
         ));
-        let now = self.survey.end_of(self.subject.group);
+        let last = told.last().map_or(Tick(0), |it| it.0);
+        let now = self.survey.end_of(self.subject.group).max(last);
         for text in closing {
             let sentence = NarratedSentence {
                 text: with_curly_apostrophes(&text),
@@ -200,21 +209,27 @@ impl Findings<'_> {
                 None => told.push((now, vec![sentence])),
             }
         }
-        let (waits, mut previous) = (wait_lines::merge(&self.follow.waits.intervals), None);
-        let steps = told.into_iter().map(|(tick, sentences)| {
-            let previous = previous.replace(tick);
-            let (waits, wait_ends) = wait_lines::between(&waits, previous, tick)
-                .into_iter()
-                .unzip();
-            NarratedStep {
-                tick,
-                waits,
-                wait_ends,
-                text: Vec::from_iter(sentences.iter().map(|it| it.text.as_str())).join(" "),
-                sentences,
-                cells: self.cells(previous.unwrap_or(tick), tick),
-            }
-        });
+        let waits = wait_lines::merge(&self.follow.waits.intervals);
+        let ticks = Vec::from_iter(told.iter().map(|it| it.0));
+        let steps = told
+            .into_iter()
+            .enumerate()
+            .map(|(index, (tick, sentences))| {
+                let previous = index.checked_sub(1);
+                let lines = wait_lines::between(
+                    &waits,
+                    previous.map(|it| moment_end(&ticks[it..])),
+                    moment_end(&ticks[index..]),
+                );
+                NarratedStep {
+                    tick,
+                    wait_ends: lines.iter().map(|it| it.1.min(tick)).collect(),
+                    waits: lines.into_iter().map(|it| it.0).collect(),
+                    text: Vec::from_iter(sentences.iter().map(|it| it.text.as_str())).join(" "),
+                    sentences,
+                    cells: self.cells(previous.map_or(tick, |it| ticks[it]), tick),
+                }
+            });
         steps.collect()
     }
 
@@ -228,7 +243,7 @@ impl Findings<'_> {
             .is_some_and(|it| it.fate == Some(Fate::Lost));
         let previous = if is_lost { Tick(0) } else { previous };
         let cells = self.histories().map(|(id, history)| {
-            if tick > self.horizon {
+            if tick > self.horizon && tick <= self.survey.end_of(self.subject.group) {
                 return followed.cell(followed.read(&self.survey.sim, id, None), None);
             }
             let mut held = history.between(previous, tick).filter_map(|it| it.held);

@@ -208,7 +208,7 @@ impl Survey {
 
 fn is_surveyed(kind: &EventKind) -> bool {
     use ProtocolEvent::{
-        HandoverPrepared, Hosting, Prepared, ReadLocally, RequestRejected, ViewStarted,
+        HandoverPrepared, Hosting, Prepared, ReadLocally, RequestRejected, RuleBroken, ViewStarted,
     };
     match kind {
         EventKind::Sent { .. } | EventKind::Ended { .. } => false,
@@ -219,6 +219,7 @@ fn is_surveyed(kind: &EventKind) -> bool {
                 | ViewStarted { .. }
                 | ReadLocally { .. }
                 | RequestRejected { .. }
+                | RuleBroken { .. }
                 | Hosting(HostEvent::SyncFailed)
         ),
         _ => true,

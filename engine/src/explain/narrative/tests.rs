@@ -119,7 +119,7 @@ fn a_written_rule_that_revives_an_old_op_is_told_with_both_logs() {
             "“plum” was acknowledged",
             "R2, the primary, crashed",
             "R1 restarted",
-            "chose R1’s log: it gave (1, 7) for R1 and (0, 7) for R0",
+            "took R1’s log for view 3: the written rule gave (1, 7) for R1 and (0, 7) for R0",
             "Violation of Durability (I4)",
         ],
     );
@@ -219,7 +219,7 @@ fn a_reply_without_a_delivered_retry_comes_from_the_first_attempt() {
         &[
             "crashed",
             "view 1, with “fig”",
-            "R1 committed op 3: the first attempt",
+            "R1 committed op 3, with acks from R1 and R2: the first attempt",
             "got its reply",
         ],
     );
@@ -329,12 +329,19 @@ fn both_replays_have_the_hash_of_the_run() {
 #[test]
 fn an_unknown_question_is_refused_and_an_absent_subject_is_the_run() {
     let url = format!("{FREE_PLAY}&{TRUNCATED}");
-    for question in ["", "I99", "write.x", "outage"] {
+    for question in [
+        "",
+        "I99",
+        "write.x",
+        "outage",
+        "request.1.0.write",
+        "request.1.0.x.5",
+    ] {
         assert!(
             WhatHappenedReplay::new(&decode(&url).unwrap(), question, GROUP_PARTITION_0).is_err()
         );
     }
-    for question in ["I4", "loss", "write.7", "outage.5"] {
+    for question in ["I4", "loss", "write.7", "outage.5", "request.1.7.write.5"] {
         assert_eq!(ask(&url, question).subject, "write.0", "{question}");
     }
     assert_eq!(ask(&url, "outage.400").request.unwrap().client.0, 1);
@@ -434,4 +441,128 @@ fn looking_ahead_is_bounded() {
         "run",
     );
     assert_tells(&told, &["“a” was acknowledged", "too far ahead"]);
+}
+
+/// The timeouts of “Plant a bug”.
+const QUICK: &str = "v=1&delay-mean=2&load=0.04&retry=60&heartbeat=20&heartbeat-wait=45&view-change-wait=60\
+    &vote-resend=10&vote-expiry=60&prepare-resend=20&abdicate=120&probe=20&repair-retry=20&plane=producer&ordered=yes";
+
+/// What happened with a rule disabled, and to the same request with the rule.
+fn with_and_without(rule: &str, run: &str, until: u64) -> (WhatHappened, WhatHappened) {
+    let failed = ask(&format!("{QUICK}&{run}&mutations={rule}&at={until}"), "run");
+    let question = &failed.request.as_ref().unwrap().question;
+    let fixed = ask(&format!("{QUICK}&{run}&at={}", until + 300), question);
+    assert_eq!(
+        (failed.is_harm, fixed.is_harm, &fixed.subject),
+        (true, false, question)
+    );
+    (failed, fixed)
+}
+
+#[test]
+fn a_view_change_is_told_with_the_logs_that_had_the_write() {
+    let (failed, fixed) = with_and_without(
+        "M08",
+        "seed=10&act=8.cut.2-01_54.join.2-01_64.cut.1-02_136.join.1-02",
+        152,
+    );
+    let logs = "R1 had the logs of R1 and R2, and only R2 had C0’s write";
+    assert_tells(
+        &failed,
+        &[
+            "with acks from R0 and R2",
+            "skipped rule M08",
+            logs,
+            "without C0’s write",
+        ],
+    );
+    assert_tells(
+        &fixed,
+        &["survived a view change", "with C0’s write in its log"],
+    );
+}
+
+#[test]
+fn a_retry_is_told_with_what_the_primary_did() {
+    let (failed, fixed) = with_and_without("M23", "seed=1&act=58.drop.0toc0.3", 232);
+    assert_tells(
+        &failed,
+        &[
+            "(Reply for op 3) was dropped",
+            "sent its write again",
+            "a second time",
+        ],
+    );
+    assert_tells(
+        &fixed,
+        &["sent its write again", "its saved reply for op 3"],
+    );
+}
+
+#[test]
+fn a_rejected_request_is_the_subject() {
+    assert_tells(
+        &ask(
+            "v=1&load=0&rule-new-request=request.gt.last.plus.1&act=50.send.c0.fig&at=100",
+            "run",
+        ),
+        &[
+            "“fig” was wrongly rejected",
+            "sent “fig”",
+            "rejected it",
+            "Exactly once (I5)",
+        ],
+    );
+}
+
+#[test]
+fn an_ack_that_counts_twice_is_not_credited_to_another_replica() {
+    let told = ask(
+        "v=1&replicas=5&load=0&mutations=M04&replay=1&act=50.cut.01-234_60.send.c0.fig&at=400",
+        "write.0",
+    );
+    assert_tells(&told, &["R1 received op", "counting 3 acks"]);
+}
+
+#[test]
+fn a_failed_assertion_is_named_once_even_in_a_deleted_topic_partition() {
+    let told = ask("v=1&story=borrow&mutations=M73&at=85", "run");
+    assert_tells(
+        &told,
+        &[
+            "Assertions (I0)",
+            "while a task borrows it",
+            "had been deleted",
+        ],
+    );
+    assert_eq!(
+        (told.steps.last().unwrap().tick, told.folded.len()),
+        (Tick(85), 0)
+    );
+}
+
+#[test]
+fn a_typed_text_is_told_as_it_was_typed() {
+    let text = "it's {was} {}";
+    let hex: String = text
+        .bytes()
+        .flat_map(|it| format!("{it:02x}").into_bytes())
+        .map(char::from)
+        .collect();
+    let told = free_play(&TRUNCATED.replace("milk", &format!("hex.{hex}")));
+    assert_tells(&told, &[&format!("truncated its copy of “{text}”")]);
+}
+
+#[test]
+fn a_resumed_primary_has_not_caught_up_by_committing_an_old_op() {
+    let told = free_play("act=200.pause.0_250.send.c0.jam_2900.resume.0&at=3100");
+    let mut sentences = told.steps.iter().flat_map(|it| &it.sentences);
+    assert!(
+        sentences
+            .find(|it| it.kind == SentenceKind::CatchUp)
+            .unwrap()
+            .tick
+            > Tick(2900),
+        "{told}"
+    );
 }

@@ -48,7 +48,7 @@ pub struct NarratedStep {
     pub tick: Tick,
     /// What the time before it was spent on, with a line for each part of over a second.
     pub waits: Vec<String>,
-    /// For each of those lines, the tick at which its longest wait ended.
+    /// For each of those lines, the tick at which its longest wait ended, or the step's if that is earlier.
     pub wait_ends: Vec<Tick>,
     /// Its sentences, joined.
     pub text: String,

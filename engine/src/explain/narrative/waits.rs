@@ -168,7 +168,9 @@ impl Interval {
                 )
             }
             (WaitPartKind::ViewChangeTimeout, _) => {
-                format!("view {view} did not start ({seen})")
+                format!(
+                    "it was R{primary}’s turn to be primary, but view {view} did not start ({seen})"
+                )
             }
             (WaitPartKind::AbdicationTimeout, _) => {
                 format!("R{primary} committed nothing, and then abdicated ({seen})")

@@ -142,6 +142,22 @@ fn headline(row: &Row, summaries: &[VariantSummary]) -> String {
     format!("{}: from {} to {}.", row.label, side(low.1), side(high.1))
 }
 
+/// More faults can shorten the wait for each, and yet leave the clients worse off.
+fn contradicts_availability(summaries: &[VariantSummary]) -> bool {
+    let figures = |it| {
+        (
+            Metric::OutagePerFault.figure(it),
+            Metric::Availability.figure(it),
+        )
+    };
+    let is_lower = |one: (_, _), other: (_, _)| one.0 < other.0 && one.1 < other.1;
+    summaries.iter().any(|one| {
+        summaries
+            .iter()
+            .any(|other| is_lower(figures(one), figures(other)))
+    })
+}
+
 fn has_verdict(
     summaries: &[VariantSummary],
     is_wanted: &dyn Fn(Metric, Difference) -> bool,
@@ -201,6 +217,7 @@ impl Figure {
             Self::Of(Metric::LostOps | Metric::Violations) => 3 * CLEAR * u32::from(high > 0),
             Self::NeverRecovered | Self::StrandedClient => 2 * CLEAR,
             Self::FailoverP99 => 0,
+            Self::Of(Metric::OutagePerFault) if contradicts_availability(summaries) => 0,
             // Clients feel these only through the other figures.
             Self::Of(Metric::NewView | Metric::ViewChanges) => clear,
             // Each of these shows only a part of the outages.

@@ -400,6 +400,28 @@ fn verdict_is_withdrawn_if_the_figures_or_a_stall_contradict_it() {
 }
 
 #[test]
+fn the_wait_per_fault_does_not_lead_against_availability() {
+    let lead = |figures: [(u32, u32); 3]| {
+        let summaries = figures.map(|(wait, availability_ppm)| VariantSummary {
+            seeds: 40,
+            outage_per_fault_ticks: Some(wait),
+            availability_ppm,
+            ..VariantSummary::default()
+        });
+        let table = Table::new(&summaries);
+        table.rows[table.lead].metric
+    };
+    assert_eq!(
+        lead([(0, 1_000_000), (79, 740_000), (73, 640_000)]),
+        Metric::Availability
+    );
+    assert_eq!(
+        lead([(0, 1_000_000), (73, 740_000), (79, 640_000)]),
+        Metric::OutagePerFault
+    );
+}
+
+#[test]
 fn table_leads_with_lost_ops_and_names_the_rule_and_the_settings() {
     let table = run_all("v=1&story=a9", "mutations=none,M02", "1").table();
     let rule = crate::vsr::mutation::Mutation::from_name("M02")

@@ -97,7 +97,7 @@ fn seed_title(sim: &Simulation) -> String {
     let run = sim.run();
     match run.acts.len() as u64 {
         steps if steps > 0 && sim.totals().injected == 0 => {
-            format!("Seed {}, shrunk to {}", run.seed, count(steps, "step"))
+            format!("Seed {}, shrunk to {}", run.seed, count(steps, "action"))
         }
         _ => format!("Seed {}", run.seed),
     }

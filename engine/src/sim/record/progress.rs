@@ -94,6 +94,10 @@ impl Record {
     fn update_progress(&mut self, replica: ReplicaId, group: GroupId, event: &ProtocolEvent) {
         let (progress, tick) = (self.progress.entry(group).or_default(), self.tick);
         match *event {
+            // A deposed primary that wakes up can still commit an old op.
+            ProtocolEvent::CommitAdvanced { commit_max }
+                if progress.started.is_some_and(|it| it.primary != replica)
+                    && progress.committed.is_some_and(|it| it.1 > commit_max) => {}
             ProtocolEvent::CommitAdvanced { commit_max } => {
                 progress.committed_at = tick;
                 if progress.sampled[0].0.0 + LAG_TICKS <= tick.0 {

@@ -43,6 +43,8 @@ function checkCells(told, witness, judge) {
 function checkFaults({ steps, folded, folded_label: label }, witness, judge) {
   const sentences = steps.flatMap((step) => step.sentences).filter(({ kind }) => /^(fault|operation)$/.test(kind));
   const [inSteps, inFolded] = [sentences, folded].map((some) => new Set(some.flatMap(({ events }) => events)));
+  // The sentence of a failed assertion also tells the halt.
+  const failed = steps.flatMap((step) => step.sentences).find(({ kind, text }) => kind === "harm" && /\bI0\b/.test(text));
   const faults = witness.rows.filter(({ act }) => act && !HARMLESS.some((it) => it.test(act)));
   for (const { number, tick, act } of faults.filter(({ by }) => by === "person" || by === "story")) {
     judge("a scripted fault is told or folded", inSteps.has(number) || inFolded.has(number), `${tick}.${act}`);
@@ -59,7 +61,8 @@ function checkFaults({ steps, folded, folded_label: label }, witness, judge) {
   const stops = ({ replica }) => new RegExp(`^(crash|kill)\\.${replica}|^(fail-region|settle)`);
   const acts = witness.rows.filter(({ act }) => act && !/^(clog|hold|release)/.test(act));
   const isHalt = (row) => row.up === false && !acts.some((it) => it.tick === row.tick && stops(row).test(it.act));
-  const untold = [...counted, ...witness.rows.filter(isHalt)].filter(({ number }) => !inSteps.has(number));
+  const halts = witness.rows.filter((row) => isHalt(row) && row.tick !== failed?.tick);
+  const untold = [...counted, ...halts].filter(({ number }) => !inSteps.has(number));
   // The two directions of a link may count once.
   const reversed = ({ act }) => act?.replace(/\.(\w+)(to|-)(\w+)/, ".$3$2$1");
   const earlier = (row) => counted.filter(({ tick, number }) => tick === row.tick && number < row.number);
@@ -127,11 +130,11 @@ function checkWait({ request, steps, until }, witness, judge) {
     const lines = steps.filter(({ tick }) => tick > part.from).flatMap(({ waits }) => waits);
     const texts = parts.filter(({ kind }) => kind === part.kind).map(({ text }) => shapeOf(text));
     const isItsLine = (line) => texts.some((text) => shapeOf(line).includes(text));
-    const lengthsIn = (line) => durationsIn(line.replace(/(since|timeout of|every) [\d.]+ m?s/g, ""));
+    const lengthsIn = (line) => durationsIn(line.replace(/(from|timeout of|every) [\d.]+ m?s/g, ""));
     const total = lines.filter(isItsLine).flatMap(lengthsIn);
     // A wait that began before the request has the words of its longest part, which need not be this one.
     const spansIt = (line) => {
-      const [length, since] = durationsIn(line.match(/^For [\d.]+ m?s since [\d.]+ s/)?.[0] ?? "");
+      const [length, since] = durationsIn(line.match(/^For [\d.]+ m?s, from [\d.]+ s/)?.[0] ?? "");
       return since < part.from && since + length >= part.until;
     };
     const hasLine = total.reduce((sum, it) => sum + it, 0) >= part.until - part.from || lines.some(spansIt);

@@ -19,12 +19,14 @@ const EVENTS = {
   fault: [isFault, true],
   "fault-end": [(row) => isAction(row) || row.up === true, false],
   operation: [(row) => /^(members|step-down|set|profile|mutate)\./.test(row.act), true],
-  request: [(row) => isAction(row) || isAmong("request session-lost packet-lost refusal")(row), true],
+  request: [(row) => isAction(row) || isAmong("request retry session-lost packet-lost refusal other")(row), true],
   prepare: [isAmong("prepared handover"), true],
+  replicate: [isAmong("stored repaired"), true],
   commit: [isAmong("commit executed"), true],
   reply: [isAmong("reply read"), true],
   "copy-lost": [isAmong("truncation"), false],
   vote: [(row) => row.text.startsWith("voted"), true],
+  merge: [(row) => row.moment === "merge" || row.text.startsWith("halted"), true],
   "view-start": [isAmong("start-view"), true],
   "catch-up": [() => false, false],
   decision: [() => true, true],
@@ -82,11 +84,13 @@ const CLAIMS = {
     const isNamesake = (it) => it.client === row.client && it.request === row.request;
     const word = witness.of("request").find(isNamesake) === row ? row.word : null;
     const isFirst = () => row === witness.sent && (word ?? witness.word) === witness.word;
-    claim(/\bsent\b/, "the subject was sent", isFirst);
+    claim(/\bsent\b(?!.*\bagain\b)/, "the subject was sent", isFirst);
     const hasWaited = () => row.tick <= told.request.from && witness.sent?.tick !== row.tick;
     claim(/\bqueued\b/, "the subject was queued", hasWaited);
     claim(/\blost its session\b/, "the session was lost", () => row.moment === "session-lost" && !witness.reply);
     const isOwn = () => row.client === told.request.client && row.request === witness.sent?.request;
+    claim(/\bagain\b/, "the subject was sent again", () => row.moment === "retry" && isOwn());
+    claim(/\bsaved reply\b/, "a reply was repeated", () => isOwn() && witness.own.some(({ op }) => op === row.op));
     claim(/\bdropped it\b/, "the subject was dropped", isOwn);
     claim(/\bdid not (arrive|reach)\b/, "a message was lost", () => row.moment === "packet-lost");
     return [`C${told.request.client}`];
@@ -110,6 +114,13 @@ const CLAIMS = {
     return [`view ${viewNumber(viewAt(entry))}`];
   },
 
+  replicate({ text, rows, witness, judge }) {
+    const isOwn = (row) => witness.own.some(({ checksum }) => checksum === row.checksum);
+    const receivers = [...new Set(rows.map(({ replica }) => replica))].sort();
+    judge("backups received the subject", rows.every(isOwn) && String(replicasIn(text)) === String(receivers));
+    return [];
+  },
+
   commit({ text, rows: [row], witness, claim, judge }) {
     const isHere = (it) => it.replica === row.replica && it.op === row.op && it.tick <= row.tick;
     const executed = witness.of("executed").findLast(isHere);
@@ -119,11 +130,14 @@ const CLAIMS = {
     const covers = (it) => it.replica === row.replica && it.op >= row.op && it.number > entry?.number;
     const acks = witness.of("commit").find((it) => covers(it) && it.tick <= row.tick);
     claim(/\d acks?\b/, "acks are counted", () => countOf(text, "ack") === acks?.others.length);
+    const ackers = replicasIn(/\backs? (?:from|of) [^:]*/.exec(text)?.[0] ?? "");
+    claim(/\backs? (from|of)\b/, "acks have their senders", () => String(ackers) === String(acks?.others.toSorted()));
+    claim(/\bits own ack\b/, "only the primary acked", () => String(acks?.others) === String(row.replica));
     const isOwn = (it) => witness.own.some(({ checksum }) => checksum === it.checksum);
     const isEarlier = (it) => it.number < row.number && it.checksum !== entry?.checksum && isOwn(it);
     claim(/\bsecond time\b/, "it was executed before", () => witness.of("executed").some(isEarlier));
     claim(/\bfirst attempt\b/, "the first attempt committed", () => entry === witness.own[0]);
-    return [`R${entry?.replica}`, `C${entry?.client}`];
+    return [...[entry?.replica, ...ackers].map((id) => `R${id}`), `C${entry?.client}`];
   },
 
   reply({ text, rows: [row], witness, told, claim }) {
@@ -148,6 +162,19 @@ const CLAIMS = {
   },
 
   vote: () => [],
+
+  merge({ text, tick, rows: [row], witness, claim, judge }) {
+    const [, view, listed] = /view (\d+).*? logs? of (.*?)(?:, (?:and none|and only|with|which)|\.$)/.exec(text);
+    const senders = replicasIn(listed);
+    const hasReported = (id) => (it) => it.replica === id && viewNumber(it.view) === Number(view) && it.tick <= tick;
+    const reports = senders.map((id) => witness.of("view-change", "log-sent").findLast(hasReported(id)));
+    judge("a merge has the logs of its view", replicasIn(text)[0] === row.replica && reports.every(Boolean));
+    const holders = replicasIn(/\bonly .*? had\b/.exec(text)?.[0] ?? "");
+    claim(/\bonly\b/, "a log had the subject", () => holders.every((id) => witness.hasHad(id, tick)));
+    const lacks = (id, index) => witness.own.some((entry) => witness.mayLack(id, reports[index]?.tick ?? tick, [entry]));
+    claim(/\bnone had\b/, "no log had the subject", () => senders.every(lacks));
+    return namesIn(text);
+  },
 
   "view-start"({ text, tick, rows: [row], witness, told, claim, judge }) {
     judge("a view has its primary", replicasIn(text)[0] === row.replica);
@@ -191,7 +218,7 @@ const CLAIMS = {
     if (invariant) judge("a violation was found", found.length > 0);
     else judge("data was lost", hasLoss(witness.at(tick)));
     const names = found.flatMap((it) => [...namesIn(`${it.text} ${it.words}`), ...it.replicas.map((id) => `R${id}`)]);
-    if (/\blost too\b/.test(text)) {
+    if (/\b(lost too|is lost)\b/.test(text)) {
       const isGone = ({ role, entry }) => role !== "primary" || !entry || entry.is_rival || entry.holding === "lost";
       judge("the subject was lost too", witness.reply?.tick <= tick && step.cells.every(isGone));
       names.push(...namesIn(`op ${witness.reply?.op} C${witness.reply?.client}`));
