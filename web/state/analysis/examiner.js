@@ -128,7 +128,10 @@ export class Examiner {
   /** A finished result is kept. @param {BugTask} task */
   stopShrinking(task) {
     this.#shrinks.get(task)?.abort();
-    if (this.#selected(task)?.shrinking) this.#update(task, { shrinking: null, shrunk: null });
+    if (!this.#selected(task)?.shrinking) return;
+    this.#update(task, { shrinking: null, shrunk: null });
+    // Shrinking has discarded what was told of a search's result.
+    if (task === "search") void this.select(task, this.#selected(task) ?? null);
   }
 
   /** @param {BugTask} task */

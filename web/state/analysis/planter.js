@@ -18,7 +18,7 @@ import { withoutBug } from "./without-bug.js";
 /** @typedef {{ side: "broken" | "fixed", start: number | null }} Watched start: a step to pause at; null plays */
 
 /**
- * @typedef {object} Comparison a shrunk failure, and the same run without the bug
+ * @typedef {object} Comparison a failure, shrunk if it can be, and the same run without the bug
  * @property {ToldRun} broken
  * @property {ToldRun | null} fixed null until it has been played
  * @property {string} error why it could not be played
@@ -140,10 +140,11 @@ export class Planter {
   async #compare() {
     const { jobs } = this.#store;
     const { selected, planted, comparison } = jobs.value;
-    const { whatHappened: result = null, shrunkLink: link = "", invariant = "" } = selected.bug ?? {};
+    const { whatHappened: result = null, link = "", shrunkLink, invariant = "run" } = selected.bug ?? {};
     if (result === (comparison?.broken.result ?? null)) return;
     if (!result) return jobs.set({ comparison: null });
-    const broken = { link, result };
+    // A stall is told without shrinking.
+    const broken = { link: shrunkLink || link, result };
     jobs.set({ comparison: { broken, fixed: null, error: "", watched: null } });
     // A seed that fails with the fix has no bug to leave out.
     if (planted?.isFixed) return;

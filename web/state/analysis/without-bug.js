@@ -18,7 +18,7 @@ const RETRY_TICKS = 300;
 /**
  * If that run does harm too, the answer tells the harm instead. So one that is not `is_harm` has no violation at all.
  * @param {ToldRun} failure
- * @param {string} invariant the one that it violates
+ * @param {string} invariant the one that it violates, or `run` for a stall
  * @param {() => boolean} [isWanted]
  * @returns {Promise<ToldRun | null>} null if cancelled
  */

@@ -110,7 +110,33 @@ test("a failure without an invariant is shown only until a violation is found", 
   planter.stop();
 });
 
+test("a failure without an invariant is compared as it is, since it cannot be shrunk", async (t) => {
+  t.mock.method(WorkerPool.prototype, "start", () => {});
+  const app = await openPage("v=1");
+  const planter = app.jobs.get(Planter);
+  planter.follow(false);
+  planter.plant("M40", 1);
+  const link = "v=1&seed=1&mutations=M40&act=20.crash.0_20.crash.1&at=400";
+  app.store.jobs.update("plantedSweep", { found: [{ seed: 1, property: null, words: "", tick: 400, link }] });
+  const { comparison } = await until(app, ({ comparison }) => comparison?.fixed || comparison?.error);
+  planter.stop();
+  assert.deepEqual([comparison.broken.link, comparison.error], [link, ""]);
+  assert.equal(valueIn(comparison.fixed.link, "act"), valueIn(link, "act"));
+});
+
 const RETRIED = `${CLUSTER}&seed=1&mutations=M23&act=58.drop.0toc0.3&at=232`;
+
+test("a search's failure is told again after its shrinking is stopped", { timeout: 60_000 }, async (t) => {
+  t.mock.method(WorkerPool.prototype, "start", () => {});
+  const app = await openPage("v=1");
+  const examiner = app.jobs.get(Examiner);
+  await examiner.select("search", { name: "the result", link: RETRIED, hasFailed: true, invariant: "I5" });
+  const { whatHappened } = app.store.state.jobs.selected.search;
+  void examiner.shrink("search");
+  examiner.stopShrinking("search");
+  const { selected } = await until(app, (jobs) => jobs.selected.search.whatHappened);
+  assert.deepEqual(selected.search.whatHappened, whatHappened);
+});
 
 test("without the bug, the run goes on until a retry is answered", async () => {
   const failure = await told(`${CLUSTER}&seed=17&mutations=M25&act=151.cut.0-12&at=204`, "I4");
