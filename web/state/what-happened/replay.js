@@ -10,7 +10,9 @@ import { runLink } from "./shown.js";
 
 /** @param {WhatHappened["steps"]} steps @returns {string} the entry that they follow, as a figure's `highlight` */
 function subjectName(steps) {
-  const entry = steps.flatMap(({ cells }) => cells).find((cell) => cell.entry && !cell.entry.is_rival)?.entry;
+  const entries = steps.flatMap(({ cells }) => cells.flatMap(({ entry }) => (entry && !entry.is_rival ? entry : [])));
+  // A retry can have another op than the first attempt, and the committed one is what a failure harms.
+  const entry = entries.find(({ holding }) => holding === "committed") ?? entries[0];
   if (!entry) return "";
   return entry.is_typed ? `“${entry.label}”` : `op ${entry.op}`;
 }

@@ -3,7 +3,10 @@
 import { openPage } from "../state/node-page.mjs";
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
+import { CLUSTER } from "../../pure/bugs/ladder.js";
+import { mergeLink } from "../../pure/link.js";
 import { exerciseOf } from "../../pure/rule/exercise.js";
+import { figureOf } from "../../pure/share/figure.js";
 import { whatHappenedIn } from "../../sim/what-happened.js";
 import { Examiner } from "../../state/analysis/examiner.js";
 import { RuleChecker } from "../../state/analysis/rule-checker.js";
@@ -117,4 +120,20 @@ test("a search's failure is told at once, and another task's only after shrinkin
   assert.equal(store.state.jobs.selected.fuzz.whatHappened, undefined);
   await examiner.shrink("fuzz");
   assert.equal(store.state.jobs.selected.fuzz.whatHappened.subject, "I4");
+});
+
+const TWO_ATTEMPTS = mergeLink(CLUSTER, { seed: "26", clients: "4", load: "0.01", retry: "30", pipeline: "2", mutations: "M06" });
+
+test("the replay highlights the committed retry of a request, not its first attempt", async () => {
+  const act = "442.cut.0-12_581.join.0-12_797.cut.1-02_902.crash.2_928.join.1-02";
+  const link = `${TWO_ATTEMPTS}&act=${act}&at=1010`;
+  const result = await whatHappenedIn(link, 1010, { question: "I0" });
+  const entries = result.steps.flatMap(({ cells }) => cells.flatMap(({ entry }) => (entry?.is_rival ? [] : (entry ?? []))));
+  const committed = entries.find(({ holding }) => holding === "committed");
+  assert.notEqual(committed.op, entries[0].op, "the retry has another op");
+  const replay = new StepReplay(link, result);
+  await replay.open(result.steps.length - 1);
+  const { run, playback } = replay.app.store.state;
+  const drawn = (figure) => figure.draw(run.frame, run.packets, run.shown.tick);
+  assert.deepEqual(drawn(playback.figure), drawn(figureOf(new URLSearchParams({ highlight: `op ${committed.op}` }))));
 });
