@@ -8,6 +8,7 @@ import { counted } from "../../pure/format.js";
 import { Planter } from "../../state/analysis/planter.js";
 import { branchOf, cardFuzz } from "../../state/store.js";
 import { shared } from "../panel.js";
+import { sentenceSpans } from "../what-happened/steps.js";
 import { emptyField, seedField } from "./field.js";
 import { COLOURS } from "./selected-run.js";
 import { Task } from "./task.js";
@@ -122,7 +123,7 @@ export class CardFuzz extends Task {
       const steps = listedSteps(failure.whatHappened.steps);
       return html`<p role="status">Seed ${failure.number}, shrunk</p>
         ${failure.shrunk ? numberedStrip(failure.shrunk, steps) : nothing}
-        <ol>${steps.map(stepItem)}</ol>`;
+        <ol>${steps.map((step) => html`<li>${sentenceSpans(step)}</li>`)}</ol>`;
     }
     if (failure && (stage === "shrink" || stage === "steps")) {
       return html`<vsr-selected-run .app=${this.app} task="bug" bare></vsr-selected-run>`;
@@ -144,11 +145,6 @@ function listedSteps(steps) {
   };
   const first = steps.findIndex((step) => !hasOnly(step, ["fault", "fault-end", "vote", "view-start"]));
   return steps.slice(Math.max(0, first)).filter((step) => !hasOnly(step, ["fault-end", "vote"]));
-}
-
-/** @param {NarratedStep} step */
-function stepItem({ sentences }) {
-  return html`<li>${sentences.map(({ kind, text }) => html`<span class=${kind}>${text}</span> `)}</li>`;
 }
 
 /** @param {import("../../pure/bugs/strips.js").Summary} run @param {{ tick: number }[]} steps */

@@ -2,6 +2,7 @@
 
 import { css, html, LitElement, nothing } from "lit";
 import { secondsText } from "../../pure/format.js";
+import { stepAt } from "../../pure/what-happened/table.js";
 import { shared } from "../panel.js";
 import "../what-happened/narrative.js";
 
@@ -41,16 +42,6 @@ export function verdictText({ result }) {
   return `The same faults violate no invariant in ${secondsText(result.until)}.`;
 }
 
-/**
- * @param {ToldRun["result"]} result
- * @param {number} tick of a step or a folded fault
- * @returns {number} the first step from then on
- */
-export function stepAt({ steps }, tick) {
-  const index = steps.findIndex((step) => step.tick >= tick);
-  return index < 0 ? steps.length - 1 : index;
-}
-
 /** Fires `watch` when a step is pressed. Its detail is a `Watched`. */
 export class PlantComparison extends LitElement {
   /** @override */
@@ -80,7 +71,7 @@ export class PlantComparison extends LitElement {
   #side(side, { result }, verdict) {
     const name = SIDE_NAMES[side];
     const goTo = (/** @type {CustomEvent<{ tick: number }>} */ { detail }) => {
-      this.dispatchEvent(new CustomEvent("watch", { detail: { side, start: stepAt(result, detail.tick) } }));
+      this.dispatchEvent(new CustomEvent("watch", { detail: { side, start: stepAt(result.steps, detail.tick) } }));
     };
     return html`<vsr-narrative role="group" aria-label=${name} .result=${result} @go-to=${goTo}>
       <p slot="eyebrow" class="side"><b>${name}.</b> ${verdict}</p>

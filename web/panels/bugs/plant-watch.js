@@ -3,11 +3,12 @@
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { isEmbed } from "../../browser/host.js";
+import { stepAt } from "../../pure/what-happened/table.js";
 import { reveal } from "../controls/reveal.js";
 import { figure, Panel, shared } from "../panel.js";
 import "../what-happened/narrative.js";
 import "../what-happened/replay.js";
-import { SIDE_NAMES, stepAt, verdictText } from "./plant-comparison.js";
+import { SIDE_NAMES, verdictText } from "./plant-comparison.js";
 import { openRun } from "./task.js";
 
 /** @import { RunReplay } from "../what-happened/replay.js" */
@@ -126,7 +127,7 @@ export class PlantWatch extends Panel {
     const { link, result } = run;
     const goTo = (/** @type {CustomEvent<{ tick: number }>} */ { detail }) => {
       const player = /** @type {RunReplay} */ (this.renderRoot.querySelector("vsr-run-replay"));
-      void player.goTo(stepAt(result, detail.tick));
+      void player.goTo(stepAt(result.steps, detail.tick));
       reveal(player, 0);
     };
     const replay = html`<vsr-run-replay .link=${link} .result=${result} .isCalm=${this.state.preferences.isCalm}

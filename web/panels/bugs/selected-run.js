@@ -13,7 +13,7 @@ import { figure, Panel, shared } from "../panel.js";
 import "../picture.js";
 import "../what-happened/failure.js";
 import "./probability.js";
-import { copyButtons, stepStyles } from "./steps.js";
+import { copyButtons } from "./steps.js";
 import { openRun } from "./task.js";
 
 /** @import { Summary } from "../../pure/bugs/strips.js" */
@@ -33,11 +33,13 @@ export class SelectedRun extends Panel {
   /** @override */
   static styles = [
     shared,
-    stepStyles,
     css`
       p {
         min-height: 24px;
         overflow-wrap: anywhere;
+      }
+      .bad {
+        color: var(--bad);
       }
       .title {
         justify-content: space-between;
@@ -186,7 +188,7 @@ export class SelectedRun extends Panel {
     // A search's result opens as a branch, from its steps.
     const canOpen = isResult && link && this.#task !== "search";
     return html`<button ?hidden=${!canOpen} aria-label="Open ${name}" @click=${() => openRun(app, link)}>Open</button>
-      <button ?hidden=${!invariant} aria-label=${shrinking ? nothing : `Shrink ${name}`} title="Reduce it to a few steps, a URL and a Rust test"
+      <button ?hidden=${!invariant} aria-label=${shrinking ? nothing : `Shrink ${name}`} title="Reduce it to a few actions, a URL and a Rust test"
         @click=${this.#shrink}>${shrinking ? "Stop shrinking" : "Shrink"}</button>
       <button ?hidden=${!link || !run.hasFailed} @click=${() => this.#estimate(run)}>Failure probability</button>
       <button ?hidden=${!isResult || this.#task === "bug"} class="quiet" @click=${deselect}>Deselect</button>`;
@@ -264,7 +266,7 @@ function shrinkText({ name, whole, shrunk, shrinking, reproduction }) {
     const outcome = steps.length === 0 ? "fails with these settings alone" : `shrank to ${counted(steps.length, "action")}`;
     return html`<b>${capitalised(name)} ${outcome}.</b> ${isMinimal ? nothing : "Time ran out, so a shorter run may exist."}`;
   }
-  if (shrinking?.stage) return html`<b>Shrinking:</b> ${shrinking.stage}${shrinking.left > 0 ? `, ${counted(shrinking.left, "step")} left` : ""}…`;
+  if (shrinking?.stage) return html`<b>Shrinking:</b> ${shrinking.stage}${shrinking.left > 0 ? `, ${counted(shrinking.left, "action")} left` : ""}…`;
   const smallest = shrunk ?? (shrinking && whole);
   if (!smallest) return nothing;
   const count = faultCount(smallest.strip);

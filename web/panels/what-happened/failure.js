@@ -1,6 +1,7 @@
 /** What happened in a failed run that is not the shown one. “Watch it happen”, or a step, swaps its table for a replay. */
 
 import { css, html, LitElement, nothing } from "lit";
+import { stepAt } from "../../pure/what-happened/table.js";
 import { shared } from "../panel.js";
 import "./narrative.js";
 import "./replay.js";
@@ -70,10 +71,9 @@ export class Failure extends LitElement {
   #goTo({ detail: { tick, index } }) {
     const steps = this.result?.steps ?? [];
     if (steps.length === 0) return;
-    const earlier = steps.filter((step) => step.tick < tick).length;
     // The pressed step is about to disappear.
     this.renderRoot.querySelector("button")?.focus({ preventScroll: true });
-    void this.#show({ start: index ?? Math.min(earlier, steps.length - 1) });
+    void this.#show({ start: index ?? stepAt(steps, tick) });
   }
 
   /** Fires `toggle`, after which its holder may scroll it into view. @param {{ start: number | null } | null} replay */

@@ -34,6 +34,16 @@ export const markOf = ({ role, is_paused: isPaused }) => (isPaused && role !== "
 /** @param {NarratedStep[]} steps @returns {boolean} whether they follow a log entry, and not only the roles */
 export const hasEntries = (steps) => steps.some(({ cells }) => cells.some(({ entry }) => entry));
 
+/**
+ * @param {NarratedStep[]} steps
+ * @param {number} tick of a step or a folded fault
+ * @returns {number} the index of the first step from then on, or else of the last
+ */
+export function stepAt(steps, tick) {
+  const index = steps.findIndex((step) => step.tick >= tick);
+  return index < 0 ? steps.length - 1 : index;
+}
+
 /** Closing sentences are about the run so far, and the others can span a moment. @param {NarratedStep} step */
 export function timeLabel({ tick, sentences: [first] }) {
   const end = secondsText(tick);
