@@ -46,14 +46,7 @@ export function measureError(measure) {
 
 /** @param {import("../types.js").ExperimentTable} table @param {string | undefined} measure by default, what leads the results */
 export function plottedMetric({ rows, lead }, measure) {
-  if (isMetric(measure)) return measure;
-  const leading = rows[lead];
-  if (leading?.metric !== "outage_per_fault") return leading?.metric ?? "availability";
-  // A variant with more faults can wait longer in all, and yet less per fault. A figure has no table to show that.
-  const availability = rows.find(({ metric }) => metric === "availability")?.cells ?? [];
-  const variants = availability.map(({ bar }, variant) => ({ available: bar, wait: leading.cells[variant].bar }));
-  const isMisleading = variants.some((one) => variants.some((other) => one.wait < other.wait && one.available < other.available));
-  return isMisleading ? "availability" : leading.metric;
+  return isMetric(measure) ? measure : (rows[lead]?.metric ?? "availability");
 }
 
 /**

@@ -26,8 +26,13 @@ test("a figure plots the measure that its author chose", () => {
 test("without a measure, a figure does not rank heavy faults above light ones", () => {
   const [experiment, link] = ["vary=faults=none,light,heavy&seeds=40", "v=1&load=0.2&retry=50"];
   const words = posterWords(experiment, link);
-  const [none, light, heavy] = words.flatMap((each) => /^median: ([\d.]+)%$/.exec(each)?.[1] ?? []).map(Number);
-  assert.ok(none > light && light > heavy, `${words}`);
+  // Less time is better, and so is more availability.
+  const badness = { ms: 1, s: 1000, "%": -1 };
+  const [none, light, heavy] = words.flatMap((each) => {
+    const [, value, unit] = /^median: ([\d.]+) ?(ms|s|%)$/.exec(each) ?? [];
+    return unit ? value * badness[unit] : [];
+  });
+  assert.ok(none < light && light < heavy, `${words}`);
 });
 
 test("a picture's totals leave out the errors that the workload provokes", () => {
