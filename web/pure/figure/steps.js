@@ -3,6 +3,7 @@
 import { codeBlock, escapeMarkdown } from "../editor/compose.js";
 import { marksLine } from "../editor/marks-line.js";
 import { durationText } from "../format.js";
+import { shownGroup } from "../groups.js";
 import { mergeMarks } from "../story/marks.js";
 import { marksInText } from "../story/prose-marks.js";
 import { MOMENT_KINDS, NOTABLE_KINDS, ROUTINE_KINDS, statementsOf, subjectPrepares, subjectWord } from "./statements.js";
@@ -17,6 +18,7 @@ import { MOMENT_KINDS, NOTABLE_KINDS, ROUTINE_KINDS, statementsOf, subjectPrepar
  * @property {{ tick: number, action: string }[]} actions from tick 0
  * @property {WhatHappened} answer the engine's
  * @property {WhatHappened} happened the same, but without steps if it is about another group than the drawn one
+ * @property {string} group the drawn one
  * @property {Strip} strip
  * @property {Moment[]} moments of `MOMENT_KINDS`, in order
  * @property {WriteFrame[]} writes the script's and the user's
@@ -112,7 +114,9 @@ export function storyOfSteps(recording, steps, title, view = "cluster") {
     const isWait = waits.some(({ text }) => title.includes(text));
     const named = { ...marksInText(title, words), ...(isWait && { nodes: [] }) };
     const marks = hasSubject ? withSubject(recording, named, tick, view) : named;
-    return [`## ${escapeMarkdown(title)}`, script, `Wait: tick ${tick}`, escapeMarkdown(marksLine(marks))];
+    // The attribute `group` cannot choose a topic partition that the run has yet to create.
+    const group = index === 0 && shownGroup(recording.group) ? `Group: ${recording.group}` : "";
+    return [`## ${escapeMarkdown(title)}`, script, `Wait: tick ${tick}`, escapeMarkdown(marksLine(marks)), group];
   });
   const settings = recording.settings.replaceAll("&", " ").trim();
   // It has no blank lines, at which some Markdown parsers end the HTML around it in a list or a quote.

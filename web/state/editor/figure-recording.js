@@ -37,7 +37,7 @@ const EARLIER_COPIES_MAX = 3;
 /**
  * @param {Source} source
  * @param {() => boolean} isWanted
- * @returns {Promise<(Recording & { group: string }) | null>} group: the one that it is about. Null if cancelled
+ * @returns {Promise<Recording | null>} null if cancelled
  */
 export async function recordFigure(source, isWanted) {
   const { link, settings, question } = source;

@@ -59,12 +59,28 @@ export async function storyFromRun(branch, group, isWanted, open) {
     samples: recorded.samples.filter(({ tick }) => tick <= end),
     answers,
     expectations: expectationsOf(replay, group),
-    groups,
+    groups: [...groups, ...(await deletedGroups(answers, groups, copyAt))],
     keptHeader: header,
     generated: telling?.words ? generatedIn(telling) : NOTHING_GENERATED,
   });
   if (cutAt !== null) return { markdown, warning: `The story ends at tick ${end} of ${last}, because more actions would not fit in a URL.` };
   return { markdown, warning: isSame ? "" : "The story ends in a different state than your run. Check its captions, or go back to share the run itself." };
+}
+
+/**
+ * @param {import("../../pure/types.js").WhatHappened[]} answers
+ * @param {import("../../pure/types.js").Frame["groups"]} alive at the end of the run
+ * @param {(tick: number) => Promise<import("../../sim/engine.js").Sim | null>} copyAt
+ * @returns the other groups that the answers are about, with the names that they had at the first step
+ */
+async function deletedGroups(answers, alive, copyAt) {
+  const deleted = [];
+  for (const { group, steps } of answers) {
+    if (steps.length === 0 || alive.some(({ id }) => id === group)) continue;
+    const copy = await copyAt(steps[0].tick);
+    deleted.push(...(copy?.frame().groups.filter(({ id }) => id === group) ?? []));
+  }
+  return deleted;
 }
 
 /**

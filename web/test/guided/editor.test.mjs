@@ -6,6 +6,7 @@ import { sendAction } from "../../pure/data.js";
 import { sentencesOf, withoutFullStop } from "../../pure/editor/generated.js";
 import { valueIn } from "../../pure/link.js";
 import { marksAt } from "../../pure/story/card-marks.js";
+import { playbackSetting } from "../../pure/story/playback.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { Engine } from "../../sim/engine.js";
 import { nextSlice } from "../../sim/replay.js";
@@ -142,6 +143,14 @@ test("every typed write is followed to its reply, even past the run's end, and t
     assert.equal(cards.length, 1, wanted);
     assert.equal(marksAt(story, cards[0]).writes[0], word);
   }
+});
+
+test("the cards of a write show its topic partition, even if that is deleted later", async () => {
+  const author = await Author.open("v=1&load=0&act=20.create.c0_200.send.c0.milk.g1_400.delete.c0&at=900");
+  await author.makeStory();
+  const { story } = author.session.playable;
+  const card = story.cards.findIndex((_, index) => marksAt(story, index + 1).ops.length > 0) + 1;
+  assert.equal(playbackSetting(story, "group", card), "g1");
 });
 
 test("a typed write stays text in a story, whatever it looks like", async () => {

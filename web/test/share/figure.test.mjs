@@ -8,6 +8,8 @@ import { figureCode } from "../../pure/figure/snippet.js";
 import { proposedSentence, proposeSteps, storyOfSteps } from "../../pure/figure/steps.js";
 import { figureOf, widened } from "../../pure/share/figure.js";
 import { sketchOf } from "../../pure/share/sketch.js";
+import { playbackSetting } from "../../pure/story/playback.js";
+import { replayRun } from "../../sim/replay.js";
 import { parse, record } from "./figures.mjs";
 
 const failover = await record("load=0.2&seed=1", "300.crash.0", 900);
@@ -116,6 +118,13 @@ test("of several typed writes, the figure follows the one that is asked for", as
   }
 });
 
+test("steps show the write's topic partition, which does not exist when the figure opens", async () => {
+  const { recording } = await record("load=0", "20.create.c0_200.send.c0.milk.g1", 300);
+  const story = parse(storyOfSteps(recording, defaultSteps(recording, "cluster"), "Figure"));
+  assert.deepEqual(story.problems, []);
+  assert.deepEqual([...new Set(story.cards.map((_, index) => playbackSetting(story, "group", index + 1)))], ["g1"]);
+});
+
 test("a step of the author's has the engine's words, and a new range keeps what they typed", () => {
   const { recording } = retried;
   const sentenceAt = (tick) => proposedSentence(recording, { tick, sentence: "" });
@@ -186,7 +195,11 @@ test("Tasks follows one write to its commit, and simultaneous clogs are one faul
 test("the totals count the marks on the axis, and a log that is far behind says where it ends", async () => {
   const lag = await record("load=0.2", "350.crash.2_650.restart.2", 900);
   const svg = await lag.posterOf("clients", "sessions");
-  const totals = wordsOf(svg).matchAll(/(\d+) (?:write|read|expected error)/g);
+  // A picture marks the expected errors, but does not name them.
+  const { tick } = defaultSteps(lag.recording, "clients").at(-1);
+  const run = await replayRun("v=1&load=0.2&act=350.crash.2_650.restart.2", tick, () => true);
+  const { refusals } = run.strip(0, tick, 1).headline;
+  const totals = `${wordsOf(svg)} ${refusals}`.matchAll(/(\d+) (?:write|read|expected error)/g);
   const sum = [...totals].reduce((sum, [, count]) => sum + Number(count), 0);
   assert.equal(/<path d="([^"]*)"[^>]*class="replies"/.exec(svg)[1].split("M").length - 1, sum);
   assert.match(wordsOf(await lag.stepOf("cluster", "", stepTelling(lag, "cluster", "fault-end"))), /log ends at op \d+/);

@@ -17,7 +17,7 @@ export const parse = (markdown) => JSON.parse(parser.read_story(markdown));
 export async function record(settings, script, shown, question = "run") {
   const link = `v=1&${settings}${script && `&act=${script}`}`;
   const copyAt = (tick) => replayRun(link, tick, () => true);
-  const { groups, group } = (await replayRun(link, 1, () => true)).frame();
+  const { groups, group } = (await copyAt(shown)).frame();
   const source = { link, settings, copyAt, shown, live: shown, groups, group, isGroupChosen: false, question, kept: [] };
   const recording = await recordFigure(source, () => true);
   const engine = await Engine.make();
