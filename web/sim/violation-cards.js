@@ -41,6 +41,7 @@ export function* withViolationCards(glue, story, link) {
   const replay = new glue.WhatHappenedReplay(run, "run", Number(shownGroup?.id ?? 0), false);
   let told = replay.advance(ending.tick);
   for (; !told; told = replay.advance(ending.tick)) yield;
+  replay.free();
   const steps = stepsOf(story, told, ending);
   const isAboutTasks = story.cues.some(({ query }) => query.startsWith(TASKS_CUE));
   const poll = isAboutTasks && ending.violation ? failingPoll(glue, run, ending.tick) : undefined;

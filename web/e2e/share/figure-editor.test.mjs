@@ -101,6 +101,17 @@ test("a typed write is proposed as What happened, until the author chooses a vie
   await close();
 });
 
+test("on a phone, the preview of What happened grows to fit its steps", async () => {
+  const person = await Person.calm(host.site, { viewport: { width: 390, height: 844 } });
+  await person.open("v=1&load=0&act=50.cut.0c0-12_70.send.c0.milk_700.heal&at=950");
+  const dialog = await person.share("Figure");
+  const picture = dialog.frameLocator("iframe").getByRole("region", { name: "What happened" });
+  await expect(picture).toHaveAttribute("aria-busy", "false");
+  await poll(() => picture.evaluate((it) => it.scrollHeight - it.clientHeight)).toBe(0);
+  await expect(picture.locator("svg > g > g")).toHaveAttribute("transform", /scale\(1\.0+\)/);
+  await person.close();
+});
+
 test("steps that an earlier build stored keep their view and the author's sentences", async () => {
   const person = await Person.calm(host.site);
   const link = "v=1&load=0&act=100.send.c0.one_200.crash.0";

@@ -5,7 +5,6 @@ import { keyed } from "lit/directives/keyed.js";
 import { live } from "lit/directives/live.js";
 import { viewOf } from "../../pure/routes.js";
 import { FRONT_PAGE } from "../../browser/site.js";
-import { copyText } from "../../browser/clipboard.js";
 import { facesInline } from "../../browser/fonts.js";
 import { save, svgFile } from "../../browser/picture-files.js";
 import { embedUrl } from "../../browser/public-address.js";
@@ -14,7 +13,7 @@ import { FORMATS, figureCode, isElement } from "../../pure/figure/snippet.js";
 import { proposedSentence, STEPS_MAX } from "../../pure/figure/steps.js";
 import { SANS } from "../../pure/fonts.js";
 import { secondsText } from "../../pure/format.js";
-import { written } from "../../pure/messages.js";
+import { readReport, written } from "../../pure/messages.js";
 import { screenQuery, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
 import { LAYERS } from "../../pure/share/figure.js";
 import { frameName } from "../../pure/share/snippets.js";
@@ -26,7 +25,8 @@ import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import "./embeds-copy.js";
 import { exportStyles } from "./export-styles.js";
-import { frameUrl, posterPlace, posterUrl } from "./own-copy.js";
+import { ALTERNATIVE_MAX, codeField, copyCode, FORMAT_CHOICES, HEIGHT, parseHeight, posterNote, select, typed } from "./figure-fields.js";
+import { frameUrl, posterUrl } from "./own-copy.js";
 import "./public-address.js";
 import "./range-strip.js";
 
@@ -35,21 +35,11 @@ import "./range-strip.js";
 const FIGURE_VIEWS = /** @type {const} */ (["what-happened", "cluster", "logs", "clients", "charts", "messages", "executor", "crashes", "experiment"]);
 const TOOLS = ["crash", "restart", "partition", "clog", "heal"];
 const TEXT_MAX = 160;
-const HEIGHT = { min: 200, max: 900 };
-const ALTERNATIVE_MAX = 1000;
 const WRITES_OFFERED = 4;
 /** The preview reloads once typing has paused for this long. */
 const TYPING_MS = 500;
 
 const quoted = (/** @type {string} */ text) => `“${[...text].slice(0, 12).join("")}”`;
-const typed = (/** @type {Event} */ { target }) => /** @type {HTMLInputElement} */ (target).value;
-
-/** @param {string} label @param {string[][]} choices @param {string} chosen @param {(value: string) => void} choose */
-const select = (label, choices, chosen, choose) => html`<label>${label}
-  <select @change=${(/** @type {Event} */ event) => choose(typed(event))}>
-    ${choices.map(([value, name]) => html`<option value=${value} .selected=${live(value === chosen)}>${name}</option>`)}
-  </select>
-</label>`;
 
 export class FigureMaker extends Panel {
   /** @override */
@@ -60,6 +50,10 @@ export class FigureMaker extends Panel {
       .preview {
         height: min(340px, 42vh);
         margin-top: 0;
+      }
+      iframe.preview {
+        box-sizing: content-box;
+        width: calc(100% - 2px);
       }
       @media (min-width: 960px) {
         .columns {
@@ -135,6 +129,8 @@ export class FigureMaker extends Panel {
   /** Resolves once `#made` has the latest edit. */
   #making = Promise.resolve();
   #preview = "";
+  /** What the preview last reported. What happened needs more lines in a narrow frame, and the element grows too. */
+  #neededHeight = 0;
   #timer = 0;
   /** The step that the preview opens at, from 1; 0 to let it play. */
   #shownStep = 0;
@@ -158,7 +154,21 @@ export class FigureMaker extends Panel {
     edits.isViewProposed = chosen === undefined;
     edits.options.show = chosen ?? "cluster";
     this.#record();
+    addEventListener("message", this.#hearPreview);
   }
+
+  /** @override */
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    removeEventListener("message", this.#hearPreview);
+  }
+
+  #hearPreview = (/** @type {MessageEvent} */ { source, data }) => {
+    const report = source === this.renderRoot.querySelector("iframe")?.contentWindow ? readReport(data) : null;
+    if (report?.type !== "height") return;
+    this.#neededHeight = report.needed ?? 0;
+    this.requestUpdate();
+  };
 
   #record() {
     this.#making = this.#making.then(() => this.#draft.record(this.app, () => this.isConnected)).catch(this.#fail);
@@ -221,7 +231,7 @@ export class FigureMaker extends Panel {
     if (!recording) return this.#error ? alert : html`<p class="soft">Replaying the run…</p>`;
     const setRange = (/** @type {CustomEvent} */ { detail }) => this.#edit(() => this.#draft.setRange(detail));
     const addStep = (/** @type {CustomEvent} */ { detail }) => this.#addStep(detail);
-    const height = this.#made?.query.get("height");
+    const height = Math.max(Number(this.#made?.query.get("height") ?? 0), isStill ? this.#neededHeight : 0);
     const preview = html`<iframe class="preview" .style=${height ? `height:${height}px` : ""}
       name=${frameName(this.#preview)} src=${this.#preview} title="Preview" @load=${() => this.#showStep(this.#shownStep)}></iframe>`;
     return html`<vsr-public-address @change=${() => this.requestUpdate()}></vsr-public-address>
@@ -241,7 +251,7 @@ export class FigureMaker extends Panel {
       ${this.#fields()} ${alert}
       <p class="soft">${FORMATS[format].hint}</p>
       <vsr-embeds-copy posters @change=${() => this.requestUpdate()}></vsr-embeds-copy>
-      <textarea class="code" readonly aria-label="Code" .value=${this.#code} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
+      ${codeField(this.#code)}
       </div></div>
       <div class="row copy">
         <button @click=${this.#savePoster}>Save poster</button>
@@ -332,10 +342,7 @@ export class FigureMaker extends Panel {
   #viewFields() {
     const { edits, height } = this.#draft;
     const views = this.#views.map((view) => [view, VIEWS[view].label]);
-    const setHeight = (/** @type {Event} */ event) => {
-      const pixels = Math.min(HEIGHT.max, Math.max(HEIGHT.min, Math.round(Number(typed(event)))));
-      this.#set("height", typed(event) && String(pixels));
-    };
+    const setHeight = (/** @type {Event} */ event) => this.#set("height", typed(event) && String(parseHeight(typed(event))));
     return html`<div class="fields">
       ${select("View", views, edits.options.show, (value) => this.#chooseView(value))}
       <label>Height
@@ -357,7 +364,6 @@ export class FigureMaker extends Panel {
   #fields() {
     const { edits, isStill } = this.#draft;
     const { options, format, hasSteps } = edits;
-    const formats = Object.entries(FORMATS).map(([kind, { name }]) => [kind, name]);
     const named = (/** @type {string[]} */ names) => names.map((name) => /** @type {[string, string]} */ ([name, name]));
     return html`<details>
         <summary>More options</summary>
@@ -381,7 +387,7 @@ export class FigureMaker extends Panel {
         </div>
       </details>
       <div class="fields">
-        ${select("Format", formats, format, (value) => this.#edit(() => Object.assign(edits, { format: value })))}
+        ${select("Format", FORMAT_CHOICES, format, (value) => this.#edit(() => Object.assign(edits, { format: value })))}
       </div>`;
   }
 
@@ -392,9 +398,7 @@ export class FigureMaker extends Panel {
 
   get #posterNote() {
     if (!this.#made || !isElement(this.#draft.edits.format)) return "";
-    if (!this.#savedPoster) return "Save the poster first, for print and reader modes.";
-    const isCurrent = this.#savedPoster === this.#made.poster.name;
-    return isCurrent ? `Put ${this.#savedPoster} ${posterPlace()}.` : "The figure has changed. Save its poster again.";
+    return posterNote(this.#savedPoster, this.#made.poster.name);
   }
 
   get #code() {
@@ -417,9 +421,7 @@ export class FigureMaker extends Panel {
   async #copy() {
     await this.#making;
     if (this.#error) return;
-    const isCopied = await copyText(this.#code, this.renderRoot);
-    if (!isCopied) this.renderRoot.querySelector("textarea")?.focus();
-    this.#message = isCopied ? "Copied." : "Clipboard access was denied. The code is selected, so you can copy it yourself.";
+    this.#message = await copyCode(this.#code, this.renderRoot);
     this.requestUpdate();
   }
 

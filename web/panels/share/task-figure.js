@@ -3,7 +3,6 @@
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { live } from "lit/directives/live.js";
-import { copyText } from "../../browser/clipboard.js";
 import { facesInline } from "../../browser/fonts.js";
 import { save, svgFile } from "../../browser/picture-files.js";
 import { embedUrl } from "../../browser/public-address.js";
@@ -18,21 +17,17 @@ import { mergeLink, valueIn } from "../../pure/link.js";
 import { frameName } from "../../pure/share/snippets.js";
 import { RuleChecker } from "../../state/analysis/rule-checker.js";
 import { linkOf } from "../../state/branches.js";
-import { posterOfRun } from "../../state/editor/task-poster.js";
+import { drawPoster } from "../../state/editor/draw-poster.js";
 import { messageOf } from "../../state/errors.js";
 import { Panel, shared } from "../panel.js";
 import "./embeds-copy.js";
 import { exportStyles } from "./export-styles.js";
-import { frameUrl, posterPlace, posterUrl } from "./own-copy.js";
+import { ALTERNATIVE_MAX, codeField, copyCode, FORMAT_CHOICES, HEIGHT, parseHeight, posterNote, select, typed } from "./figure-fields.js";
+import { frameUrl, posterUrl } from "./own-copy.js";
 import "./public-address.js";
 
 /** @import { TaskFigure as Figure } from "../../pure/figure/task.js" */
 /** @import { State } from "../panel.js" */
-
-const HEIGHT = { min: 200, max: 900 };
-const ALTERNATIVE_MAX = 1000;
-
-const typed = (/** @type {Event} */ { target }) => /** @type {HTMLInputElement} */ (target).value;
 
 export class TaskFigure extends Panel {
   /** @override */
@@ -122,7 +117,7 @@ export class TaskFigure extends Panel {
     const preview = `embed.html?figure=1&${query}&theme=${theme}#${link}`;
     const code = this.#code(figure);
     const redraw = () => this.requestUpdate();
-    const selectAll = (/** @type {Event} */ { target }) => /** @type {HTMLTextAreaElement} */ (target).select();
+    const note = isElement(this.#format) ? posterNote(this.#savedPoster, figure.poster) : "";
     return html`<vsr-public-address @change=${redraw}></vsr-public-address>
       <div class="columns">
         ${keyed(preview, html`<iframe class="preview" name=${frameName(preview)} src=${preview} title="Preview" height=${height}></iframe>`)}
@@ -130,13 +125,13 @@ export class TaskFigure extends Panel {
           ${this.#fields(figure)} ${this.#error ? html`<p role="alert">${this.#error}</p>` : nothing}
           <p class="soft">${FORMATS[this.#format].hint}</p>
           <vsr-embeds-copy posters @change=${redraw}></vsr-embeds-copy>
-          <textarea class="code" readonly aria-label="Code" .value=${code} @focus=${selectAll}></textarea>
+          ${codeField(code)}
         </div>
       </div>
       <div class="row copy">
         <button @click=${() => this.#savePoster(figure)}>Save poster</button>
         <button class="main" @click=${() => this.#copy(code)}>Copy code</button>
-        <span role="status"><span>${this.#message}</span> <span class="soft">${this.#posterNote(figure.poster)}</span></span>
+        <span role="status"><span>${this.#message}</span> <span class="soft">${note}</span></span>
       </div>`;
   }
 
@@ -148,45 +143,29 @@ export class TaskFigure extends Panel {
       this.#format = /** @type {keyof typeof FORMATS} */ (format);
     };
     const setHeight = (/** @type {string} */ text) => {
-      this.#height = text === "" ? 0 : Math.min(HEIGHT.max, Math.max(HEIGHT.min, Math.round(Number(text))));
+      this.#height = text === "" ? 0 : parseHeight(text);
     };
     const setCaption = (/** @type {string} */ text) => {
       this.#caption = text;
     };
     const measures = Object.entries(METRICS).map(([name, { label }]) => [name, label]);
-    const formats = Object.entries(FORMATS).map(([kind, { name }]) => [kind, name]);
     return html`<div class="fields">
-      ${measure ? this.#select("Measure", measures, measure, setMeasure) : nothing}
-      ${this.#select("Format", formats, this.#format, setFormat)}
+      ${measure ? select("Measure", measures, measure, (value) => this.#edit(setMeasure, value)) : nothing}
+      ${select("Format", FORMAT_CHOICES, this.#format, (value) => this.#edit(setFormat, value))}
       <label>Height
-        <input type="number" min=${HEIGHT.min} max=${HEIGHT.max} step="10" .value=${live(String(height))} @change=${this.#edit(setHeight)} />
+        <input type="number" min=${HEIGHT.min} max=${HEIGHT.max} step="10" .value=${live(String(height))} @change=${(/** @type {Event} */ event) => this.#edit(setHeight, typed(event))} />
       </label>
       <label class="wide">Text alternative
-        <input type="text" dir="auto" maxlength=${ALTERNATIVE_MAX} .value=${caption} @change=${this.#edit(setCaption)} />
+        <input type="text" dir="auto" maxlength=${ALTERNATIVE_MAX} .value=${caption} @change=${(/** @type {Event} */ event) => this.#edit(setCaption, typed(event))} />
       </label>
     </div>`;
   }
 
-  /** @param {string} label @param {string[][]} choices @param {string} chosen @param {(value: string) => void} choose */
-  #select(label, choices, chosen, choose) {
-    const options = choices.map(([value, name]) => html`<option value=${value} .selected=${live(value === chosen)}>${name}</option>`);
-    return html`<label>${label}<select @change=${this.#edit(choose)}>${options}</select></label>`;
-  }
-
-  /** @param {(value: string) => void} set @returns {(event: Event) => void} the change handler of a field */
-  #edit(set) {
-    return (event) => {
-      set(typed(event));
-      [this.#message, this.#error] = ["", ""];
-      this.requestUpdate();
-    };
-  }
-
-  /** @param {string} name of the poster that would be saved now */
-  #posterNote(name) {
-    if (!isElement(this.#format)) return "";
-    if (!this.#savedPoster) return "Save the poster first, for print and reader modes.";
-    return this.#savedPoster === name ? `Put ${name} ${posterPlace()}.` : "The figure has changed. Save its poster again.";
+  /** @param {(value: string) => void} set @param {string} value */
+  #edit(set, value) {
+    set(value);
+    [this.#message, this.#error] = ["", ""];
+    this.requestUpdate();
   }
 
   /** @param {Figure} figure */
@@ -206,9 +185,7 @@ export class TaskFigure extends Panel {
 
   /** @param {string} code */
   async #copy(code) {
-    const isCopied = await copyText(code, this.renderRoot);
-    if (!isCopied) this.renderRoot.querySelector("textarea")?.focus();
-    this.#message = isCopied ? "Copied." : "Clipboard access was denied. The code is selected, so you can copy it yourself.";
+    this.#message = await copyCode(code, this.renderRoot);
     this.requestUpdate();
   }
 
@@ -216,7 +193,7 @@ export class TaskFigure extends Panel {
   async #savePoster({ link, query, height, poster }) {
     const options = new URLSearchParams({ ...Object.fromEntries(query), height: String(height) });
     try {
-      save(svgFile(await posterOfRun(link, options, await facesInline(SANS))), poster);
+      save(svgFile(await drawPoster(link, options, await facesInline(SANS))), poster);
       [this.#savedPoster, this.#message, this.#error] = [poster, "", ""];
     } catch (error) {
       this.#error = `Cannot draw the poster: ${messageOf(error)}`;

@@ -3,6 +3,7 @@
  * becomes the author's once it is reworded. As part of the text, it travels in files and share URLs.
  */
 
+import { hashText } from "../share/hash.js";
 import { marksAt } from "../story/card-marks.js";
 import { marksLine } from "./marks-line.js";
 
@@ -32,11 +33,10 @@ export const sentencesOf = (text) =>
 /** @param {string} sentence @returns {string} as a title */
 export const withoutFullStop = (sentence) => sentence.replace(/\.$/, "");
 
-/** FNV-1a. A sentence has the same hash as a title and in a text. @param {string} sentence */
+/** A sentence has the same hash as a title and in a text. @param {string} sentence */
 export function hashOf(sentence) {
-  const bytes = new TextEncoder().encode(withoutFullStop(sentencesOf(sentence).join(" ")));
-  const hash = bytes.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193), 0x811c9dc5);
-  return (hash >>> 0).toString(36).slice(-HASH_LENGTH);
+  const title = withoutFullStop(sentencesOf(sentence).join(" "));
+  return hashText(title).toString(36).slice(-HASH_LENGTH);
 }
 
 /** @param {{ title: string, text: string }} caption */
