@@ -73,6 +73,21 @@ export function defaultSteps(recording, view) {
   });
 }
 
+/**
+ * A later action can make a proposed sentence untrue, above all one about the run's future.
+ * @param {Recording} recording a new one
+ * @param {string} view
+ * @param {Step[]} steps that were edited for an earlier recording
+ * @returns {Step[]} with the same ticks and typed sentences
+ */
+export function retold(recording, view, steps) {
+  const fresh = defaultSteps(recording, view);
+  return steps.map(({ proposed, ...step }) => {
+    const current = proposed && fresh.find(({ tick }) => tick === step.tick)?.proposed;
+    return current ? { ...step, proposed: current } : step;
+  });
+}
+
 /** @param {Statement[]} statements */
 const textOf = (statements) => statements.map(({ text }) => text).join(" ");
 

@@ -1,6 +1,6 @@
 /** The figure that an author is making in Share. It outlives the dialog and a reload, until another run opens. */
 
-import { axisOf, defaultSteps, hasOutcome, posterStep, scaleOf, textAlternative } from "../../pure/figure/ranges.js";
+import { axisOf, defaultSteps, hasOutcome, posterStep, retold, scaleOf, textAlternative } from "../../pure/figure/ranges.js";
 import { posterName } from "../../pure/figure/poster-name.js";
 import { intactStory } from "../../pure/figure/snippet.js";
 import { ordered, proposedSentence, proposeSteps, STEPS_MAX, storyOfSteps } from "../../pure/figure/steps.js";
@@ -13,12 +13,11 @@ import { isWalkthrough } from "../../pure/story/outcomes.js";
 import { narrationFor } from "../../pure/story/playback.js";
 import { packStory, withStory } from "../../pure/story/url.js";
 import { whatHappenedHeight } from "../../pure/what-happened/picture.js";
-import { Engine } from "../../sim/engine.js";
-import { renderPoster } from "../../sim/poster.js";
 import { builtInMarkdown, callParser, parseStory } from "../../sim/stories.js";
 import { lacksCards } from "../../sim/violation-cards.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
+import { drawPoster } from "./draw-poster.js";
 import { currentEpoch } from "./epoch.js";
 import { loadEdits, newEdits, saveEdits } from "./figure-edits.js";
 import { recordFigure } from "./figure-recording.js";
@@ -59,6 +58,8 @@ export class FigureDraft {
   #link = "";
   #cluster = "";
   #group = "";
+  /** Whether the author has chosen another write to follow since the last recording. */
+  #isSubjectNew = false;
 
   /** @param {import("../store.js").Store} store */
   static of(store) {
@@ -66,7 +67,8 @@ export class FigureDraft {
     const run = branch?.run ?? 0;
     if (known && known.#run === run) return known;
     const draft = new FigureDraft(run);
-    if (branch && !known) draft.edits = loadEdits(linkOf(branch, null)) ?? draft.edits;
+    const saved = branch && !known && loadEdits(linkOf(branch, null));
+    if (saved) [draft.edits, draft.#link] = [saved.edits, saved.link];
     drafts.set(store, draft);
     return draft;
   }
@@ -97,10 +99,23 @@ export class FigureDraft {
     // With other rules disabled, the story's cards do not describe the run.
     const story = branch.telling && lacksCards(branch.telling, branch.cluster) ? null : intactStory(branch);
     [this.recording, this.openStory] = [recording, story];
+    const earlierLink = this.#link;
     this.#link = mergeLink(link, { hash: null });
     this.#group = recording.group === group ? (state.run.group ?? "") : recording.group;
     this.#cluster = runOf(branch.cluster);
+    if (this.#link !== earlierLink || this.#isSubjectNew) this.#retellSteps(recording);
     this.#proposeView();
+  }
+
+  /** @param {Recording} recording */
+  #retellSteps(recording) {
+    const steps = Object.entries(this.edits.steps).map(([scale, edited]) => {
+      if (!this.#isSubjectNew) return [scale, retold(recording, scale, edited)];
+      const typed = retold(recording, scale, edited).filter(({ sentence }) => sentence);
+      return [scale, ordered([...typed, ...defaultSteps(recording, scale)].slice(0, STEPS_MAX))];
+    });
+    this.edits.steps = Object.fromEntries(steps);
+    this.#isSubjectNew = false;
   }
 
   #proposeView() {
@@ -185,6 +200,7 @@ export class FigureDraft {
   follow(subject) {
     const typed = Object.entries(this.edits.steps).filter(([, steps]) => steps.some(({ sentence }) => sentence));
     Object.assign(this.edits, { subject, steps: Object.fromEntries(typed) });
+    this.#isSubjectNew = true;
   }
 
   /** @param {Range} range */
@@ -264,9 +280,8 @@ export class FigureDraft {
   }
 
   /** @param {Made} made @param {string} faces @returns {Promise<string>} SVG */
-  async poster({ poster, story }, faces) {
-    const run = { link: story?.link ?? this.#link, at: null, story };
-    return (await Engine.make()).use((glue) => renderPoster(glue, run, poster.options, faces));
+  poster({ poster, story }, faces) {
+    return drawPoster(story?.link ?? this.#link, poster.options, faces, story);
   }
 }
 

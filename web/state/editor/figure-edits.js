@@ -36,14 +36,17 @@ export function saveEdits(link, edits) {
   }
 }
 
-/** @param {string} link @returns {Edits | null} those of that run, which may have gained actions since */
+/**
+ * @param {string} link
+ * @returns {{ link: string, edits: Edits } | null} those of that run, and its URL then: it may have gained actions since
+ */
 export function loadEdits(link) {
   try {
     const saved = JSON.parse(sessionStorage.getItem(KEY) ?? "");
     const acts = actsOf(link);
     const isSameCluster = mergeLink(runOf(saved.link), { act: null }) === mergeLink(runOf(link), { act: null });
     const isSameRun = isSameCluster && actsOf(saved.link).every((act) => acts.includes(act));
-    return isSameRun ? { ...newEdits(), ...saved.edits } : null;
+    return isSameRun ? { link: saved.link, edits: { ...newEdits(), ...saved.edits } } : null;
   } catch {
     return null;
   }
