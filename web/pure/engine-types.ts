@@ -2276,6 +2276,8 @@ export type ReplicaCell = {
   /** Zero if it is down, recovering or a spare. */
   view: View,
   is_paused: boolean,
+  /** Whether a network partition separates it from a majority of the replicas. */
+  is_cut_off: boolean,
   /** Absent if it holds neither the subject nor a rival entry, and shows no lost copy. */
   entry: CellEntry | null,
   /** The whole cell in words, such as `primary of view 1, has committed “milk” as op 13`. */

@@ -24,12 +24,14 @@ function isTold({ tick }, steps) {
 /** @param {RuleDecision} decision @param {NarratedStep[]} steps of what happened, which it does not repeat */
 export function wrongDecision(decision, steps) {
   const { situation, text, rows, tick, conclusion } = decision;
+  const isAnyLost = rows.some(({ tiles }) => tiles.some((tile) => tile?.is_lost));
   return html`<div class="decision" role="group" aria-label="The decision">
       <div class="situation">
         <p><b class="num">Your rule’s decision at ${secondsText(tick)}.</b> ${situation}</p>
         <p class="quoted soft"><code translate="no">${text}</code> gives</p>
       </div>
       <ul class="rows" aria-label="What your rule read and gave">${rows.map((row) => rowOf(row, decision))}</ul>
+      ${isAnyLost ? html`<p class="soft">A red outline marks the op that is lost.</p>` : nothing}
       ${isTold(decision, steps) ? nothing : html`<p>${conclusion}</p>`}
     </div>
     ${raftNote(decision)}`;

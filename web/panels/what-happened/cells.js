@@ -3,10 +3,11 @@
 import { html, nothing } from "lit";
 import { badgePath, crossPath } from "../../pure/stage/shapes.js";
 import { shortViewText } from "../../pure/views.js";
-import { keyOf, MARKS, markOf } from "../../pure/what-happened/table.js";
+import { keyOf, MARKS, markOf, viewNote } from "../../pure/what-happened/table.js";
 import { hueOf } from "../panel.js";
 
 /** @import { CellEntry, NarratedStep, ReplicaCell } from "../../pure/types.js" */
+/** @import { KeyItem } from "../../pure/what-happened/table.js" */
 
 /** @param {string} role as the cluster drawing names it */
 function badge(role) {
@@ -39,14 +40,22 @@ function tile(entry, label = entry?.label ?? "") {
 export function cellRow(cells, hasTiles) {
   const draw = (/** @type {ReplicaCell} */ cell, /** @type {number} */ id) => {
     const name = `R${id}: ${cell.text}`;
-    return html`<span class="cell" role="img" aria-label=${name} title=${name}>
+    return html`<span class="cell ${cell.is_cut_off ? "cut-off" : ""}" role="img" aria-label=${name} title=${name}>
       ${roleMark(cell)}${hasTiles ? tile(cell.entry) : nothing}
     </span>`;
   };
   return html`<div class="cells">${cells.map(draw)}</div>`;
 }
 
+/** @param {KeyItem} item */
+function example(item) {
+  if ("cell" in item) return roleMark(item.cell);
+  return "entry" in item ? tile(item.entry, "") : html`<span class="cut-off"></span>`;
+}
+
 /** Explains the marks that these steps use. Screen readers get each cell in words. @param {NarratedStep[]} steps */
 export function cellKey(steps) {
-  return keyOf(steps).map((item) => html`<span>${"cell" in item ? roleMark(item.cell) : tile(item.entry, "")}${item.meaning}</span>`);
+  const items = keyOf(steps).map((item) => html`<span>${example(item)}${item.meaning}</span>`);
+  const note = viewNote(steps);
+  return html`${items}${note ? html`<span>${note}</span>` : nothing}`;
 }

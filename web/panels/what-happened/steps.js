@@ -3,7 +3,7 @@
 import { html, nothing } from "lit";
 import { classMap } from "lit/directives/class-map.js";
 import { secondsText } from "../../pure/format.js";
-import { hasEntries, timeLabel } from "../../pure/what-happened/table.js";
+import { hasEntries, timeLabel, withOpLabels } from "../../pure/what-happened/table.js";
 import { cellKey, cellRow } from "./cells.js";
 
 /** @import { NarratedStep, WhatHappened } from "../../pure/types.js" */
@@ -12,6 +12,8 @@ import { cellKey, cellRow } from "./cells.js";
 
 /** With more replicas, a cell has marks without words. */
 const WORDED_CELLS_MAX = 5;
+/** About as many characters as a tile can show. */
+const LABEL_LENGTH_MAX = 6;
 
 /** @param {NarratedStep} step */
 export const sentenceSpans = ({ sentences }) => sentences.map(({ text, kind }) => html`<span class=${kind}>${text}</span> `);
@@ -24,6 +26,7 @@ export const sentenceSpans = ({ sentences }) => sentences.map(({ text, kind }) =
 export function stepTable({ steps, caption }, { reached, current }, goTo) {
   const hasTiles = hasEntries(steps);
   const { cells } = steps[0];
+  const labelled = withOpLabels(steps, (label) => [...label].length <= LABEL_LENGTH_MAX);
   const row = (/** @type {NarratedStep} */ step, /** @type {number} */ index) => {
     const isLater = index >= reached;
     const time = secondsText(step.tick);
@@ -47,7 +50,7 @@ export function stepTable({ steps, caption }, { reached, current }, goTo) {
       <p>${caption}</p>
       <div class="cells" aria-hidden="true">${cells.map((_, id) => html`<span class="cell">R${id}</span>`)}</div>
     </div>
-    <ol aria-label="Steps">${steps.map(row)}</ol>
+    <ol aria-label="Steps">${labelled.map(row)}</ol>
     <p class="key" aria-hidden="true">
       ${cellKey(steps)}${reached < steps.length ? html`<span>Grey steps are still to come</span>` : nothing}
     </p>

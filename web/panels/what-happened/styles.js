@@ -200,7 +200,7 @@ export const whatHappenedStyles = css`
   }
   .when, button.when:hover {
     min-height: 0;
-    padding: 0 2px 0 0;
+    padding: 0 4px 0 0;
     border: 0;
     outline: 0;
     background: none;
@@ -245,7 +245,21 @@ export const whatHappenedStyles = css`
     container: cell / inline-size;
     white-space: nowrap;
   }
+  .cut-off {
+    position: relative;
+    &::before {
+      content: "";
+      position: absolute;
+      inset: -3px -1.5px;
+      border: 3px solid ${faultFill};
+      border-radius: 5px;
+      outline: 1px dashed ${faultInk};
+      outline-offset: -2px;
+    }
+  }
   .role, .tile {
+    /* Above the frame of a replica that is cut off. */
+    position: relative;
     display: flex;
     align-items: center;
     justify-content: center;
@@ -376,6 +390,11 @@ export const whatHappenedStyles = css`
       width: 17px;
       height: 12px;
       border-radius: 3px;
+    }
+    & .cut-off {
+      width: 16px;
+      height: 8px;
+      margin-inline: 2px;
     }
     & :is(.down, .paused) .word {
       display: none;

@@ -5,20 +5,23 @@ import { segments } from "../share/wrap.js";
 import { FAULT, hueIndex } from "../stage/palette.js";
 import { badgePath, crossPath } from "../stage/shapes.js";
 import { shortViewText } from "../views.js";
-import { drawText, widthIn } from "./paragraph.js";
-import { keyOf, MARKS, markOf } from "./table.js";
+import { drawParagraph, drawText, widthIn } from "./paragraph.js";
+import { keyOf, MARKS, markOf, viewNote } from "./table.js";
 
 /** @import { CellEntry, NarratedStep, ReplicaCell } from "../types.js" */
 /** @import { Colours } from "../strip/marks.js" */
 /** @import { Attributes } from "../draw/svg.js" */
 /** @import { Style } from "./paragraph.js" */
-/** @import { Mark } from "./table.js" */
+/** @import { KeyItem, Mark } from "./table.js" */
 
 const ROLE_HEIGHT = 14;
 const TILE_HEIGHT = 18;
 const GAP = 2;
 const ICON_WIDTH = 11;
 const LABEL_SIZE = 11.5;
+const LABEL_SIZE_MIN = 10;
+/** The frame of a replica that is cut off. `inset` is the room that a cell with words gives up for it, on each side. */
+const FENCE = { width: 3, inset: 1.5, rise: 2 };
 /** A narrower cell has marks without words. */
 export const WORDED_WIDTH_MIN = 34;
 const KEY = { size: 12.5, line: 19, gap: 12, tile: { width: 18, height: 12 } };
@@ -54,15 +57,27 @@ function lookOf(mark, hue, { on, soft }) {
   return { colour: mark === "recovering" || mark === "spare" ? soft : hue };
 }
 
-/** @param {ReplicaCell} cell @param {number} room @param {Colours} colours @param {boolean} [hasWord] */
-function drawRole(cell, room, colours, hasWord = true) {
+/** @param {{ width: number, height: number }} size */
+function drawFence({ width, height }) {
+  const frame = (/** @type {Attributes} */ look) => box(width, height, { rx: 4, fill: "none", ...look });
+  const dashes = frame({ stroke: FAULT.ink, "stroke-width": 1, "stroke-dasharray": "3 3" });
+  return frame({ stroke: FAULT.fill, "stroke-width": FENCE.width }) + dashes;
+}
+
+/**
+ * @param {ReplicaCell} cell
+ * @param {{ width: number, isWorded: boolean }} form
+ * @param {Colours} colours
+ * @param {boolean} [hasWord]
+ */
+function drawRole(cell, { width: room, isWorded }, colours, hasWord = true) {
   const mark = markOf(cell);
   const { hasView, word = "" } = MARKS[mark];
   const { colour, pill } = lookOf(mark, colours.views[hueIndex(cell.view)], colours);
   const style = { size: LABEL_SIZE, colour, isBold: mark !== "backup" && mark !== "spare" };
   const [icon, view] = [iconOf(mark, colour), shortViewText(cell.view)];
   const padding = pill ? 6 : 0;
-  const prefix = room + GAP >= WORDED_WIDTH_MIN ? "v" : "";
+  const prefix = isWorded ? "v" : "";
   const withViews = [prefix + view, view].map((label) => ({ icon, label }));
   const withWords = hasWord ? [icon, ""].map((each) => ({ icon: each, label: word })) : [];
   const forms = [...(hasView ? withViews : withWords), { icon, label: "" }];
@@ -81,7 +96,12 @@ function drawRole(cell, room, colours, hasWord = true) {
   return { markup: parts.join(""), width };
 }
 
-/** The caption has the whole text of a write. @param {string} label @param {Style} style @param {number} room */
+/** @param {string} label @param {number} width of a cell @returns {boolean} whether its tile can show all of it */
+export function fitsTile(label, width) {
+  return widthIn(label, { size: LABEL_SIZE_MIN, colour: "", isBold: true }) <= width - GAP - 2 * FENCE.inset - 4;
+}
+
+/** @param {string} label @param {Style} style @param {number} room */
 function shortened(label, style, room) {
   const letters = segments(label, "grapheme");
   let shown = label;
@@ -92,8 +112,12 @@ function shortened(label, style, room) {
   return shown;
 }
 
-/** @param {CellEntry | null} entry @param {{ width: number, height: number }} size @param {Colours} colours */
-function drawTile(entry, { width, height }, colours) {
+/**
+ * @param {CellEntry | null} entry
+ * @param {{ width: number, height: number, isWorded?: boolean }} form
+ * @param {Colours} colours
+ */
+function drawTile(entry, { width, height, isWorded = false }, colours) {
   const outline = (/** @type {Attributes} */ look) => box(width - 1.5, height - 1.5, { rx: 3.5, ...look });
   if (!entry) return outline({ fill: "none", stroke: colours.edge, "stroke-dasharray": "1 2" });
   const hue = colours.views[hueIndex(entry.view)];
@@ -102,10 +126,11 @@ function drawTile(entry, { width, height }, colours) {
   const border = { stroke: hue, "stroke-width": 1.5, "stroke-dasharray": isLost && "3 2" };
   const look = { fill: hue, "fill-opacity": opacity, ...border };
   const style = { size: LABEL_SIZE, colour: isCommitted ? colours.on : hue, isBold: true };
-  const words = (entry.is_rival ? "≠" : "") + (width + GAP >= WORDED_WIDTH_MIN ? entry.label : "");
+  const words = (entry.is_rival ? "≠" : "") + (isWorded ? entry.label : "");
   // Smaller type is better than a number that is cut short.
-  if (widthIn(words, style) > width - 4) style.size = 10;
-  const label = words && centred(shortened(words, style, width - 4), style);
+  if (widthIn(words, style) > width - 4) style.size = LABEL_SIZE_MIN;
+  const isOpClipped = words === `op ${entry.op}` && widthIn(words, style) > width - 4;
+  const label = words && centred(shortened(isOpClipped ? `${entry.op}` : words, style, width - 4), style);
   return outline(look) + label + (isLost ? line(`M${2 - width / 2} 0H${width / 2 - 2}`, hue, 1) : "");
 }
 
@@ -115,14 +140,27 @@ function drawTile(entry, { width, height }, colours) {
  * @returns {string} with its top left corner at the origin
  */
 export function drawCells(cells, { width, hasTiles, colours }) {
-  const tile = { width: width - GAP, height: TILE_HEIGHT };
+  const isWorded = width >= WORDED_WIDTH_MIN;
+  const height = cellHeight(hasTiles);
+  const fence = drawFence({ width, height: height + 2 * FENCE.rise });
+  // Fences are drawn first, so that none covers a neighbour.
+  const fences = cells.map((cell, id) => (cell.is_cut_off ? at({ x: (id + 0.5) * width, y: height / 2 }, fence) : ""));
   const drawn = cells.map((cell, id) => {
     const x = (id + 0.5) * width;
-    const role = at({ x, y: ROLE_HEIGHT / 2 }, drawRole(cell, width - GAP, colours).markup);
+    const inset = cell.is_cut_off && isWorded ? FENCE.inset : 0;
+    const tile = { width: width - GAP - 2 * inset, height: TILE_HEIGHT, isWorded };
+    const role = at({ x, y: ROLE_HEIGHT / 2 }, drawRole(cell, tile, colours).markup);
     if (!hasTiles) return role;
     return role + at({ x, y: ROLE_HEIGHT + GAP + TILE_HEIGHT / 2 }, drawTile(cell.entry, tile, colours));
   });
-  return drawn.join("");
+  return [...fences, ...drawn].join("");
+}
+
+/** @param {KeyItem} item @param {Colours} colours */
+function drawExample(item, colours) {
+  if ("cell" in item) return drawRole(item.cell, { width: Number.POSITIVE_INFINITY, isWorded: true }, colours, false);
+  if ("entry" in item) return { markup: drawTile(item.entry, KEY.tile, colours), width: KEY.tile.width };
+  return { markup: drawFence(KEY.tile), width: KEY.tile.width + FENCE.width };
 }
 
 /** @param {NarratedStep[]} steps @param {number} width @param {Colours} colours its top left corner is at the origin */
@@ -130,15 +168,18 @@ export function drawKey(steps, width, colours) {
   const style = { size: KEY.size, colour: colours.soft };
   let [markup, x, row] = ["", 0, 0];
   for (const item of keyOf(steps)) {
-    const mark =
-      "cell" in item
-        ? drawRole(item.cell, Number.POSITIVE_INFINITY, colours, false)
-        : { markup: drawTile(item.entry, KEY.tile, colours), width: KEY.tile.width };
+    const mark = drawExample(item, colours);
     const itemWidth = mark.width + 4 + widthIn(item.meaning, style);
     if (x > 0 && x + itemWidth > width) [x, row] = [0, row + 1];
     const y = (row + 0.5) * KEY.line;
     markup += at({ x: x + mark.width / 2, y }, mark.markup) + drawText(item.meaning, style, x + mark.width + 4, y);
     x += itemWidth + KEY.gap;
   }
-  return { markup, height: (row + 1) * KEY.line };
+  const [note, height] = [viewNote(steps), (row + 1) * KEY.line];
+  if (!note) return { markup, height };
+  if (x + widthIn(note, style) <= width) {
+    return { markup: markup + drawText(note, style, x, height - KEY.line / 2), height };
+  }
+  const below = drawParagraph([{ text: note, style }], { x: 0, y: height + 1, width });
+  return { markup: markup + below.markup, height: height + 1 + below.height };
 }

@@ -10,7 +10,7 @@ import { segments, unbreakables } from "../share/wrap.js";
  * @property {string} colour
  * @property {boolean} [isBold]
  * @property {string} [background]
- * @typedef {{ text: string, style: Style }} Span
+ * @typedef {{ text: string, style: Style, gap?: number }} Span gap: more room after it, in pixels
  * @typedef {Span & { x: number, line: number }} Run the part of a span that is on one line
  */
 
@@ -58,7 +58,7 @@ function breakLines(spans, roomOf) {
   /** @type {Run[]} */
   const runs = [];
   let [x, line] = [0, 0];
-  for (const { text, style } of spans) {
+  for (const { text, style, gap = 0 } of spans) {
     const bleed = style.background ? BLEED : 0;
     const words = wordsOf(text);
     const isTooLong = (/** @type {string} */ word) => widthIn(word, style) + 2 * bleed > roomOf(0);
@@ -75,7 +75,7 @@ function breakLines(spans, roomOf) {
       run.text += piece;
       x += widthIn(piece, style);
     }
-    x += bleed + SPAN_GAP * style.size;
+    x += bleed + gap + SPAN_GAP * style.size;
   }
   return runs;
 }

@@ -2,9 +2,9 @@
 
 import { at, line, tag } from "../draw/svg.js";
 import { FAULT, PALETTES } from "../stage/palette.js";
-import { cellHeight, centred, drawCells, drawKey, WORDED_WIDTH_MIN } from "./cells.js";
+import { cellHeight, centred, drawCells, drawKey, fitsTile, WORDED_WIDTH_MIN } from "./cells.js";
 import { drawParagraph, widthIn } from "./paragraph.js";
-import { hasEntries, timeLabel } from "./table.js";
+import { hasEntries, timeLabel, withOpLabels } from "./table.js";
 
 /** @import { NarratedStep, WhatHappened } from "../types.js" */
 /** @import { Colours } from "../strip/marks.js" */
@@ -25,8 +25,11 @@ import { hasEntries, timeLabel } from "./table.js";
 const MARGIN = 6;
 /** A narrower picture is scaled, and a wider one has margins, since long lines are hard to read. */
 const WIDTH = { min: 300, max: 860 };
-/** From so much room beside the cells on, times have a column and the type is larger. */
+/** From so much room beside the cells on, the type is larger. */
 const ROOMY_WIDTH = 400;
+/** Times have a column if that leaves so much for the sentences. */
+const SENTENCES_WIDTH_MIN = 250;
+const INLINE_TIME_GAP = 5;
 const CELL = { share: 0.46, min: 19, max: 58, wordedCountMax: 5 };
 const SMALL = 13;
 const ROW_INSET = 5;
@@ -65,7 +68,8 @@ function layoutOf(steps, width, colours) {
   const cellsWidth = cellWidth * count;
   const isRoomy = width - cellsWidth >= ROOMY_WIDTH;
   const times = steps.map((step) => widthIn(timeLabel(step), timeStyle(colours)));
-  const timeWidth = isRoomy ? Math.max(0, ...times) + COLUMN_GAP : 0;
+  const column = Math.max(0, ...times) + COLUMN_GAP;
+  const timeWidth = width - cellsWidth - column >= SENTENCES_WIDTH_MIN ? column : 0;
   return { colours, width, size: isRoomy ? 15 : 14, timeWidth, cellWidth, cellsWidth, hasTiles: hasEntries(steps) };
 }
 
@@ -99,13 +103,13 @@ function spanOf({ text, kind }, { size, colours }) {
 /** @param {NarratedStep} step @param {Layout} layout @returns {Block} */
 function drawStep(step, layout) {
   const { width, timeWidth, cellsWidth, hasTiles, colours } = layout;
-  const time = { text: timeLabel(step), style: timeStyle(colours) };
+  const time = { text: timeLabel(step), style: timeStyle(colours), gap: INLINE_TIME_GAP };
   const spans = step.sentences.map((sentence) => spanOf(sentence, layout));
   const box = { x: timeWidth, y: ROW_INSET, width: width - timeWidth };
   // On a phone, the sentences flow around the cells.
   const corner = { width: cellsWidth + COLUMN_GAP, height: timeWidth ? Infinity : cellHeight(hasTiles) };
   const words = drawParagraph(timeWidth ? spans : [time, ...spans], box, corner);
-  const column = timeWidth ? drawParagraph([time], { x: 0, y: ROW_INSET + 2, width }).markup : "";
+  const column = timeWidth ? drawParagraph([time], { x: 0, y: ROW_INSET + layout.size - SMALL, width }).markup : "";
   const cells = drawCells(step.cells, { width: layout.cellWidth, hasTiles, colours });
   const markup = column + words.markup + at({ x: width - cellsWidth, y: ROW_INSET + (hasTiles ? 0 : 2) }, cells);
   const row = { markup, height: Math.max(words.height, cellHeight(hasTiles)) + 2 * ROW_INSET };
@@ -123,7 +127,7 @@ function drawWhole(result, fullWidth, colours) {
   const table = () => [
     space(8),
     drawColumns(result, layout),
-    ...steps.map((step) => drawStep(step, layout)),
+    ...withOpLabels(steps, (label) => fitsTile(label, layout.cellWidth)).map((step) => drawStep(step, layout)),
     rule(layout),
     space(4),
     paragraph(folded ? foldedText(folded) : "", small, width),

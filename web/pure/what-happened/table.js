@@ -1,20 +1,19 @@
 /** What the page's table of What happened and its picture share: time labels, the marks of cells, and the key. */
 
 import { secondsRangeText, secondsText } from "../format.js";
+import { shortViewText } from "../views.js";
 
 /** @import { CellEntry, NarratedStep, ReplicaCell } from "../types.js" */
 /** @typedef {ReplicaCell["role"] | "paused"} Mark */
-/** @typedef {{ meaning: string } & ({ cell: ReplicaCell } | { entry: CellEntry | null })} KeyItem with an example */
-
-/** A shorter step has only the time of its end. */
-const RANGE_TICKS_MIN = 3;
+/** @typedef {{ cell: ReplicaCell } | { entry: CellEntry | null } | { isFence: true }} Example */
+/** @typedef {{ meaning: string } & Example} KeyItem */
 
 /**
  * `badge` is a role of the cluster drawing. `word` stands beside it where there is room, and `meaning` in the key.
  * @type {Record<Mark, { badge?: string, hasView?: boolean, word?: string, meaning?: string }>}
  */
 export const MARKS = {
-  primary: { badge: "primary", hasView: true, meaning: "primary, with its view" },
+  primary: { badge: "primary", hasView: true, meaning: "primary" },
   "stale-primary": { badge: "primary", hasView: true, meaning: "stale primary" },
   abdicated: { badge: "primary", hasView: true, meaning: "abdicated" },
   backup: { hasView: true, meaning: "backup" },
@@ -28,11 +27,33 @@ export const MARKS = {
 /** @type {Record<CellEntry["holding"], string>} */
 const HOLDINGS = { stored: "in its log", committed: "committed", lost: "discarded or lost" };
 
+/** @type {KeyItem} */
+const FENCE_ITEM = { isFence: true, meaning: "cut off" };
+
 /** @param {ReplicaCell} cell @returns {Mark} */
 export const markOf = ({ role, is_paused: isPaused }) => (isPaused && role !== "down" ? "paused" : role);
 
 /** @param {NarratedStep[]} steps @returns {boolean} whether they follow a log entry, and not only the roles */
 export const hasEntries = (steps) => steps.some(({ cells }) => cells.some(({ entry }) => entry));
+
+/**
+ * Labels the subject's entries with their ops if it has several, as after a retry, or if its text would be clipped.
+ * The caption has the text.
+ * @param {NarratedStep[]} steps
+ * @param {(label: string) => boolean} fits
+ * @returns {NarratedStep[]}
+ */
+export function withOpLabels(steps, fits) {
+  const entries = steps.flatMap(({ cells }) => cells.flatMap(({ entry }) => entry ?? []));
+  const own = entries.filter((entry) => !entry.is_rival);
+  const isClipped = own.some((entry) => entry.is_typed && !fits(entry.label));
+  if (!isClipped && own.every(({ op }) => op === own[0].op)) return steps;
+  const relabelled = (/** @type {ReplicaCell} */ cell) => {
+    const { entry } = cell;
+    return entry && !entry.is_rival ? { ...cell, entry: { ...entry, label: `op ${entry.op}` } } : cell;
+  };
+  return steps.map((step) => ({ ...step, cells: step.cells.map(relabelled) }));
+}
 
 /**
  * @param {NarratedStep[]} steps
@@ -48,7 +69,7 @@ export function stepAt(steps, tick) {
 export function timeLabel({ tick, sentences: [first] }) {
   const end = secondsText(tick);
   if (first.kind === "summary") return `By ${end}`;
-  return tick - first.tick < RANGE_TICKS_MIN ? end : secondsRangeText(first.tick, tick);
+  return first.tick >= tick ? end : secondsRangeText(first.tick, tick);
 }
 
 /** @param {NarratedStep[]} steps @returns {KeyItem[]} the marks that they use */
@@ -67,8 +88,22 @@ export function keyOf(steps) {
   const isMissing = entries.length > 0 && cells.some(({ entry }) => !entry);
   return [
     ...roles,
+    ...(cells.some((cell) => cell.is_cut_off) ? [FENCE_ITEM] : []),
     ...holdings,
     ...(rival ? [{ entry: rival, meaning: "another entry at that op" }] : []),
     ...(isMissing ? [{ entry: null, meaning: "no copy" }] : []),
   ];
+}
+
+/** @param {NarratedStep[]} steps @returns {string} the end of the key, on how views are shown; it may be empty */
+export function viewNote(steps) {
+  const cells = steps.flatMap((step) => step.cells);
+  const ofRoles = cells.filter((cell) => MARKS[markOf(cell)].hasView).map(({ view }) => view);
+  const ofEntries = cells.flatMap(({ entry }) => entry?.view ?? []);
+  const notes = ofRoles.slice(0, 1).map((view) => `v${shortViewText(view)} is view ${view}.`);
+  if (new Set([...ofRoles, ...ofEntries]).size > 1) {
+    const forEntries = ofEntries.length > 0 ? " (for an entry, the view it was appended in)" : "";
+    notes.push(`Colour means view${forEntries}.`);
+  }
+  return notes.join(" ");
 }

@@ -13,10 +13,14 @@ import { runLink } from "./shown.js";
 export const WATCH_PACE = 12;
 /** How much is played before a step, in ticks. */
 const LEAD_TICKS = 12;
-const REST = { msMin: 2000, msPerCharacter: 50 };
+/** A longer rest looks as if Watch were stuck. */
+const REST = { msMin: 2000, msMax: 9000, msPerCharacter: 50 };
 
 /** @param {NarratedStep} step @returns {number} the time to read it */
-const restMs = ({ text, waits }) => Math.max(REST.msMin, REST.msPerCharacter * [text, ...waits].join("").length);
+function restMs({ text, waits }) {
+  const readingMs = REST.msPerCharacter * [text, ...waits].join("").length;
+  return Math.min(REST.msMax, Math.max(REST.msMin, readingMs));
+}
 
 export class Watch {
   #store;

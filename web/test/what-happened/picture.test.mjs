@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { figureOf } from "../../pure/share/figure.js";
 import { viewsIn } from "../../pure/share/embed-views.js";
-import { PALETTES } from "../../pure/stage/palette.js";
+import { FAULT, PALETTES } from "../../pure/stage/palette.js";
 import { drawWhatHappened, whatHappenedHeight } from "../../pure/what-happened/picture.js";
-import { keyOf, timeLabel } from "../../pure/what-happened/table.js";
+import { keyOf, timeLabel, viewNote } from "../../pure/what-happened/table.js";
 import { Engine } from "../../sim/engine.js";
 import { renderPoster } from "../../sim/poster.js";
 import { whatHappenedIn } from "../../sim/what-happened.js";
@@ -52,7 +52,7 @@ function assertWhole(result, markup, width, height) {
   const { headline, setup, steps, caption, folded_label: folded } = result;
   const ofSteps = steps.flatMap((step) => [caption, timeLabel(step), step.text, ...step.waits]);
   const drawn = squeezed(lines.map(({ text }) => text).join(""));
-  for (const text of [headline, ...setup, ...ofSteps, folded ?? "", ...keyOf(steps).map(({ meaning }) => meaning)]) {
+  for (const text of [headline, ...setup, ...ofSteps, folded ?? "", viewNote(steps), ...keyOf(steps).map(({ meaning }) => meaning)]) {
     assert.ok(drawn.includes(squeezed(text)), `${width} px lacks: ${text}`);
   }
   for (const [index, a] of lines.entries()) {
@@ -84,6 +84,49 @@ test("a user's text stays text, however long or wide, and does not reorder the w
     assert.doesNotMatch(markup, /<b>|&amp;/);
   }
   assert.match(draw(withWrite("שלום"), 680), /“\u2068שלום\u2069”/);
+});
+
+/** @returns a copy of a result in which each cell has the fields that `change` returns */
+function withCells(result, change) {
+  const steps = result.steps.map((step) => ({ ...step, cells: step.cells.map((cell, id) => ({ ...cell, ...change(cell, id) })) }));
+  return { ...result, steps };
+}
+const textsOf = (result, width = 680) => linesOf(draw(result, width)).map(({ text }) => text);
+
+test("a step has a range of times unless it is a single tick, and five replicas leave the times a column", () => {
+  const label = (tick) => timeLabel({ tick, sentences: [{ kind: "fault", tick: 100 }] });
+  assert.deepEqual([100, 101].map(label), ["1.00 s", "1.00–1.01 s"]);
+  const five = results[2];
+  const lines = linesOf(draw(five, 680));
+  const labels = five.steps.map((step) => squeezed(timeLabel(step)));
+  const indices = [...lines.keys()].filter((index) => labels.includes(squeezed(lines[index].text)));
+  assert.equal(indices.length, labels.length);
+  const right = Math.max(...indices.map((index) => lines[index].right));
+  for (const index of indices) assert.ok(lines[index + 1].left >= right + 8, lines[index + 1].text);
+});
+
+test("a replica that is cut off has a frame and keeps its entry, and only then does the key explain that", () => {
+  const frames = (result) => draw(result, 680).split(`stroke="${FAULT.fill}" stroke-width="3"`).length - 1;
+  for (const result of [milk, results[2], results[3]]) {
+    const [healthy, cut] = [-1, 0].map((cutId) => withCells(result, (_, id) => ({ is_cut_off: id === cutId })));
+    assert.deepEqual([frames(healthy), frames(cut)], [0, result.steps.length + 1]);
+    assert.deepEqual(textsOf(cut).filter((text) => text !== "cut off"), textsOf(healthy));
+    assertWhole(cut, draw(cut, 340), 340, whatHappenedHeight(cut, 340));
+  }
+});
+
+test("the key says what v0 is, and what colours mean if there are several", () => {
+  assert.match(viewNote(milk.steps), /^v0 is view 0\. Colour .*entry/);
+  assert.equal(viewNote(milk.steps.slice(0, 1)), "v0 is view 0.");
+});
+
+test("a write's tiles show its text, but its ops if it has several or the text does not fit", () => {
+  const ops = new Set(milk.steps.flatMap(({ cells }) => cells.flatMap(({ entry }) => (entry?.is_rival === false ? entry.op : []))));
+  assert.equal(ops.size, 2);
+  for (const op of ops) assert.ok(textsOf(milk).includes(`op ${op}`));
+  const atOneOp = (label) => textsOf(withCells(milk, ({ entry }) => ({ entry: entry && { ...entry, op: 7, label } })));
+  assert.ok(atOneOp("milk").includes("milk"));
+  assert.ok(atOneOp("a long line of text").includes("op 7"));
 });
 
 test("a poster is the live picture, as high as its content unless it is given a height", () => {
@@ -120,5 +163,5 @@ test("it can stand beside other views", () => {
   assert.deepEqual(viewsIn("what happened", false), ["cluster"]);
   const options = new URLSearchParams("show=cluster what-happened&to=900&width=680&height=900");
   const svg = engine.use((glue) => renderPoster(glue, { link: MILK, at: null, story: null }, options, ""));
-  assert.match(svg, />primary<.*>primary, with its view</s);
+  assert.match(svg, />primary<.*>stale primary</s);
 });

@@ -45,6 +45,14 @@ for (const [name, link, isCalm] of [
   });
 }
 
+test("it rests for at most about nine seconds, however long a step is", async () => {
+  const app = await openPage(`${MILK}&at=923`, { isCalm: true });
+  const [first] = (await app.whatHappened.current()).steps;
+  await app.commands.watch([{ ...first, text: "word ".repeat(100) }], runLink(app.store.state));
+  const restedMs = (await playToEnd(app)).get(first.tick);
+  assert.ok(restedMs >= 8000 && restedMs <= 10_000, `${restedMs} ms`);
+});
+
 test("a pause, a seek, an action and another run each end it", async () => {
   const inputs = [
     (commands) => commands.stopWatching(),
