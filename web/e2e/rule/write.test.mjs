@@ -118,6 +118,7 @@ test("a failure's steps end in the decision, and a step opens the replay", async
   const decision = result.getByRole("group", { name: "The decision" });
   await expect(steps.first()).toBeInViewport({ ratio: 1 });
   await expect(decision).toBeInViewport({ ratio: 1 });
+  await expect(decision).toContainText("A red outline");
   const texts = await steps.locator("[id]").allInnerTexts();
 
   const caption = result.getByRole("status");

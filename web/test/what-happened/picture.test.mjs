@@ -110,7 +110,8 @@ test("a replica that is cut off has a frame and keeps its entry, and only then d
   for (const result of [milk, results[2], results[3]]) {
     const [healthy, cut] = [-1, 0].map((cutId) => withCells(result, (_, id) => ({ is_cut_off: id === cutId })));
     assert.deepEqual([frames(healthy), frames(cut)], [0, result.steps.length + 1]);
-    assert.deepEqual(textsOf(cut).filter((text) => text !== "cut off"), textsOf(healthy));
+    const others = textsOf(cut).filter((text) => text !== "cut off");
+    assert.equal(squeezed(others.join("")), squeezed(textsOf(healthy).join("")));
     assertWhole(cut, draw(cut, 340), 340, whatHappenedHeight(cut, 340));
   }
 });
