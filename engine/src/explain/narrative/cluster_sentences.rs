@@ -10,7 +10,6 @@ use super::words::Words;
 use crate::ids::{Tick, View};
 use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
-
 use crate::sim::roles::Role;
 use crate::trace::leave_cause_in;
 use crate::vsr::ReplicaSet;

@@ -7,7 +7,6 @@ use super::types::SentenceKind;
 use super::waits::LONG_TICKS;
 use super::words::Words;
 use crate::sim::roles::Role;
-
 use crate::trace::labels::count;
 use crate::vsr::ReplicaSet;
 use crate::vsr::written::RuleName;
@@ -31,6 +30,10 @@ impl Findings<'_> {
                 .subject
                 .request(self.survey)
                 .and_then(|it| Some(it.answer?.at.tick));
+            let attempts = self
+                .subject
+                .request(self.survey)
+                .map_or(0, |it| it.attempts);
             let is_prompt = sent.is_some_and(|it| entry.at.tick.0 <= it.at.tick.0 + MOMENT_TICKS);
             let (rank, what) = match followed.is_rival {
                 true if is_first => (self.rank(Rank::Relevant, Rank::Background), name.clone()),
@@ -42,6 +45,10 @@ impl Findings<'_> {
                 false if !is_first && answered.is_some_and(|it| it < entry.at.tick) => (
                     self.rank(Rank::Decisive, Rank::Background),
                     format!("a late duplicate of {name}"),
+                ),
+                false if !is_first && attempts == 1 => (
+                    self.rank(Rank::Decisive, Rank::Background),
+                    format!("a duplicate of {name}"),
                 ),
                 false if entry.at.tick > self.outcome_at() => {
                     (Rank::Background, format!("a retry of {name}"))
@@ -124,7 +131,7 @@ impl Findings<'_> {
                 .at(commit.at.tick)
                 .role
                 == Role::Backup;
-            let acks = if is_backup {
+            let acks = if is_backup || self.replica_count() == 1 {
                 String::new()
             } else {
                 acks_clause(commit)
@@ -223,6 +230,8 @@ impl Findings<'_> {
                 let of_copy = |verb: &str| {
                     Words::about(ReplicaSet::one(id), verb).followed_by(&format!(" of {name}"))
                 };
+                let mut incidents = self.survey.faults.incidents.iter();
+                let is_disk_damaged = incidents.any(|it| it.from == tick && it.fault.is_none());
                 let words = match (truncation, after.role) {
                     (Some(_), _)
                         if entries[index].is_rival
@@ -235,7 +244,7 @@ impl Findings<'_> {
                     (Some(_), _) => of_copy("truncated {its copy}"),
                     (None, _) if entries[index].is_rival => continue,
                     (None, _) if after.held.is_some_and(|it| !entries[it.0].is_rival) => continue,
-                    (None, Role::Down) if before.role != Role::Down => {
+                    (None, Role::Down) if before.role != Role::Down && !is_disk_damaged => {
                         of_copy("lost {its copy}").followed_by(", which had not reached the disk")
                     }
                     (None, _) => of_copy("no longer had {its copy}"),

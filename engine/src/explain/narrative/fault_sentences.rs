@@ -5,7 +5,6 @@ use super::fault_words::{duration_clause, ending_words};
 use super::faults::is_scripted;
 use super::types::{SentenceKind, WaitPartKind};
 use super::waits::LONG_TICKS;
-
 use crate::explain::footprint::Footprint;
 use crate::ids::{Process, Tick};
 use crate::scenario::fault::Impact;

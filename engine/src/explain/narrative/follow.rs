@@ -18,7 +18,6 @@ use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::{LeaveCause, MergeOutcome, ProtocolEvent, RequestDropped};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::Rejection;
-
 use crate::vsr::written::RuleName;
 
 /// The first execution of a followed entry.
@@ -106,7 +105,6 @@ impl SubjectReplay {
             retries: Vec::new(),
             lookups: Vec::new(),
             nacked: Vec::new(),
-
             last_hit: None,
             log_choices: Vec::new(),
             votes: Vec::new(),

@@ -4,7 +4,6 @@ use super::candidate::Findings;
 use super::harm::{Fate, Harm};
 use super::requests::Request;
 use super::types::WaitPartKind;
-
 use crate::ids::{GROUP_METADATA, Tick};
 use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;

@@ -119,9 +119,9 @@ impl Findings<'_> {
             .unwrap_or_default();
         Some(match holders.len() {
             0 if senders.len() == 1 => format!("{text}, which lacked {name}"),
-            0 => format!("{text}, and none had {name}"),
+            0 => format!("{text}, and none reported {name}"),
             _ if holders == senders => format!("{text}, with {name}{truncation}"),
-            _ => format!("{text}, and only {holders} had {name}{truncation}"),
+            _ => format!("{text}, and only {holders} reported {name}{truncation}"),
         })
     }
 

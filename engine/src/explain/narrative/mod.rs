@@ -29,14 +29,8 @@ mod wait_lines;
 mod waits;
 mod words;
 
-pub use types::{
-    CellEntry, FoldedFault, Holding, NarratedRequest, NarratedSentence, NarratedStep,
-    OfferedSubject, ReplicaCell, SentenceKind, WaitPart, WaitPartKind, WhatHappened,
-};
-
 use crate::error::InputError;
 use crate::ids::{GroupId, Tick};
-
 use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use candidate::Findings;
@@ -44,6 +38,10 @@ use decision::DecisionSearch;
 use follow::SubjectReplay;
 use subject::{Question, Subject};
 use survey::Survey;
+pub use types::{
+    CellEntry, FoldedFault, Holding, NarratedRequest, NarratedSentence, NarratedStep,
+    OfferedSubject, ReplicaCell, SentenceKind, WaitPart, WaitPartKind, WhatHappened,
+};
 
 /// The ticks that one call simulates.
 const SLICE_TICKS: u32 = 32;
@@ -66,7 +64,8 @@ pub struct WhatHappenedReplay {
 }
 
 impl WhatHappenedReplay {
-    /// `question` is `run`, `loss`, an invariant's code, `write.ID`, or `outage.TICK` for an outage of `group`.
+    /// `question` is `run`, `loss`, an invariant's code, `write.ID`, `outage.TICK` for an outage of `group`, or
+    /// the question of another run's request.
     /// If the run has no such subject, the answer is that to `run`.
     ///
     /// # Errors

@@ -111,10 +111,26 @@ impl Findings<'_> {
             });
         let is_its =
             |at: Stamp, number| number == request.number() && request.began.event < at.event;
-        let mut lookups = self.follow.lookups.iter().filter(|it| is_its(it.0, it.2));
-        let lookup = lookups
-            .next_back()
-            .filter(|it| it.0.tick <= self.outcome_at());
+        // The network can also duplicate a request, which is no retry.
+        let is_of_retry = |at: Stamp, by| {
+            let stored = self
+                .own_entries()
+                .map(|it| it.entry.at.event)
+                .filter(|&it| it < at.event)
+                .max();
+            let mut retries = self
+                .follow
+                .retries
+                .iter()
+                .filter(|it| it.1 == by && is_its(it.0, it.2));
+            retries.any(|it| stored < Some(it.0.event) && it.0.event < at.event)
+        };
+        let mut lookups = self
+            .follow
+            .lookups
+            .iter()
+            .filter(|it| is_its(it.0, it.2) && it.0.tick <= self.outcome_at());
+        let lookup = lookups.rfind(|it| it.3.is_err() || is_of_retry(it.0, it.1));
         let mut add = |rank, at, text| {
             candidates.push(Candidate::of_event(SentenceKind::Request, rank, at, text))
         };

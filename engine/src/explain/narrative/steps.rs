@@ -3,7 +3,6 @@
 use std::cmp::Reverse;
 
 use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
-
 use super::faults::is_scripted;
 use super::harm::Fate;
 use super::subject::Question;

@@ -48,7 +48,7 @@ impl Question {
             InputError::new(
                 "subject",
                 text,
-                "run, loss, an invariant such as I4, write.ID or outage.TICK",
+                "run, loss, an invariant such as I4, write.ID, outage.TICK or request.GROUP.CLIENT.KIND.TICK",
             )
         })
     }

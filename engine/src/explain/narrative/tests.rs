@@ -466,7 +466,7 @@ fn a_view_change_is_told_with_the_logs_that_had_the_write() {
         "seed=10&act=8.cut.2-01_54.join.2-01_64.cut.1-02_136.join.1-02",
         152,
     );
-    let logs = "R1 had the logs of R1 and R2, and only R2 had C0’s write";
+    let logs = "R1 had the logs of R1 and R2, and only R2 reported C0’s write";
     assert_tells(
         &failed,
         &[
@@ -565,4 +565,15 @@ fn a_resumed_primary_has_not_caught_up_by_committing_an_old_op() {
             > Tick(2900),
         "{told}"
     );
+}
+
+#[test]
+fn a_duplicate_is_no_retry_and_a_wiped_copy_had_reached_the_disk() {
+    let duplicated = ask(
+        "v=1&seed=3&retry=500&load=0.04&clients=2&replay=0.6&delay-mean=12&act=100.send.c0.a&at=700",
+        "write.0",
+    );
+    assert!(!duplicated.to_string().contains("retry"), "{duplicated}");
+    let wiped = ask("v=1&act=150.send.c0.a_300.crash.1_300.wipe.1&at=600", "run");
+    assert_tells(&wiped, &["was wiped", "R1 no longer had its copy of “a”."]);
 }

@@ -10,7 +10,6 @@ use crate::scenario::duration::duration_text;
 use crate::scenario::fault::{FaultKind, Impact};
 use crate::trace::labels::process;
 use crate::trace::{Actor, Event, EventKind, PacketOutcome};
-
 use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
 use crate::vsr::io::Timer;
 

@@ -12,6 +12,7 @@ const countOf = (text, noun) => numbersIn(text, new RegExp(`(\\d+) ${noun}`, "g"
 const viewNumber = (view) => view % 2 ** 16;
 const isAction = (row) => row.act !== null && row.refused === null;
 const isFault = (row) => isAction(row) || row.up === false;
+const isRepeatedReply = (row) => row.text.includes("cached reply");
 const isAmong = (moments) => (row) => moments.split(" ").includes(row.moment);
 
 /** The events that each kind of sentence may cite, and whether it must cite one. */
@@ -19,7 +20,7 @@ const EVENTS = {
   fault: [isFault, true],
   "fault-end": [(row) => isAction(row) || row.up === true, false],
   operation: [(row) => /^(members|step-down|set|profile|mutate)\./.test(row.act), true],
-  request: [(row) => isAction(row) || isAmong("request retry session-lost packet-lost refusal other")(row), true],
+  request: [(row) => isAction(row) || isAmong("request retry session-lost packet-lost refusal")(row) || isRepeatedReply(row), true],
   prepare: [isAmong("prepared handover"), true],
   replicate: [isAmong("stored repaired"), true],
   commit: [isAmong("commit executed"), true],
@@ -63,7 +64,10 @@ const CLAIMS = {
     const labels = witness.spans.filter(({ from }) => from === tick).map(({ label }) => label);
     // A replica that restarts in the same tick leaves no span.
     const restarted = witness.rows.filter((row) => row.tick === tick && row.up).map(({ replica }) => `R${replica}`);
-    return isRegion ? namesIn([...labels, ...restarted].join(" ")) : [];
+    const message = /message to \w+ \((.*)\) was/.exec(text)?.[1] ?? "";
+    const isItsSending = (row) => row.tick <= tick && row.text.includes(message);
+    claim(/\bmessage to\b/, "a packet has its message", () => witness.rows.some(isItsSending));
+    return namesIn(isRegion ? [...labels, ...restarted].join(" ") : message);
   },
 
   "fault-end"({ text, tick, step, witness, claim, judge }) {
@@ -90,7 +94,9 @@ const CLAIMS = {
     claim(/\blost its session\b/, "the session was lost", () => row.moment === "session-lost" && !witness.reply);
     const isOwn = () => row.client === told.request.client && row.request === witness.sent?.request;
     claim(/\bagain\b/, "the subject was sent again", () => row.moment === "retry" && isOwn());
-    claim(/\bsaved reply\b/, "a reply was repeated", () => isOwn() && witness.own.some(({ op }) => op === row.op));
+    const wasRetried = () => witness.retries.some(({ number }) => number < row.number);
+    const isRepeated = () => row.client === told.request.client && witness.own.some(({ op }) => op === row.op) && wasRetried();
+    claim(/\bsaved reply\b/, "a reply was repeated", isRepeated);
     claim(/\bdropped it\b/, "the subject was dropped", isOwn);
     claim(/\bdid not (arrive|reach)\b/, "a message was lost", () => row.moment === "packet-lost");
     return [`C${told.request.client}`];
@@ -131,8 +137,11 @@ const CLAIMS = {
     const acks = witness.of("commit").find((it) => covers(it) && it.tick <= row.tick);
     claim(/\d acks?\b/, "acks are counted", () => countOf(text, "ack") === acks?.others.length);
     const ackers = replicasIn(/\backs? (?:from|of) [^:]*/.exec(text)?.[0] ?? "");
-    claim(/\backs? (from|of)\b/, "acks have their senders", () => String(ackers) === String(acks?.others.toSorted()));
-    claim(/\bits own ack\b/, "only the primary acked", () => String(acks?.others) === String(row.replica));
+    const isCount = (it) => it.replica === row.replica && it.group === row.group && it.text.includes(`ack for op ${row.op}:`);
+    const counts = witness.rows.filter((it) => it.number < row.number && it.text.startsWith("counted") && isCount(it));
+    const senders = counts.slice(counts.findLastIndex((it) => it.text.includes(": 1 of"))).map((it) => replicasIn(it.text)[0] ?? it.replica);
+    claim(/\backs? (from|of)\b/, "acks have their senders", () => String(ackers) === String(senders.toSorted()));
+    claim(/\bits own ack\b/, "only the primary acked", () => String(senders) === String(row.replica));
     const isOwn = (it) => witness.own.some(({ checksum }) => checksum === it.checksum);
     const isEarlier = (it) => it.number < row.number && it.checksum !== entry?.checksum && isOwn(it);
     claim(/\bsecond time\b/, "it was executed before", () => witness.of("executed").some(isEarlier));
@@ -169,10 +178,14 @@ const CLAIMS = {
     const hasReported = (id) => (it) => it.replica === id && viewNumber(it.view) === Number(view) && it.tick <= tick;
     const reports = senders.map((id) => witness.of("view-change", "log-sent").findLast(hasReported(id)));
     judge("a merge has the logs of its view", replicasIn(text)[0] === row.replica && reports.every(Boolean));
-    const holders = replicasIn(/\bonly .*? had\b/.exec(text)?.[0] ?? "");
+    const holders = replicasIn(/\bonly .*? reported\b/.exec(text)?.[0] ?? "");
     claim(/\bonly\b/, "a log had the subject", () => holders.every((id) => witness.hasHad(id, tick)));
-    const lacks = (id, index) => witness.own.some((entry) => witness.mayLack(id, reports[index]?.tick ?? tick, [entry]));
-    claim(/\bnone had\b/, "no log had the subject", () => senders.every(lacks));
+    // A disabled rule can make a replica report less than it has.
+    const endsBefore = (id, { op }) => id === row.replica || reports[senders.indexOf(id)]?.op < op;
+    const isMissing = (id, entry) => witness.mayLack(id, reports[senders.indexOf(id)]?.tick ?? tick, [entry]);
+    const isMisreport = witness.of("mutation").some((it) => it.tick <= tick);
+    const lacks = (id) => witness.own.some((entry) => isMissing(id, entry) || (isMisreport && endsBefore(id, entry)));
+    claim(/\bnone reported\b/, "no log had the subject", () => senders.every(lacks));
     return namesIn(text);
   },
 

@@ -66,7 +66,9 @@ export class Witness {
       ({ moment }) => moment,
     );
     this.#findSubject(told);
-    const ticks = new Set([...ticksOf(told), ...[...this.of("start-view"), ...this.entries].map(({ tick }) => tick)]);
+    const hasMerge = told.steps.some(({ sentences }) => sentences.some(({ kind }) => kind === "merge"));
+    const read = [...this.of("start-view", ...(hasMerge ? ["view-change", "log-sent"] : [])), ...this.entries];
+    const ticks = new Set([...ticksOf(told), ...read.map(({ tick }) => tick)]);
     for (const tick of [...ticks].filter((it) => it >= 0 && it <= told.until).sort((a, b) => a - b)) {
       run.advance_to(tick, 0);
       this.#states.set(tick, this.#read(run, told.group));
