@@ -2781,6 +2781,7 @@ export type SentenceKind = "fault"
   | "commit"
   | "reply"
   | "copy-lost"
+  | "recovery"
   | "vote"
   | "merge"
   | "view-start"
@@ -3780,7 +3781,7 @@ export type WalCell = {
 
 /** A run, told as the life of one request, op or replica. */
 export type WhatHappened = {
-  /** The question that asks for this subject again: `run`, an invariant's code, `loss`, `write.ID` or `outage.TICK`. */
+  /** The question that asks for this subject again: `run`, an invariant's code, `loss`, `write.ID`, `outage.TICK` or that of a request. */
   subject: string,
   /** The group that the steps and cells are about. */
   group: GroupId,

@@ -17,7 +17,7 @@ use crate::vsr::mutation::Mutation;
 #[derive(Clone)]
 pub(in crate::explain) struct Hit {
     pub(in crate::explain) event: Event,
-    replica: ReplicaId,
+    pub(in crate::explain) replica: ReplicaId,
     pub(in crate::explain) mutation: Mutation,
     /// What the replica did next, in the same step.
     outcome: Option<Event>,
@@ -130,6 +130,13 @@ impl Hits {
             .filter(|it| it.is_about_op)
             .cloned()
             .collect()
+    }
+
+    pub(in crate::explain) fn last_in(&self, group: GroupId) -> Option<Hit> {
+        self.hits
+            .iter()
+            .rfind(|it| it.event.kind.group() == Some(group))
+            .cloned()
     }
 
     /// Takes the hits among which to look for the last chance to avoid a violation.

@@ -2,7 +2,7 @@
 
 use super::subject::FollowedEntry;
 use super::types::{CellEntry, Holding, ReplicaCell};
-use crate::ids::{GroupId, ReplicaId, Tick, View};
+use crate::ids::{GroupId, Process, ReplicaId, Tick, View};
 use crate::run::Simulation;
 use crate::sim::roles::{Role, role_of};
 use crate::vsr::{Replica, ReplicaSet};
@@ -15,6 +15,7 @@ pub(super) struct ReplicaState {
     pub(super) role: Role,
     pub(super) view: View,
     pub(super) is_paused: bool,
+    pub(super) is_cut_off: bool,
     /// Whether it lacks ops that were committed a while ago.
     pub(super) is_behind: bool,
     pub(super) held: Option<Held>,
@@ -38,6 +39,7 @@ impl Followed {
     ) -> ReplicaState {
         let simulator = sim.simulator();
         let node = &simulator.nodes()[usize::from(id.0)];
+        let is_cut_off = node.up && is_cut_off(sim, id);
         let Some(state) = simulator.group(id, self.group) else {
             return ReplicaState {
                 role: if node.up {
@@ -47,6 +49,7 @@ impl Followed {
                 },
                 view: View(0),
                 is_paused: node.paused,
+                is_cut_off,
                 is_behind: false,
                 held: self.on_machine(sim, id, before),
             };
@@ -57,6 +60,7 @@ impl Followed {
             role,
             view,
             is_paused: node.paused,
+            is_cut_off,
             is_behind: role != Role::Spare
                 && progress.lag(replica.complete_through(), sim.now()) > 0,
             held: self.find(sim, &|index| self.in_replica(replica, index)),
@@ -166,10 +170,26 @@ impl Followed {
             role: state.role,
             view: state.view,
             is_paused: state.is_paused,
+            is_cut_off: state.is_cut_off,
             entry,
             text,
         }
     }
+}
+
+fn is_cut_off(sim: &Simulation, id: ReplicaId) -> bool {
+    let (network, now) = (sim.simulator().network(), sim.now().0);
+    let is_cut = |from, to| {
+        let ends = [from, to].map(Process::Replica);
+        !network.blocks_nothing(now, ends[0], ends[1])
+            && network
+                .link(now, ends[0], ends[1])
+                .is_some_and(|it| it.cut || it.partitioned)
+    };
+    let separated = sim
+        .replica_ids()
+        .filter(|&it| it != id && (is_cut(id, it) || is_cut(it, id)));
+    2 * separated.count() >= usize::from(sim.run().cluster.replicas)
 }
 
 fn role_text(
@@ -177,6 +197,7 @@ fn role_text(
         role,
         view,
         is_paused,
+        is_cut_off,
         ..
     }: ReplicaState,
 ) -> String {
@@ -190,7 +211,7 @@ fn role_text(
         Role::Spare => "spare".into(),
         Role::Down => "down".into(),
     };
-    role + if is_paused { ", paused" } else { "" }
+    role + if is_paused { ", paused" } else { "" } + if is_cut_off { ", cut off" } else { "" }
 }
 
 /// One replica's states, each from the end of its tick on.

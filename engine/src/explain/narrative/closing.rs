@@ -4,7 +4,7 @@ use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
 use super::harm::Harm;
 use super::requests::Request;
 use super::text::seconds;
-use super::types::SentenceKind;
+use super::types::{SentenceKind, WaitPartKind};
 use super::waits::LONG_TICKS;
 use crate::collections::sort_by_key;
 use crate::diagnosis::membership::inspect_running;
@@ -267,7 +267,14 @@ impl Findings<'_> {
     fn final_state(&self) -> Option<String> {
         let (sim, group) = (&self.survey.sim, self.subject.group);
         let blocker = self.obstacle().map(|it| it.blocker);
-        let mut clauses = Vec::from_iter(blocker.map(|it| it.clause()));
+        let last_wait = self.follow.waits.intervals.last();
+        let has_own_line = last_wait.is_some_and(|it| {
+            it.ticks.end == sim.now()
+                && it.length() > LONG_TICKS
+                && it.client.is_some()
+                && it.kind() == WaitPartKind::NoQuorum
+        });
+        let mut clauses = Vec::from_iter(blocker.filter(|_| !has_own_line).map(|it| it.clause()));
         let (progress, mut behind, mut blockers) =
             (sim.record().progress(group), ReplicaSet::NONE, Vec::new());
         inspect_running(

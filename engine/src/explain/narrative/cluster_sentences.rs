@@ -8,18 +8,21 @@ use super::types::SentenceKind;
 use super::waits::LONG_TICKS;
 use super::words::Words;
 use crate::ids::{Tick, View};
-use crate::oracle::Invariant;
+use crate::oracle::{Invariant, Violation};
 use crate::scenario::duration::duration_text;
 use crate::sim::roles::Role;
 use crate::trace::leave_cause_in;
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::LeaveCause;
 
+/// The text of a search for a linearization lists a whole history.
+const OBSERVATION_BYTES_MAX: usize = 160;
+
 impl Findings<'_> {
     pub(super) fn cluster_sentences(&self) -> Vec<Candidate> {
         let mut candidates = self.catch_ups();
         self.tell_views(&mut candidates);
-        candidates.extend(self.last_vote());
+        candidates.extend(self.last_votes());
         candidates.extend(self.halted_log_choice());
         candidates.extend(self.subject.harm.as_ref().map(|it| self.harm_sentence(it)));
         candidates
@@ -93,15 +96,37 @@ impl Findings<'_> {
         }
     }
 
-    /// A vote just before a violation, which no view start tells.
-    fn last_vote(&self) -> Option<Candidate> {
-        let harmed = self.subject.harm.as_ref()?.violation.as_ref()?.tick;
-        let &(by, view, cause, at) = self.follow.votes.iter().rfind(|it| it.3.tick <= harmed)?;
-        let is_told = self.views().any(|it| it.view > view && it.tick <= harmed);
-        let reason = leave_cause_in(duration_text, view, cause, self.replica_count());
-        let text = format!("R{by} voted for a view change: {reason}");
-        (!is_told && at.tick.0 + LONG_TICKS >= harmed.0)
-            .then(|| Candidate::of_event(SentenceKind::Vote, Rank::Relevant, at, text))
+    /// The last vote of each replica for a view change that had not ended by a violation, if the latest was just before it.
+    fn last_votes(&self) -> Vec<Candidate> {
+        let Some(harmed) = self
+            .subject
+            .harm
+            .as_ref()
+            .and_then(|it| Some(it.violation.as_ref()?.tick))
+        else {
+            return Vec::new();
+        };
+        let votes = || self.follow.votes.iter().filter(|it| it.3.tick <= harmed);
+        let is_told = |view| self.views().any(|it| it.view > view && it.tick <= harmed);
+        let Some(&(latest, view, ..)) = votes()
+            .next_back()
+            .filter(|it| !is_told(it.1) && it.3.tick.0 + LONG_TICKS >= harmed.0)
+        else {
+            return Vec::new();
+        };
+        let is_about_votes =
+            self.subject.harm.as_ref().and_then(Harm::invariant) == Some(Invariant::StablePrimary);
+        let voters = self
+            .histories()
+            .map(|it| it.0)
+            .filter(|&it| is_about_votes || it == latest);
+        let last = voters.filter_map(|id| votes().rfind(|it| (it.0, it.1) == (id, view)));
+        last.map(|&(by, view, cause, at)| {
+            let reason = leave_cause_in(duration_text, view, cause, self.replica_count());
+            let text = format!("R{by} voted for a view change: {reason}");
+            Candidate::of_event(SentenceKind::Vote, Rank::Relevant, at, text).weighing(u64::MAX)
+        })
+        .collect()
     }
 
     fn new_members(&self, view: View) -> String {
@@ -115,7 +140,7 @@ impl Findings<'_> {
 
     /// The reason of the last vote for a view, unless a line between the steps names its timeout.
     fn vote_reason(&self, start: &ViewStart) -> String {
-        use LeaveCause::{PrimarySilent, ViewChangeTooLong};
+        use LeaveCause::{PrimarySilent, ProbesUnanswered, ViewChangeTooLong};
         let mut votes = self
             .follow
             .votes
@@ -127,12 +152,13 @@ impl Findings<'_> {
             .intervals
             .iter()
             .filter(|it| it.length() > LONG_TICKS);
-        let is_usual = votes
-            .clone()
-            .any(|it| matches!(it.2, PrimarySilent { .. } | ViewChangeTooLong { .. }))
-            && intervals.any(|it| {
-                it.ticks.start < start.tick && it.ticks.end.0 + LONG_TICKS >= start.tick.0
-            });
+        let is_usual = votes.clone().any(|it| {
+            matches!(
+                it.2,
+                PrimarySilent { .. } | ViewChangeTooLong { .. } | ProbesUnanswered { .. }
+            )
+        }) && intervals
+            .any(|it| it.ticks.start < start.tick && it.ticks.end.0 + LONG_TICKS >= start.tick.0);
         votes
             .next_back()
             .filter(|_| !is_usual)
@@ -186,7 +212,11 @@ impl Findings<'_> {
                 {
                     candidates.push(Candidate::new(
                         SentenceKind::CatchUp,
-                        Rank::Background,
+                        if self.follows_write() {
+                            self.rank(Rank::Background, Rank::Useful)
+                        } else {
+                            Rank::Background
+                        },
                         tick,
                         Words::about(ReplicaSet::one(id), "caught up with the primary"),
                     ));
@@ -227,7 +257,7 @@ impl Findings<'_> {
                         remark = format!(" Op {}, {name}, was lost too.", answer.op);
                         harm.clause.clone()
                     }
-                    _ => harm.clause.clone(),
+                    _ => observation(harm).to_owned(),
                 };
                 format!(
                     "violation of {} ({}): {clause}",
@@ -257,4 +287,18 @@ impl Findings<'_> {
             )
         }
     }
+}
+
+/// For two invariants, the checker's own text says what it saw, where its clause only says what that means.
+fn observation(harm: &Harm) -> &str {
+    let is_concrete = |it: &&Violation| {
+        matches!(
+            it.property,
+            Invariant::Linearizability | Invariant::MonotonicViews
+        ) && it.text.len() <= OBSERVATION_BYTES_MAX
+    };
+    harm.violation
+        .as_ref()
+        .filter(is_concrete)
+        .map_or(&harm.clause, |it| &it.text)
 }

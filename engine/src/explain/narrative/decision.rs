@@ -13,6 +13,7 @@ pub(super) struct DecisionSearch {
     /// `None` for a stall, for which no replay is made.
     search: Option<LastChance>,
     about_subject: Vec<Hit>,
+    last_in_group: Option<Hit>,
 }
 
 impl DecisionSearch {
@@ -20,6 +21,7 @@ impl DecisionSearch {
         Self {
             violation: violation.clone(),
             about_subject: hits.about_op(),
+            last_in_group: hits.last_in(violation.group),
             search: (!is_stall(violation))
                 .then(|| LastChance::new(hits.take_candidates(violation))),
         }
@@ -32,17 +34,30 @@ impl DecisionSearch {
             .is_none_or(|it| it.advance(sim.run(), &self.violation, sim.monitor()))
     }
 
-    pub(super) fn candidates(&self, findings: &Findings) -> Vec<Candidate> {
+    /// `others` are the candidates so far, whose events need not be told again.
+    pub(super) fn candidates(&self, findings: &Findings, others: &[Candidate]) -> Vec<Candidate> {
         let hits = match &self.search {
             Some(search) => Vec::from_iter(search.found().map(|it| self.at_subject(it))),
             None => findings.follow.hits.last_of_stuck(&self.violation),
         };
         let candidates = hits.into_iter().map(|hit| {
-            let text = hit.act(&findings.follow.sim, self.violation.group);
+            let context = findings.follow.hit_contexts.of(&hit.event);
+            let act = hit.act(&findings.follow.sim, self.violation.group);
+            let text = match context.and_then(|it| it.message.as_ref()) {
+                Some(message) => format!("{act} when it handled {message}"),
+                None => act,
+            };
+            let is_untold = |number| others.iter().all(|it| !it.events.contains(number));
+            let outcome = context
+                .and_then(|it| it.outcome.as_ref())
+                .filter(|it| is_untold(&it.0) && !hit.mutation.is_of_clients());
+            let outcome = outcome
+                .map(|it| format!(" R{} then {}.", hit.replica, it.1))
+                .unwrap_or_default();
             let mut instead = hit.mutation.behaviour_when_disabled().to_owned();
             instead[..1].make_ascii_lowercase();
             Candidate {
-                remark: format!(" Without that rule, {instead}"),
+                remark: format!(" Without that rule, {instead}{outcome}"),
                 ..Candidate::of_event(
                     SentenceKind::Decision,
                     Rank::Decisive,
@@ -55,10 +70,20 @@ impl DecisionSearch {
         candidates.collect()
     }
 
-    /// The search can end at an earlier op that was harmed too. The same rule's hit at the subject then replaces it.
+    /// The search can end at an earlier op that was harmed too, or in another group. The same rule's hit at the
+    /// subject, or in its group, then replaces it.
     fn at_subject<'a>(&'a self, found: &'a Hit) -> &'a Hit {
         let is_later =
             |it: &&Hit| it.mutation == found.mutation && it.event.number >= found.event.number;
-        self.about_subject.iter().find(is_later).unwrap_or(found)
+        let is_elsewhere = found.event.kind.group() != Some(self.violation.group);
+        let in_group = self.last_in_group.iter().filter(|it| {
+            is_elsewhere && it.mutation == found.mutation && it.event.tick >= found.event.tick
+        });
+        self.about_subject
+            .iter()
+            .filter(is_later)
+            .chain(in_group)
+            .next()
+            .unwrap_or(found)
     }
 }

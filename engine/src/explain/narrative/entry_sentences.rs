@@ -1,6 +1,6 @@
 //! What became of the subject's log entries, and of their rivals.
 
-use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank, merged};
+use super::candidate::{Candidate, Findings, Rank, merged};
 use super::follow::Commit;
 use super::subject::FollowedEntry;
 use super::types::SentenceKind;
@@ -16,6 +16,7 @@ impl Findings<'_> {
         let mut candidates = self.lost_copies();
         self.tell_entries(&mut candidates);
         candidates.extend(self.copies());
+        candidates.extend(self.recovered_copies());
         self.tell_commits(&mut candidates);
         candidates
     }
@@ -34,7 +35,6 @@ impl Findings<'_> {
                 .subject
                 .request(self.survey)
                 .map_or(0, |it| it.attempts);
-            let is_prompt = sent.is_some_and(|it| entry.at.tick.0 <= it.at.tick.0 + MOMENT_TICKS);
             let (rank, what) = match followed.is_rival {
                 true if is_first => (self.rank(Rank::Relevant, Rank::Background), name.clone()),
                 true => (
@@ -54,7 +54,6 @@ impl Findings<'_> {
                     (Rank::Background, format!("a retry of {name}"))
                 }
                 false if !is_first => (Rank::Decisive, format!("a retry of {name}")),
-                false if is_prompt => (self.rank(Rank::Decisive, Rank::Relevant), "it".into()),
                 false => (self.rank(Rank::Decisive, Rank::Relevant), name.clone()),
             };
             is_first &= followed.is_rival;
@@ -72,10 +71,12 @@ impl Findings<'_> {
             let is_alone = !has_spread
                 && end.0 > entry.at.tick.0 + LONG_TICKS
                 && self.follow.histories.len() > 1;
-            let alone = if is_alone {
-                format!(", and no backup got it in view {}", entry.view)
-            } else {
-                String::new()
+            let alone = match (is_alone, next_view) {
+                (false, _) => String::new(),
+                (true, None) if self.follow.copies.iter().all(|it| it.0 != index) => {
+                    ", and no backup got it".into()
+                }
+                (true, _) => format!(", and no backup got it in view {}", entry.view),
             };
             let text = format!("R{primary} stored {what} as op {op}{alone}");
             candidates.push(Candidate::of_event(
@@ -184,13 +185,17 @@ impl Findings<'_> {
                 };
                 (
                     Rank::Decisive,
-                    format!(
-                        "{committed} op {op}{acks}: {which} that R{} had stored",
-                        entry.primary
-                    ),
+                    format!("{committed} op {op}, {which}{acks}"),
                 )
             } else if is_answered && self.subject.harm.is_none() {
-                (Rank::Background, format!("{committed} op {op}{acks}"))
+                (
+                    if self.follows_write() {
+                        Rank::Relevant
+                    } else {
+                        Rank::Background
+                    },
+                    format!("{committed} op {op}{acks}"),
+                )
             } else {
                 let rank = if is_answered || answer.is_none() {
                     Rank::Useful
@@ -206,6 +211,34 @@ impl Findings<'_> {
                 text,
             ));
         }
+    }
+
+    /// A replica that restarts reads its log again, and only later learns how much of it is committed.
+    fn recovered_copies(&self) -> Vec<Candidate> {
+        let (entries, mut recoveries) = (&self.follow.followed.entries, Vec::new());
+        for (id, history) in self.histories() {
+            for (tick, before, after) in history.changes() {
+                let Some((index, true)) = before.held else {
+                    continue;
+                };
+                let is_booting = matches!(before.role, Role::Down | Role::Recovering);
+                if is_booting && after.held == Some((index, false)) && !entries[index].is_rival {
+                    let words = Words::about(ReplicaSet::one(id), "found {its copy}").followed_by(
+                        &format!(
+                            " of {} on disk, and had to learn again that it was committed",
+                            entries[index].name
+                        ),
+                    );
+                    let rank = if self.follows_write() {
+                        self.rank(Rank::Background, Rank::Relevant)
+                    } else {
+                        Rank::Background
+                    };
+                    recoveries.push(Candidate::new(SentenceKind::Recovery, rank, tick, words));
+                }
+            }
+        }
+        merged(recoveries)
     }
 
     fn lost_copies(&self) -> Vec<Candidate> {
@@ -231,21 +264,39 @@ impl Findings<'_> {
                     Words::about(ReplicaSet::one(id), verb).followed_by(&format!(" of {name}"))
                 };
                 let mut incidents = self.survey.faults.incidents.iter();
-                let is_disk_damaged = incidents.any(|it| it.from == tick && it.fault.is_none());
+                let is_disk_damaged = incidents.any(|it| {
+                    it.fault.is_none() && (entries[index].entry.at.tick..=tick).contains(&it.from)
+                });
                 let words = match (truncation, after.role) {
-                    (Some(_), _)
-                        if entries[index].is_rival
-                            || self
-                                .own_entries()
-                                .any(|it| it.entry.at.tick <= tick && it.entry.op != op) =>
-                    {
+                    (Some(_), _) if entries[index].is_rival => {
                         of_copy("truncated {its copy}").followed_by(&format!(" at op {op}"))
+                    }
+                    (Some(_), _)
+                        if let Some(retry) = self.own_entries().find(|it| {
+                            it.entry.at.tick <= tick
+                                && it.entry.at.event > entries[index].entry.at.event
+                        }) =>
+                    {
+                        of_copy("truncated {its copy}").followed_by(&format!(
+                            " at op {op}, which the retry at op {} replaced",
+                            retry.entry.op
+                        ))
                     }
                     (Some(_), _) => of_copy("truncated {its copy}"),
                     (None, _) if entries[index].is_rival => continue,
                     (None, _) if after.held.is_some_and(|it| !entries[it.0].is_rival) => continue,
                     (None, Role::Down) if before.role != Role::Down && !is_disk_damaged => {
-                        of_copy("lost {its copy}").followed_by(", which had not reached the disk")
+                        let is_synced = self
+                            .follow
+                            .fsyncs
+                            .iter()
+                            .any(|it| (it.0, it.1) == (index, id) && it.2 <= tick);
+                        let when = if is_synced {
+                            ", although the fsync had returned"
+                        } else {
+                            ", which was not yet fsynced"
+                        };
+                        of_copy("lost {its copy}").followed_by(when)
                     }
                     (None, _) => of_copy("no longer had {its copy}"),
                 };

@@ -32,12 +32,21 @@ pub(super) fn beginning_words(incident: &Incident, count: u8) -> Words {
             let one = extents
                 .first()
                 .filter(|_| extents.len() == 1 && kind.impact() == Impact::Disconnects);
-            one.and_then(|&it| isolation(it, count)).unwrap_or_else(|| {
-                Words::Plain(
-                    Vec::from_iter(extents.iter().map(|&it| link_fault(incident, fault, it)))
-                        .join("; "),
+            let clog = || {
+                clog_words(
+                    incident,
+                    fault,
+                    *extents.first().filter(|_| extents.len() == 1)?,
                 )
-            })
+            };
+            one.and_then(|&it| isolation(it, count))
+                .or_else(clog)
+                .unwrap_or_else(|| {
+                    Words::Plain(
+                        Vec::from_iter(extents.iter().map(|&it| link_fault(incident, fault, it)))
+                            .join("; "),
+                    )
+                })
         }
         FaultKind::Crashed => match fault.region() {
             Some(region) => Words::Plain(format!("region {} failed, with {who}", region.name())),
@@ -130,6 +139,36 @@ fn isolation(extent: Extent, count: u8) -> Option<Words> {
         false => format!("could no longer send to {others}"),
     };
     Some(Words::about(ReplicaSet::one(replica), &verb))
+}
+
+/// A clog of the links from one replica to others, which can share a sentence with that replica's other clogs.
+fn clog_words(incident: &Incident, fault: Fault, extent: Extent) -> Option<Words> {
+    let sender = extent
+        .senders
+        .iter()
+        .next()?
+        .replica()
+        .filter(|_| extent.senders.len() == 1)?;
+    let receivers: ReplicaSet = extent
+        .receivers
+        .iter()
+        .map(|it| it.replica())
+        .collect::<Option<_>>()?;
+    if fault.kind != FaultKind::Clog || fault.amount == u64::MAX {
+        return None;
+    }
+    let both = if extent.is_two_way {
+        " in both directions"
+    } else {
+        ""
+    };
+    let time = duration_text(fault.amount.saturating_sub(incident.from.0));
+    let forms = [("link", "was"), ("links", "were")].map(|(link, was)| {
+        format!(
+            "R{sender}’s {link} to {{}} {was} clogged{both} for {time}, which delayed every message"
+        )
+    });
+    Some(Words::About(receivers, forms))
 }
 
 /// How long a fault lasted, as a clause that follows its beginning.

@@ -4,6 +4,7 @@ use std::ops::Range;
 
 use super::cells::{Followed, ReplicaHistory, ReplicaState};
 use super::harm::SubjectRef;
+use super::hit_context::HitContexts;
 use super::log_choice::LogChoice;
 use super::requests::Stamp;
 use super::subject::{FollowedEntry, Subject};
@@ -44,14 +45,16 @@ pub(super) struct SubjectReplay {
     pub(super) commits: Vec<Commit>,
     /// When a backup got an entry.
     pub(super) copies: Vec<(usize, ReplicaId, Stamp)>,
+    /// When a replica finished the fsync of an entry.
+    pub(super) fsyncs: Vec<(usize, ReplicaId, Tick)>,
     /// The events in which a replica truncated an entry.
     pub(super) truncations: Vec<(usize, ReplicaId, Stamp)>,
     /// The packets of the request and of its reply that ended during the wait.
     pub(super) packets: Vec<(Stamp, MessageKind, ReplicaId, PacketOutcome)>,
     /// When a replica dropped a request of the client during the wait, as it was not the primary.
     pub(super) refusals: Vec<(Stamp, ReplicaId, RequestNumber)>,
-    /// When the client sent a request again during the wait, and to whom.
-    pub(super) retries: Vec<(Stamp, ReplicaId, RequestNumber)>,
+    /// When the client sent a request again during the wait, to whom, and which attempt that was.
+    pub(super) retries: Vec<(Stamp, ReplicaId, RequestNumber, u32)>,
     /// When a replica answered the client from its sessions: with the saved reply of an op, or with a rejection.
     pub(super) lookups: Vec<(Stamp, ReplicaId, RequestNumber, Result<Op, Rejection>)>,
     /// When a merge left out an op, and the nacks that it counted.
@@ -60,6 +63,7 @@ pub(super) struct SubjectReplay {
     /// Each vote to leave a view.
     pub(super) votes: Vec<(ReplicaId, View, LeaveCause, Stamp)>,
     pub(super) hits: Hits,
+    pub(super) hit_contexts: HitContexts,
     /// Whether the client has lost its session in the wait, and so waits for another request.
     is_given_up: bool,
     /// Each ack of a followed op: the primary that counted it, and its sender. A disabled rule can miscredit one.
@@ -99,6 +103,7 @@ impl SubjectReplay {
             waits: Waits::default(),
             commits: Vec::new(),
             copies: Vec::new(),
+            fsyncs: Vec::new(),
             truncations: Vec::new(),
             packets: Vec::new(),
             refusals: Vec::new(),
@@ -109,6 +114,7 @@ impl SubjectReplay {
             log_choices: Vec::new(),
             votes: Vec::new(),
             hits: Hits::default(),
+            hit_contexts: HitContexts::default(),
             is_given_up: false,
             acks: Vec::new(),
         };
@@ -145,6 +151,14 @@ impl SubjectReplay {
     pub(super) fn tick(&mut self) {
         self.sim.tick();
         let group = self.followed.group;
+        if self
+            .subject
+            .harm
+            .as_ref()
+            .is_some_and(|it| it.violation.is_some() && self.sim.now() <= it.tick)
+        {
+            self.hit_contexts.observe(&self.sim);
+        }
         for event in self.sim.take_events() {
             self.observe(&event);
         }
@@ -196,10 +210,10 @@ impl SubjectReplay {
                 client,
                 to,
                 request,
-                attempts: 1..,
+                attempts: attempts @ 1..,
                 ..
             } if self.is_waiting(client, at) => {
-                self.retries.push((at, to, request));
+                self.retries.push((at, to, request, attempts + 1));
             }
             EventKind::SessionLost { client, .. } if self.wait.contains(&event.tick) => {
                 self.is_given_up |= Some(client) == self.client
@@ -302,6 +316,9 @@ impl SubjectReplay {
             }
             (ProtocolEvent::Appended { .. } | ProtocolEvent::Filled { .. }, Some(entry)) => {
                 self.copies.push((entry, by, at))
+            }
+            (ProtocolEvent::Journaled { .. }, Some(entry)) => {
+                self.fsyncs.push((entry, by, at.tick))
             }
             (ProtocolEvent::EntryDropped { .. }, Some(entry)) => {
                 self.truncations.push((entry, by, at))

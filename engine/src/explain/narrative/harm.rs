@@ -285,7 +285,7 @@ fn missed_write(requests: &Requests, violation: &Violation) -> Option<(SubjectRe
     let is_missed = |it: &Request| {
         let answer = it
             .answer
-            .filter(|_| (it.group, it.purpose) == (violation.group, Purpose::Write));
+            .filter(|_| it.group == violation.group && it.purpose != Purpose::Read);
         answer.is_some_and(|it| it.op > executed && it.at.event < began.event)
     };
     Some((most_telling(requests, &is_missed)?, Fate::Missed(read)))

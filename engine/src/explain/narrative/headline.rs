@@ -1,6 +1,7 @@
 //! What is said above the steps: the headline, the setup and the caption.
 
 use super::candidate::Findings;
+use super::cells::{ReplicaHistory, ReplicaState};
 use super::harm::{Fate, Harm};
 use super::requests::Request;
 use super::types::WaitPartKind;
@@ -9,8 +10,10 @@ use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
 use crate::scenario::words::join_with_and;
 use crate::scenario::{GroupName, Profile, fault_sources};
+use crate::sim::roles::Role;
 use crate::trace::labels::{capitalised, count};
 use crate::trace::rule_summary;
+use crate::vsr::ReplicaSet;
 
 /// The disabled rules that the setup spells out.
 const RULES_MAX: usize = 3;
@@ -84,7 +87,7 @@ impl Findings<'_> {
             .follow
             .truncations
             .iter()
-            .any(|it| !entries[it.0].is_rival);
+            .any(|it| !entries[it.0].is_rival && it.2.tick <= ticks.end);
         let is_retry = request.answer.is_some_and(|answer| {
             let first = entries.iter().find(|it| !it.is_rival);
             first.is_some_and(|it| it.entry.checksum != answer.checksum)
@@ -105,9 +108,15 @@ impl Findings<'_> {
             (true, false) if request.abandoned.is_some() => {
                 format!("{name} got no reply, and its outcome is unknown")
             }
-            (true, false) => format!("{name} has had no reply for {waited}"),
+            (true, false) => format!(
+                "{name} has had no reply for {waited}{}",
+                self.circumstance(ticks.end)
+            ),
             (true, true) if self.survived_view().is_some() => {
-                format!("{name} was acknowledged, and survived a view change")
+                format!(
+                    "{name} was acknowledged, and survived {}",
+                    self.survived_fault(ticks.end)
+                )
             }
             (true, true) if is_retry && was_truncated => {
                 format!("{name} was truncated, but its retry was acknowledged")
@@ -124,8 +133,51 @@ impl Findings<'_> {
                     other.client,
                     duration_text(other.ticks)
                 ),
+                None if during.is_empty() => format!(
+                    "{name} was acknowledged after {waited}{}",
+                    self.circumstance(ticks.end)
+                ),
                 None => format!("{name} was acknowledged after {waited}{during}"),
             },
+        }
+    }
+
+    /// The replicas that are out of action at a tick, as a clause. It claims no cause.
+    fn circumstance(&self, tick: Tick) -> String {
+        let those = |is_wanted: fn(ReplicaState) -> bool| -> ReplicaSet {
+            self.histories()
+                .filter(|it| is_wanted(it.1.at(tick)))
+                .map(|it| it.0)
+                .collect()
+        };
+        let states = [
+            (those(|it| it.role == Role::Down), "down"),
+            (those(|it| it.is_paused), "paused"),
+            (those(|it| it.is_cut_off), "cut off"),
+        ];
+        let clauses = Vec::from_iter(
+            states
+                .iter()
+                .filter(|it| !it.0.is_empty())
+                .map(|(replicas, state)| format!("{replicas} {state}")),
+        );
+        match clauses.is_empty() {
+            true => String::new(),
+            false => format!(", with {}", clauses.join(", and ")),
+        }
+    }
+
+    /// What a write that was acknowledged at `since` has come through by the next view.
+    fn survived_fault(&self, since: Tick) -> &'static str {
+        let until = self.survived_view().unwrap_or(since);
+        let was_down = |history: &ReplicaHistory| {
+            history
+                .between(since, until)
+                .any(|it| it.role == Role::Down)
+        };
+        match self.histories().all(|it| was_down(it.1)) {
+            true => "a restart of every replica",
+            false => "a view change",
         }
     }
 

@@ -165,7 +165,11 @@ fn written_choice(rule: &Expression, choice: &LogChoice) -> Option<String> {
         ranks[0].0,
         choice.view,
         join_with_and(&given),
-        if is_tie { ", a tie" } else { "" },
+        if is_tie {
+            ", and a tie goes to the higher replica number"
+        } else {
+            ""
+        },
     ))
 }
 

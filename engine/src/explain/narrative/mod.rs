@@ -15,6 +15,7 @@ mod faults;
 mod follow;
 mod harm;
 mod headline;
+mod hit_context;
 mod log_choice;
 mod request_sentences;
 mod requests;
@@ -235,11 +236,11 @@ impl WhatHappenedReplay {
             findings.entry_sentences(),
             findings.cluster_sentences(),
             fault_sentences::fault_sentences(&findings),
-            self.decision
-                .as_ref()
-                .map_or(Vec::new(), |it| it.candidates(&findings)),
         ]
         .concat();
+        if let Some(decision) = &self.decision {
+            candidates.extend(decision.candidates(&findings, &candidates));
+        }
         // A violation can come in the tick that deletes its group.
         candidates.retain(|it| it.last_tick <= horizon || it.kind == SentenceKind::Harm);
         let closing = findings.closing();

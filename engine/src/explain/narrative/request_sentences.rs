@@ -148,7 +148,10 @@ impl Findings<'_> {
                 add(
                     Rank::Useful,
                     retry.0,
-                    format!("C{client} sent {name} again, to R{by}"),
+                    format!(
+                        "C{client} sent {name} again, to R{by} (attempt {})",
+                        retry.3
+                    ),
                 );
             }
         }

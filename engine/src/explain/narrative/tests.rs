@@ -219,7 +219,7 @@ fn a_reply_without_a_delivered_retry_comes_from_the_first_attempt() {
         &[
             "crashed",
             "view 1, with “fig”",
-            "R1 committed op 3, with acks from R1 and R2: the first attempt",
+            "R1 committed op 3, the first attempt, with acks from R1 and R2",
             "got its reply",
         ],
     );
@@ -556,13 +556,10 @@ fn a_typed_text_is_told_as_it_was_typed() {
 #[test]
 fn a_resumed_primary_has_not_caught_up_by_committing_an_old_op() {
     let told = free_play("act=200.pause.0_250.send.c0.jam_2900.resume.0&at=3100");
+    assert_tells(&told, &["29.00 s  R0 resumed"]);
     let mut sentences = told.steps.iter().flat_map(|it| &it.sentences);
     assert!(
-        sentences
-            .find(|it| it.kind == SentenceKind::CatchUp)
-            .unwrap()
-            .tick
-            > Tick(2900),
+        sentences.all(|it| it.kind != SentenceKind::CatchUp || it.tick > Tick(2900)),
         "{told}"
     );
 }
@@ -576,4 +573,49 @@ fn a_duplicate_is_no_retry_and_a_wiped_copy_had_reached_the_disk() {
     assert!(!duplicated.to_string().contains("retry"), "{duplicated}");
     let wiped = ask("v=1&act=150.send.c0.a_300.crash.1_300.wipe.1&at=600", "run");
     assert_tells(&wiped, &["was wiped", "R1 no longer had its copy of “a”."]);
+}
+
+#[test]
+fn a_headline_names_the_replicas_that_were_out() {
+    let told = free_play("act=149.cut.2-01_149.send.c0.tea_584.heal&at=919");
+    assert_tells(&told, &["ms, with R2 cut off", "with acks from R0 and R1"]);
+    let is_cut_off =
+        |step: &NarratedStep| Vec::from_iter(step.cells.iter().map(|it| it.is_cut_off));
+    assert_eq!(is_cut_off(&told.steps[0]), [false, false, true]);
+    assert_eq!(is_cut_off(told.steps.last().unwrap()), [false; 3]);
+}
+
+#[test]
+fn a_restart_says_why_a_committed_copy_is_only_stored_again() {
+    assert_tells(
+        &free_play(
+            "act=75.send.c0.tea_198.crash.0_198.crash.1_198.crash.2_316.restart.0_316.restart.1_316.restart.2&at=1237",
+        ),
+        &[
+            "survived a restart of every replica",
+            "restarted",
+            "on disk, and had to learn again",
+            "without an answer",
+        ],
+    );
+}
+
+#[test]
+fn a_wrong_decision_is_told_with_its_message_and_what_followed() {
+    let url = "v=1&load=0&retry=50&mutations=M23&act=50.send.c0.z_100.filter.0toc0.Reply_110.send.c0.a_400.heal&at=600";
+    assert_tells(
+        &ask(url, "run"),
+        &["R0 skipped rule M23 when it handled C0’s message (Request #2)"],
+    );
+    let url = "v=1&load=0&heartbeat=7&heartbeat-wait=20&vote-expiry=10&vote-resend=7&mutations=M20\
+        &act=50.mute.0-1_90.heal_150.mute.0-2&at=250";
+    assert_tells(
+        &ask(url, "run"),
+        &[
+            "R1 voted",
+            "R2 voted",
+            "skipped rule M20",
+            "then began a view change",
+        ],
+    );
 }

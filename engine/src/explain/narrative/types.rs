@@ -96,6 +96,8 @@ pub enum SentenceKind {
     Reply,
     /// A replica lost a copy of the subject.
     CopyLost,
+    /// A replica that had executed the subject restarted with it in its log.
+    Recovery,
     /// A replica voted for a view change.
     Vote,
     /// A new primary chose among the reported logs.
@@ -119,6 +121,8 @@ pub struct ReplicaCell {
     /// Zero if it is down, recovering or a spare.
     pub view: View,
     pub is_paused: bool,
+    /// Whether a network partition separates it from a majority of the replicas.
+    pub is_cut_off: bool,
     /// Absent if it holds neither the subject nor a rival entry, and shows no lost copy.
     pub entry: Option<CellEntry>,
     /// The whole cell in words, such as `primary of view 1, has committed “milk” as op 13`.

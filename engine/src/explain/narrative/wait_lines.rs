@@ -2,6 +2,7 @@
 
 use std::ops::Range;
 
+use super::candidate::MOMENT_TICKS;
 use super::text::seconds;
 use super::types::WaitPartKind;
 use super::waits::{Interval, LONG_TICKS};
@@ -104,12 +105,11 @@ pub(super) fn between(
         if longest.length() <= LONG_TICKS && !adds_up {
             continue;
         }
-        let since = match previous
-            .is_some_and(|it| first.ticks.start.0 + GAP_TICKS_MAX < it.0 || ticks > tick.0 - it.0)
-        {
-            true => format!(", from {} on", seconds(first.ticks.start)),
-            false => String::new(),
-        };
+        let since =
+            match previous.is_some_and(|it| first.ticks.start.0.abs_diff(it.0) > MOMENT_TICKS) {
+                true => format!(", from {} on", seconds(first.ticks.start)),
+                false => String::new(),
+            };
         let is_elsewhere = |it: &&&MergedWait| {
             it.longest.obstacle.view != longest.longest.obstacle.view
                 && it.length() > LONG_TICKS / 2
@@ -120,8 +120,9 @@ pub(super) fn between(
             ""
         };
         let mut line = format!(
-            "For {}{since}, {}{others}.",
+            "For {}{}{since}, {}{others}.",
             duration_text(ticks),
+            if alike().count() > 1 { " in all" } else { "" },
             longest.longest.text()
         );
         let drops: u64 = waits.iter().map(|it| it.client_drops).sum();

@@ -66,6 +66,8 @@ pub(super) struct Interval {
     /// A fault that slowed a member's disk or link, at any sample after it had grown long.
     slowed: Option<(FaultKind, Process)>,
     has_lost_packets: bool,
+    /// Whether a recovering replica gave up probing, and voted for a view change.
+    has_probed_in_vain: bool,
     /// For how long a link between members was blocked.
     blocked_ticks: u64,
     /// The requests and replies of that client that a link dropped.
@@ -151,7 +153,7 @@ impl Interval {
         match (self.kind(), self.stage) {
             (WaitPartKind::HeartbeatTimeout, _) => {
                 format!(
-                    "the backups waited for a heartbeat from R{primary}, each with a timeout of {heartbeat}"
+                    "the backups waited for a heartbeat from R{primary}, with a timeout of {heartbeat} from the last one"
                 )
             }
             (WaitPartKind::ViewChangeTimeout, _) if self.obstacle.has_view_started => {
@@ -179,7 +181,8 @@ impl Interval {
                     "R{primary} lacked acks, and waited for its backoff timer to resend the Prepare"
                 )
             }
-            (WaitPartKind::RecoveryTimeout, _) => {
+            (WaitPartKind::RecoveryTimeout, _) if self.has_probed_in_vain => "a restarted replica asked its peers for the current view, and timed out without an answer".into(),
+(WaitPartKind::RecoveryTimeout, _) => {
                 format!(
                     "a restarted or lagging replica kept asking its peers for the view or the log ({seen})"
                 )
@@ -196,7 +199,7 @@ impl Interval {
             }
             (WaitPartKind::NoQuorum, _) => format!("there was no quorum: {seen}"),
             (WaitPartKind::BlockedLink, Stage::ClientLink) => {
-                format!("the link between C{client} and the primary, R{primary}, was blocked")
+                format!("R{primary} was ready to serve, but its link with C{client} was blocked")
             }
             (WaitPartKind::BlockedLink, Stage::NewView) => format!(
                 "it was R{primary}’s turn to start view {view}, but messages were blocked or lost"
@@ -264,6 +267,13 @@ impl Waits {
                     it != WaitPartKind::PrepareTimeout
                         || open.stage == Stage::Commit && open.obstacle.is_serving
                 });
+                open.has_probed_in_vain |= matches!(
+                    note,
+                    ProtocolEvent::LeaveVoted {
+                        cause: LeaveCause::ProbesUnanswered { .. },
+                        ..
+                    }
+                );
                 open.timeout = timeout.map(|it| (event.tick, it)).or(open.timeout);
             }
             EventKind::Ended {
@@ -325,6 +335,7 @@ impl Waits {
             timeout: None,
             slowed: None,
             has_lost_packets: false,
+            has_probed_in_vain: false,
             blocked_ticks: 0,
             client_drops: 0,
             timeouts: (

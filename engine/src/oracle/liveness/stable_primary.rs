@@ -595,7 +595,10 @@ impl StablePrimary {
             } else {
                 format!("connected to {others}")
             };
-            format!("R{primary} was deposed although it was a healthy primary {peers}")
+            format!(
+                "R{} left the view, although R{primary} was a healthy primary {peers}",
+                exit.by
+            )
         });
     }
 }

@@ -49,6 +49,14 @@ impl Record {
         full.map_or(0, |it| it.handled[0].events.start)
     }
 
+    /// The checksum of the message that a replica was handling when it emitted an event.
+    pub(crate) fn handled_in(&self, number: u64) -> Option<crate::ids::Checksum> {
+        let mut handled = self.mechanisms.as_ref()?.handled.iter();
+        handled
+            .rfind(|it| it.events.contains(&number))
+            .map(|it| it.frame)
+    }
+
     pub(crate) fn knows_handling_since(&self, number: u64) -> bool {
         self.first_known_handling() <= number
     }

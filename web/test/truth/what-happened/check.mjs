@@ -24,6 +24,7 @@ function checkCells(told, witness, judge) {
       const holdings = witness.entries.map((it) => `op ${it.op} ${witness.holdings(id, it, tick).join(" or ")}`);
       const detail = `tick ${tick}, R${id}: “${text}”, but the frame has ${[...truth, ...holdings].join(", ")}`;
       judge("a cell has its role", String([role, view, isPaused]) === String(truth), detail);
+      judge("a cell is cut off", cells[id].is_cut_off === witness.isCutOff(id, tick), detail);
       const isHeld = (it) => Boolean(it) && !it.is_rival && it.holding !== "lost";
       if (!isHeld(entry)) judge("a cell without the subject lacks it", witness.mayLack(id, tick), detail);
       const before = told.steps[index - 1]?.cells[id].entry;
@@ -134,7 +135,7 @@ function checkWait({ request, steps, until }, witness, judge) {
     const total = lines.filter(isItsLine).flatMap(lengthsIn);
     // A wait that began before the request has the words of its longest part, which need not be this one.
     const spansIt = (line) => {
-      const [length, since] = durationsIn(line.match(/^For [\d.]+ m?s, from [\d.]+ s/)?.[0] ?? "");
+      const [length, since] = durationsIn(line.match(/^For [\d.]+ m?s( in all)?, from [\d.]+ s/)?.[0] ?? "");
       return since < part.from && since + length >= part.until;
     };
     const hasLine = total.reduce((sum, it) => sum + it, 0) >= part.until - part.from || lines.some(spansIt);

@@ -26,6 +26,7 @@ const EVENTS = {
   commit: [isAmong("commit executed"), true],
   reply: [isAmong("reply read"), true],
   "copy-lost": [isAmong("truncation"), false],
+  recovery: [() => false, false],
   vote: [(row) => row.text.startsWith("voted"), true],
   merge: [(row) => row.moment === "merge" || row.text.startsWith("halted"), true],
   "view-start": [isAmong("start-view"), true],
@@ -96,6 +97,7 @@ const CLAIMS = {
     claim(/\bagain\b/, "the subject was sent again", () => row.moment === "retry" && isOwn());
     const wasRetried = () => witness.retries.some(({ number }) => number < row.number);
     const isRepeated = () => row.client === told.request.client && witness.own.some(({ op }) => op === row.op) && wasRetried();
+    claim(/\battempt \d/, "a retry has its number", () => row.text.includes(/attempt \d+/.exec(text)[0]));
     claim(/\bsaved reply\b/, "a reply was repeated", isRepeated);
     claim(/\bdropped it\b/, "the subject was dropped", isOwn);
     claim(/\bdid not (arrive|reach)\b/, "a message was lost", () => row.moment === "packet-lost");
@@ -167,6 +169,15 @@ const CLAIMS = {
     const hasLost = (id) => range(tick, step.tick).some((at) => witness.hasHad(id, at) && lacksOne(id, at));
     judge("a copy was lost", ids.every(hasLost));
     claim(/\btruncated\b/, "a copy was truncated", () => ids.every((id) => rows.some((row) => row.replica === id)));
+    return namesIn(text);
+  },
+
+  recovery({ text, tick, step, witness, judge }) {
+    const hasRestarted = (id) => witness.of("restart").some((row) => row.replica === id && row.tick <= step.tick);
+    const isOwn = (row) => row.tick <= tick && witness.own.some(({ checksum }) => checksum === row.checksum);
+    const hasCopy = (id) => range(tick, step.tick).some((at) => witness.own.some((it) => witness.holdings(id, it, at).includes("stored")));
+    const isRight = witness.of("executed").some(isOwn) && replicasIn(text).every((id) => hasRestarted(id) && hasCopy(id));
+    judge("a committed copy was recovered", isRight);
     return namesIn(text);
   },
 
@@ -320,6 +331,12 @@ export function checkHeadline(told, witness, judgeAny) {
   const executed = own.filter((it) => witness.of("executed").some(({ checksum }) => checksum === it.checksum));
   claim(/\btwice\b/, "it was executed twice", () => executed.length > 1);
   if (!then.hasGroup) return;
+  const stateOf = { down: (id) => !then.replicas[id].up, paused: (id) => then.replicas[id].paused, "cut off": (id) => witness.isCutOff(id, outcome) };
+  const areOut = () =>
+    [...headline.matchAll(/(R\d(?:, R\d| and R\d)*) (down|paused|cut off)/g)].every(([, names, state]) => replicasIn(names).every(stateOf[state]));
+  claim(/, with R\d/, "replicas were out", areOut);
+  const hasRestarted = ({ id }) => witness.of("restart").some((row) => row.replica === id && row.tick >= reply?.tick);
+  claim(/\bevery replica\b/, "every replica went down", () => then.replicas.every((it) => !it.up || hasRestarted(it)));
   const acknowledged = own.filter(({ checksum }) => checksum === reply?.checksum);
   const later = starts.filter(({ number }) => number > reply?.number);
   const keeps = (start) => witness.mayList(start, acknowledged);

@@ -40,7 +40,7 @@ function ticksOf({ steps, request, outcome_at: outcome, until }) {
     ticks.push(step.tick);
     for (const { kind, tick } of step.sentences) {
       ticks.push(tick, ...(kind === "fault" ? [tick - 1] : []));
-      if (kind === "copy-lost" || kind === "catch-up") ticks.push(...range(tick, step.tick));
+      if (["copy-lost", "catch-up", "recovery"].includes(kind)) ticks.push(...range(tick, step.tick));
     }
   }
   return ticks;
@@ -88,6 +88,14 @@ export class Witness {
   /** The frame at the end of a tick. It is of another group if `hasGroup` is false. */
   at(tick) {
     return this.#states.get(tick);
+  }
+
+  /** Whether a running replica has partitioned links with half of the replicas or more. */
+  isCutOff(id, tick) {
+    const { replicas, links } = this.at(tick);
+    const cut = links.filter((link) => link.cut || link.partitioned).map(({ from, to }) => [from, to].sort().join());
+    const separated = replicas.filter((other) => cut.includes([id, other.id].sort().join()));
+    return replicas[id].up && 2 * separated.length >= replicas.length;
   }
 
   /** The narrative says which request or op it follows. Its attempts, its reply and its entries come from the trace. */

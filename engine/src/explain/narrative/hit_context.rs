@@ -1,0 +1,137 @@
+//! What a replica was handling when a disabled rule changed its decision, and what it did next.
+
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+use super::candidate::MOMENT_TICKS;
+use super::text::seconds;
+use crate::ids::{Process, ReplicaId, Tick};
+use crate::run::Simulation;
+use crate::trace::{Event, EventKind, PacketOutcome, labels};
+use crate::vsr::events::protocol::ProtocolEvent;
+use crate::vsr::message::Frame;
+
+/// A replica handles a message soon after its delivery, unless it is paused.
+const DELIVERIES_KEPT: usize = 256;
+
+struct Packet {
+    number: u64,
+    sent: Tick,
+    frame: Rc<Frame>,
+}
+
+pub(super) struct HitContext {
+    /// The number of the hit's event.
+    hit: u64,
+    /// Such as `R2’s message (PrepareOk for op 3)`.
+    pub(super) message: Option<String>,
+    /// The number of the replica's next decision or message, and its words without the replica's name.
+    pub(super) outcome: Option<(u64, String)>,
+}
+
+#[derive(Default)]
+pub(super) struct HitContexts {
+    in_flight: Vec<Packet>,
+    delivered: VecDeque<Packet>,
+    found: Vec<HitContext>,
+}
+
+impl HitContexts {
+    /// Call it after each tick, while `sim` still has that tick's events.
+    pub(super) fn observe(&mut self, sim: &Simulation) {
+        let record = sim.record();
+        for event in record.recorder().events() {
+            match event.kind {
+                EventKind::Sent {
+                    ref frame, packet, ..
+                } => self.in_flight.push(Packet {
+                    number: packet,
+                    sent: event.tick,
+                    frame: Rc::clone(frame),
+                }),
+                EventKind::Ended {
+                    from,
+                    to,
+                    packet,
+                    fate,
+                    ..
+                } => self.end((from, to, packet), fate),
+                EventKind::Noted {
+                    replica,
+                    note: ProtocolEvent::Mutated { .. },
+                    ..
+                } => {
+                    let handled = record.handled_in(event.number).and_then(|checksum| {
+                        let is_it = |it: &&Packet| {
+                            it.frame.to == Process::Replica(replica)
+                                && it.frame.checksum() == checksum
+                        };
+                        self.delivered.iter().rfind(is_it)
+                    });
+                    let mut later = record.recorder().events_from(event.number + 1);
+                    let next = later.find(|it| {
+                        // A shard sends a step's messages in a later step.
+                        let follows =
+                            it.step == event.step || matches!(it.kind, EventKind::Sent { .. });
+                        follows
+                            && it.tick == event.tick
+                            && is_act_of(it, replica)
+                            && it.kind.group() == event.kind.group()
+                    });
+                    self.found.push(HitContext {
+                        hit: event.number,
+                        message: handled.map(|it| describe(it, event.tick)),
+                        outcome: next.and_then(|it| {
+                            Some((it.number, sim.event_log(it.number, 1).pop()?.text))
+                        }),
+                    });
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn end(&mut self, name: (Process, Process, u64), fate: PacketOutcome) {
+        let mut packets = self.in_flight.iter();
+        let index = packets.position(|it| (it.frame.from, it.frame.to, it.number) == name);
+        let packet = index.map(|it| self.in_flight.swap_remove(it));
+        self.delivered
+            .extend(packet.filter(|_| fate == PacketOutcome::Delivered));
+        if self.delivered.len() > DELIVERIES_KEPT {
+            self.delivered.pop_front();
+        }
+    }
+
+    pub(super) fn of(&self, hit: &Event) -> Option<&HitContext> {
+        self.found.iter().find(|it| it.hit == hit.number)
+    }
+}
+
+fn is_act_of(event: &Event, id: ReplicaId) -> bool {
+    match &event.kind {
+        EventKind::Noted { replica, note, .. } => {
+            *replica == id && !matches!(note, ProtocolEvent::Mutated { .. })
+        }
+        EventKind::Sent { frame, .. } => frame.from == Process::Replica(id),
+        _ => false,
+    }
+}
+
+/// A message that took long is told with when it was sent.
+fn describe(packet: &Packet, now: Tick) -> String {
+    let frame = &packet.frame;
+    let text = format!(
+        "{}’s message ({})",
+        labels::process(frame.from),
+        labels::message(frame)
+    );
+    match frame.from {
+        _ if packet.sent.0 + MOMENT_TICKS >= now.0 => text,
+        Process::Replica(_) => format!(
+            "{text}, sent at {} in view {}",
+            seconds(packet.sent),
+            frame.view
+        ),
+        Process::Client(_) => format!("{text}, sent at {}", seconds(packet.sent)),
+    }
+}
