@@ -177,13 +177,13 @@ impl Findings<'_> {
             .filter(|it| (it.client, it.group) == (wait.client, wait.group));
         let answer = own.find_map(|it| it.answer.filter(|it| it.at.tick == wait.until()))?;
         let text = format!(
-            "Another client, C{}, got a reply after waiting {}",
+            "Another client, C{}, was served again after waiting {}",
             wait.client,
             duration_text(wait.ticks)
         );
         let is_another = self.subject.request(self.survey)?.client != wait.client;
         (is_typed && is_another && self.subject.harm.is_none())
-            .then(|| Candidate::of_event(SentenceKind::Reply, Rank::Decisive, answer.at, text))
+            .then(|| Candidate::of_event(SentenceKind::OtherReply, Rank::Decisive, answer.at, text))
     }
 
     fn other_outages(&self) -> Option<String> {

@@ -192,7 +192,12 @@ impl Findings<'_> {
         for (id, history) in self.histories() {
             let mut lagging_since = None;
             for (tick, _, state) in history.changes() {
+                let mut states = self.histories().map(|it| it.1.at(tick));
+                let primary = states.find(|it| (it.role, it.view) == (Role::Primary, state.view));
+                let differs =
+                    primary.is_some_and(|it| it.held.map(|it| it.0) != state.held.map(|it| it.0));
                 if state.is_behind
+                    || differs && lagging_since.is_some()
                     || matches!(
                         state.role,
                         Role::Down | Role::Recovering | Role::StalePrimary
@@ -204,6 +209,7 @@ impl Findings<'_> {
                         .take()
                         .is_some_and(|it| it.0 + LONG_TICKS < tick.0)
                     && state.role == Role::Backup
+                    && primary.is_some()
                     && self
                         .views()
                         .all(|it| it.tick.0.abs_diff(tick.0) > MOMENT_TICKS)

@@ -272,14 +272,14 @@ impl Findings<'_> {
                         of_copy("truncated {its copy}").followed_by(&format!(" at op {op}"))
                     }
                     (Some(_), _)
-                        if let Some(retry) = self.own_entries().find(|it| {
+                        if self.own_entries().any(|it| {
                             it.entry.at.tick <= tick
                                 && it.entry.at.event > entries[index].entry.at.event
                         }) =>
                     {
                         of_copy("truncated {its copy}").followed_by(&format!(
-                            " at op {op}, which the retry at op {} replaced",
-                            retry.entry.op
+                            " from view {}, which the retry had replaced",
+                            entries[index].entry.view
                         ))
                     }
                     (Some(_), _) => of_copy("truncated {its copy}"),

@@ -124,12 +124,11 @@ impl Findings<'_> {
             (true, true) if is_retry => {
                 format!("{name} was left out of a new view, but its retry was acknowledged")
             }
-            (true, true) => match self
-                .longest_other_outage()
-                .filter(|it| it.ticks > 2 * (ticks.end.0 - ticks.start.0))
-            {
+            (true, true) => match self.longest_other_outage().filter(|it| {
+                it.ticks > 2 * (ticks.end.0 - ticks.start.0) && it.until() > ticks.start
+            }) {
                 Some(other) => format!(
-                    "{name} was acknowledged after {waited}, but client C{} waited {}",
+                    "{name} was acknowledged after {waited}, but client C{} waited {} for a request of its own",
                     other.client,
                     duration_text(other.ticks)
                 ),
@@ -177,6 +176,9 @@ impl Findings<'_> {
         };
         match self.histories().all(|it| was_down(it.1)) {
             true => "a restart of every replica",
+            false if self.views().filter(|it| it.tick >= since).count() > 1 => {
+                "several view changes"
+            }
             false => "a view change",
         }
     }

@@ -95,7 +95,7 @@ fn an_acknowledged_write_is_shown_in_the_next_view() {
             "R0, the primary, crashed",
             "timeout of 5 s",
             "view 1, with “milk”",
-            "C1, got a reply after waiting 5.16 s",
+            "C1, was served again after waiting 5.16 s",
         ],
     );
 }
@@ -616,6 +616,43 @@ fn a_wrong_decision_is_told_with_its_message_and_what_followed() {
             "R2 voted",
             "skipped rule M20",
             "then began a view change",
+        ],
+    );
+}
+
+#[test]
+fn a_backup_catches_up_only_with_a_primary_whose_entry_it_has() {
+    let without_primary =
+        free_play("act=222.crash.2_222.send.c0.tea_420.crash.0_723.restart.2&at=2849");
+    assert!(
+        !without_primary.to_string().contains("caught up"),
+        "{without_primary}"
+    );
+    let stale =
+        free_play("replicas=5&act=190.cut.04-123_190.send.c0.tea_1135.heal&at=1706").to_string();
+    let (before, after) = stale.split_once("truncated their copies").unwrap();
+    assert!(
+        !before.contains("caught up") && after.contains("caught up"),
+        "{stale}"
+    );
+}
+
+#[test]
+fn a_wait_has_one_line_for_each_thing_that_held_it_up() {
+    let clogged = free_play("act=218.clog.c0to0.1000_218.clog.0toc0.1000_218.send.c0.tea&at=2332");
+    let lines = Vec::from_iter(clogged.steps.iter().flat_map(|it| &it.waits));
+    assert!(
+        lines.len() == 1 && lines[0].starts_with("For 10"),
+        "{clogged}"
+    );
+    let abdicated = free_play("act=179.mute.12-0_179.send.c0.tea_1068.heal&at=3774");
+    assert_tells(
+        &abdicated,
+        &[
+            "blocked or lost",
+            "abdicated",
+            "backoff timer",
+            "was acknowledged",
         ],
     );
 }

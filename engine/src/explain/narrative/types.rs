@@ -94,6 +94,8 @@ pub enum SentenceKind {
     Commit,
     /// The client got its reply, or read the data.
     Reply,
+    /// The longest wait of the run ended, and was another client's.
+    OtherReply,
     /// A replica lost a copy of the subject.
     CopyLost,
     /// A replica that had executed the subject restarted with it in its log.

@@ -35,6 +35,17 @@ pub(super) fn merge(intervals: &[Interval]) -> Vec<MergedWait<'_>> {
     let mut waits: Vec<MergedWait> = Vec::new();
     for interval in intervals {
         let (kind, has_client) = (interval.kind(), interval.client.is_some());
+        // Another client's request can briefly look like the obstacle.
+        if let [.., before, brief] = &mut waits[..]
+            && brief.kind == WaitPartKind::Work
+            && brief.length() <= 2 * MOMENT_TICKS
+            && (before.ticks.end, brief.ticks.end) == (brief.ticks.start, interval.ticks.start)
+            && (before.kind, before.longest.obstacle.view) == (kind, interval.obstacle.view)
+        {
+            before.ticks.end = brief.ticks.end;
+            before.client_drops += brief.client_drops;
+            waits.pop();
+        }
         let continues = |it: &&mut MergedWait| {
             (it.ticks.end, it.kind, it.longest.obstacle.view)
                 == (interval.ticks.start, kind, interval.obstacle.view)
@@ -123,7 +134,7 @@ pub(super) fn between(
             "For {}{}{since}, {}{others}.",
             duration_text(ticks),
             if alike().count() > 1 { " in all" } else { "" },
-            longest.longest.text()
+            longest.longest.text(ticks)
         );
         let drops: u64 = waits.iter().map(|it| it.client_drops).sum();
         if first.kind == WaitPartKind::RetryTimeout && drops > 0 {

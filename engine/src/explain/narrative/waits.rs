@@ -139,8 +139,8 @@ impl Interval {
         }
     }
 
-    /// Completes "For 2 s, ".
-    pub(super) fn text(&self) -> String {
+    /// Completes "For 2 s, ", where that time is `ticks`.
+    pub(super) fn text(&self, ticks: u64) -> String {
         let Obstacle {
             primary,
             view,
@@ -151,9 +151,13 @@ impl Interval {
         let [heartbeat, retry] =
             [self.timeouts.0, self.timeouts.1].map(|it| duration_text(it.into()));
         match (self.kind(), self.stage) {
-            (WaitPartKind::HeartbeatTimeout, _) => {
+            // A backup that has just restarted begins its timeout late.
+(WaitPartKind::HeartbeatTimeout, _) if ticks > u64::from(self.timeouts.0) + EFFECT_TICKS => {
+format!("the backups waited for a heartbeat from R{primary} (each has its own timeout of {heartbeat})")
+}
+(WaitPartKind::HeartbeatTimeout, _) => {
                 format!(
-                    "the backups waited for a heartbeat from R{primary}, with a timeout of {heartbeat} from the last one"
+                    "the backups waited for a heartbeat from R{primary} (a timeout of {heartbeat} from the last one)"
                 )
             }
             (WaitPartKind::ViewChangeTimeout, _) if self.obstacle.has_view_started => {
@@ -174,7 +178,7 @@ impl Interval {
                 )
             }
             (WaitPartKind::AbdicationTimeout, _) => {
-                format!("R{primary} committed nothing, and then abdicated ({seen})")
+                format!("R{primary} committed nothing, and then abdicated by stopping its heartbeats")
             }
             (WaitPartKind::PrepareTimeout, _) => {
                 format!(
@@ -201,7 +205,8 @@ impl Interval {
             (WaitPartKind::BlockedLink, Stage::ClientLink) => {
                 format!("R{primary} was ready to serve, but its link with C{client} was blocked")
             }
-            (WaitPartKind::BlockedLink, Stage::NewView) => format!(
+            (WaitPartKind::BlockedLink, _) if blocker.kind == Kind::Acks => format!("R{primary} lacked acks, and messages between replicas were blocked or lost"),
+(WaitPartKind::BlockedLink, Stage::NewView) => format!(
                 "it was R{primary}’s turn to start view {view}, but messages were blocked or lost"
             ),
             (WaitPartKind::BlockedLink, _) => {
@@ -225,7 +230,7 @@ impl Interval {
             from: self.ticks.start,
             until: self.ticks.end,
             kind: self.kind(),
-            text: self.text(),
+            text: self.text(self.length()),
         }
     }
 }
@@ -266,6 +271,8 @@ impl Waits {
                 let timeout = timeout_in(note).filter(|&it| {
                     it != WaitPartKind::PrepareTimeout
                         || open.stage == Stage::Commit && open.obstacle.is_serving
+                        || open.obstacle.blocker.kind == Kind::Abdicated
+                            && !open.obstacle.is_link_blocked
                 });
                 open.has_probed_in_vain |= matches!(
                     note,

@@ -94,7 +94,7 @@ const PARTS = {
   "heartbeat-timeout": (frame, { rows }) => isIn("timeout votes")(frame) || rows.some(isHeartbeatTimeout),
   "view-change-timeout": isIn("recovery votes do-view-change merge start-view"),
   "abdication-timeout": isIn("start-view normal first-commit timeout votes"),
-  "prepare-timeout": isIn("start-view normal first-commit"),
+  "prepare-timeout": (frame, { hasAbdicated }) => isIn("start-view normal first-commit")(frame) || hasAbdicated,
   "recovery-timeout": (frame) => frame.diagnosis.phase !== "no-quorum",
   "retry-timeout": canServe,
   "blocked-link": (frame, it) => it.rows.some(isLostPacket) || it.isBlockedSoon || hasLinkFault(frame),
@@ -121,7 +121,12 @@ function checkWait({ request, steps, until }, witness, judge) {
     const frames = samplesOf(part).map((ticks) => ticks.map((tick) => witness.at(tick)));
     // A part is named by what ended it, so its first second may come before its fault.
     const soon = witness.spans.filter((it) => isOnLink(it) && it.from <= part.from + SECOND_TICKS);
-    const factsAt = ({ tick }) => ({ client, rows, isBlockedSoon: soon.some((it) => it.from > tick) });
+    const factsAt = ({ tick, replicas }) => ({
+      client,
+      rows,
+      isBlockedSoon: soon.some((it) => it.from > tick),
+      hasAbdicated: replicas.some(({ id }) => witness.role(id, tick)[0] === "abdicated"),
+    });
     const isOdd = (frame) => frame?.hasGroup && !PARTS[part.kind](frame, factsAt(frame));
     const odd = frames.find((pair) => pair.every(isOdd))?.[0];
     const seen = odd && `, but tick ${odd.tick} has ${odd.diagnosis.phase}: ${odd.diagnosis.text}`;

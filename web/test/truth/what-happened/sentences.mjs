@@ -25,6 +25,7 @@ const EVENTS = {
   replicate: [isAmong("stored repaired"), true],
   commit: [isAmong("commit executed"), true],
   reply: [isAmong("reply read"), true],
+  "other-reply": [isAmong("reply"), true],
   "copy-lost": [isAmong("truncation"), false],
   recovery: [() => false, false],
   vote: [(row) => row.text.startsWith("voted"), true],
@@ -84,7 +85,7 @@ const CLAIMS = {
     return ended.flatMap(({ label }) => namesIn(label));
   },
 
-  request({ rows: [row], witness, told, claim }) {
+  request({ text, rows: [row], witness, told, claim }) {
     // The trace finds a request's text by its number, which a restarted client may use again.
     const isNamesake = (it) => it.client === row.client && it.request === row.request;
     const word = witness.of("request").find(isNamesake) === row ? row.word : null;
@@ -278,6 +279,7 @@ const CLAIMS = {
   },
 };
 CLAIMS.operation = CLAIMS.fault;
+CLAIMS["other-reply"] = CLAIMS.reply;
 
 const hasLoss = (frame) => frame.lost_ops > 0 || frame.data.writes.some(({ state }) => state === "lost");
 
