@@ -5,10 +5,11 @@
 
 use super::{Departure, HistoryLine, sentence};
 use crate::collections::sort_by_key;
-use crate::diagnosis::membership::group_name;
+
 use crate::ids::{GroupId, ReplicaId, Tick};
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
+use crate::scenario::GroupName;
 use crate::trace::{Event, EventClass, EventKind, class_of};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::mutation::Mutation;
@@ -38,7 +39,16 @@ impl Hit {
     /// Such as `R1 skipped rule M06`, with the hit's group if that is not `group`.
     pub(in crate::explain) fn act(&self, sim: &Simulation, group: GroupId) -> String {
         let other_group = self.event.kind.group().filter(|&it| it != group);
-        let place = other_group.map(|it| format!(" in {}", group_name(sim.simulator(), it)));
+        let place = other_group.map(|it| {
+            format!(
+                " in {}",
+                match sim.simulator().group_name(it) {
+                    Some(GroupName::Partition(index)) => format!("topic partition {index}"),
+                    Some(GroupName::Metadata) => "the metadata group".into(),
+                    None => "a deleted topic partition".into(),
+                }
+            )
+        });
         format!(
             "{} skipped rule {}{}",
             self.actor(),

@@ -79,7 +79,9 @@ impl Findings<'_> {
                 event: start.event,
             };
             let is_choice_told = match self.subject.harm {
-                Some(_) => is_during && is_dropped && was_committed,
+                Some(ref harm) => {
+                    was_committed && (is_during && is_dropped || start.tick == harm.tick)
+                }
                 None => self.subject.is_compared && is_news,
             };
             candidates.extend(self.log_choice(view).filter(|_| is_choice_told));

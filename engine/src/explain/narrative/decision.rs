@@ -36,10 +36,14 @@ impl DecisionSearch {
 
     /// `others` are the candidates so far, whose events need not be told again.
     pub(super) fn candidates(&self, findings: &Findings, others: &[Candidate]) -> Vec<Candidate> {
-        let hits = match &self.search {
+        let mut hits = match &self.search {
             Some(search) => Vec::from_iter(search.found().map(|it| self.at_subject(it))),
             None => findings.follow.hits.last_of_stuck(&self.violation),
         };
+        // A replica can also be stuck because of what a peer did not do.
+        if hits.is_empty() && self.search.is_none() {
+            hits.extend(&self.last_in_group);
+        }
         let candidates = hits.into_iter().map(|hit| {
             let context = findings.follow.hit_contexts.of(&hit.event);
             let act = hit.act(&findings.follow.sim, self.violation.group);

@@ -157,7 +157,8 @@ impl SubjectReplay {
             .as_ref()
             .is_some_and(|it| it.violation.is_some() && self.sim.now() <= it.tick)
         {
-            self.hit_contexts.observe(&self.sim);
+            let ops = Vec::from_iter(self.followed.entries.iter().map(|it| it.entry.op));
+            self.hit_contexts.observe(&self.sim, &ops);
         }
         for event in self.sim.take_events() {
             self.observe(&event);

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use super::candidate::MOMENT_TICKS;
 use super::text::seconds;
-use crate::ids::{Process, ReplicaId, Tick};
+use crate::ids::{Op, Process, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::trace::{Event, EventKind, PacketOutcome, labels};
 use crate::vsr::events::protocol::ProtocolEvent;
@@ -37,8 +37,8 @@ pub(super) struct HitContexts {
 }
 
 impl HitContexts {
-    /// Call it after each tick, while `sim` still has that tick's events.
-    pub(super) fn observe(&mut self, sim: &Simulation) {
+    /// Call it after each tick, while `sim` still has that tick's events. `ops` are the subject's.
+    pub(super) fn observe(&mut self, sim: &Simulation, ops: &[Op]) {
         let record = sim.record();
         for event in record.recorder().events() {
             match event.kind {
@@ -68,22 +68,10 @@ impl HitContexts {
                         };
                         self.delivered.iter().rfind(is_it)
                     });
-                    let mut later = record.recorder().events_from(event.number + 1);
-                    let next = later.find(|it| {
-                        // A shard sends a step's messages in a later step.
-                        let follows =
-                            it.step == event.step || matches!(it.kind, EventKind::Sent { .. });
-                        follows
-                            && it.tick == event.tick
-                            && is_act_of(it, replica)
-                            && it.kind.group() == event.kind.group()
-                    });
                     self.found.push(HitContext {
                         hit: event.number,
                         message: handled.map(|it| describe(it, event.tick)),
-                        outcome: next.and_then(|it| {
-                            Some((it.number, sim.event_log(it.number, 1).pop()?.text))
-                        }),
+                        outcome: outcome(sim, event, replica, ops),
                     });
                 }
                 _ => {}
@@ -105,6 +93,31 @@ impl HitContexts {
     pub(super) fn of(&self, hit: &Event) -> Option<&HitContext> {
         self.found.iter().find(|it| it.hit == hit.number)
     }
+}
+
+/// The replica's next decision or message after a hit, apart from a merge's verdicts on other ops.
+fn outcome(sim: &Simulation, hit: &Event, id: ReplicaId, ops: &[Op]) -> Option<(u64, String)> {
+    let record = sim.record();
+    let later = record.recorder().events_from(hit.number + 1);
+    let own = later.filter(|it| is_act_of(it, id) && it.kind.group() == hit.kind.group());
+    // A shard sends a step's messages in a later step.
+    let mut acts =
+        own.filter(|it| it.step == hit.step || matches!(it.kind, EventKind::Sent { .. }));
+    acts.find_map(|event| {
+        let text = match &event.kind {
+            EventKind::Sent { frame, .. } => format!(
+                "sent {} a message ({})",
+                labels::process(frame.to),
+                labels::message(frame)
+            ),
+            EventKind::Noted {
+                note: ProtocolEvent::OpDecided { op, .. },
+                ..
+            } if !ops.is_empty() && !ops.contains(op) => return None,
+            _ => sim.event_log(event.number, 1).pop()?.text,
+        };
+        Some((event.number, text))
+    })
 }
 
 fn is_act_of(event: &Event, id: ReplicaId) -> bool {

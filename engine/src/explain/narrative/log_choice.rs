@@ -90,7 +90,12 @@ impl Findings<'_> {
         };
         let name = match self.own_entries().count() {
             1 => self.name(),
-            _ => format!("{} as op {}", self.name(), entry.1.entry.op),
+            _ => format!(
+                "{} as op {} of view {}",
+                self.name(),
+                entry.1.entry.op,
+                entry.1.entry.view
+            ),
         };
         let holders: ReplicaSet = choice
             .logs
@@ -121,7 +126,8 @@ impl Findings<'_> {
             0 if senders.len() == 1 => format!("{text}, which lacked {name}"),
             0 => format!("{text}, and none reported {name}"),
             _ if holders == senders => format!("{text}, with {name}{truncation}"),
-            _ => format!("{text}, and only {holders} reported {name}{truncation}"),
+            1 => format!("{text}, and only {holders} reported {name}{truncation}"),
+            _ => format!("{text}, of which {holders} reported {name}{truncation}"),
         })
     }
 

@@ -185,13 +185,13 @@ const CLAIMS = {
   vote: () => [],
 
   merge({ text, tick, rows: [row], witness, claim, judge }) {
-    const [, view, listed] = /view (\d+).*? logs? of (.*?)(?:, (?:and none|and only|with|which)|\.$)/.exec(text);
+    const [, view, listed] = /view (\d+).*? logs? of (.*?)(?:, (?:and none|and only|of which|with|which)|\.$)/.exec(text);
     const senders = replicasIn(listed);
     const hasReported = (id) => (it) => it.replica === id && viewNumber(it.view) === Number(view) && it.tick <= tick;
     const reports = senders.map((id) => witness.of("view-change", "log-sent").findLast(hasReported(id)));
     judge("a merge has the logs of its view", replicasIn(text)[0] === row.replica && reports.every(Boolean));
-    const holders = replicasIn(/\bonly .*? reported\b/.exec(text)?.[0] ?? "");
-    claim(/\bonly\b/, "a log had the subject", () => holders.every((id) => witness.hasHad(id, tick)));
+    const holders = replicasIn(/\b(only|of which) .*? reported\b/.exec(text)?.[0] ?? "");
+    claim(/\b(only|of which)\b/, "a log had the subject", () => holders.every((id) => witness.hasHad(id, tick)));
     // A disabled rule can make a replica report less than it has.
     const endsBefore = (id, { op }) => id === row.replica || reports[senders.indexOf(id)]?.op < op;
     const isMissing = (id, entry) => witness.mayLack(id, reports[senders.indexOf(id)]?.tick ?? tick, [entry]);
