@@ -85,12 +85,19 @@ impl Findings<'_> {
                 None => self.subject.is_compared && is_news,
             };
             candidates.extend(self.log_choice(view).filter(|_| is_choice_told));
+            let serving = self.serving_since(start);
+            let verb = if serving.is_some() {
+                "became primary in"
+            } else {
+                "announced the start of"
+            };
             let text = format!(
-                "R{} became primary in view {view}{}{log}",
+                "R{} {verb} view {view}{}{log}",
                 start.primary,
                 self.new_members(view)
             );
             candidates.push(Candidate {
+                last_tick: serving.unwrap_or(start.tick),
                 remark: self.vote_reason(start) + &self.stale_primaries(start.tick),
                 ..Candidate::of_event(SentenceKind::ViewStart, rank, at, text)
                     .weighing(start.tick.0)
@@ -129,6 +136,23 @@ impl Findings<'_> {
             Candidate::of_event(SentenceKind::Vote, Rank::Relevant, at, text).weighing(u64::MAX)
         })
         .collect()
+    }
+
+    /// A new primary may have to fetch ops before it acts as one. `None` if it did not within a moment, or by the harm.
+    fn serving_since(&self, start: &ViewStart) -> Option<Tick> {
+        let harmed = self
+            .subject
+            .harm
+            .as_ref()
+            .map(|it| it.tick)
+            .filter(|&it| it >= start.tick);
+        let last = Tick(start.tick.0 + MOMENT_TICKS)
+            .min(harmed.unwrap_or(self.horizon))
+            .min(self.horizon);
+        let history = &self.follow.histories[usize::from(start.primary.0)];
+        (start.tick.0..=last.0)
+            .map(Tick)
+            .find(|&it| history.at(it).role == Role::Primary)
     }
 
     fn new_members(&self, view: View) -> String {

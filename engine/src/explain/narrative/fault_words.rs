@@ -162,13 +162,21 @@ fn clog_words(incident: &Incident, fault: Fault, extent: Extent) -> Option<Words
     } else {
         ""
     };
-    let time = duration_text(fault.amount.saturating_sub(incident.from.0));
+    let time = duration_text(clog_ticks(incident, fault));
     let forms = [("link", "was"), ("links", "were")].map(|(link, was)| {
         format!(
             "R{sender}’s {link} to {{}} {was} clogged{both} for {time}, which delayed every message"
         )
     });
     Some(Words::About(receivers, forms))
+}
+
+/// As long as it was set for, unless it was cleared earlier.
+fn clog_ticks(incident: &Incident, fault: Fault) -> u64 {
+    let end = incident
+        .until
+        .map_or(fault.amount, |it| it.0.min(fault.amount));
+    end.saturating_sub(incident.from.0)
 }
 
 /// How long a fault lasted, as a clause that follows its beginning.
@@ -226,7 +234,7 @@ fn link_fault(incident: &Incident, fault: Fault, extent: Extent) -> String {
             format!("{links} given a latency of {}", duration_text(fault.amount))
         }
         FaultKind::Clog if fault.amount < u64::MAX => {
-            let ticks = fault.amount.saturating_sub(incident.from.0);
+            let ticks = clog_ticks(incident, fault);
             format!(
                 "{links} clogged for {}, which delayed every message",
                 duration_text(ticks)

@@ -656,3 +656,9 @@ fn a_wait_has_one_line_for_each_thing_that_held_it_up() {
         ],
     );
 }
+
+#[test]
+fn a_clog_that_is_cleared_early_has_its_real_length() {
+    let told = free_play("act=47.clog.0to1.1000_47.clog.0to2.1000_47.send.c0.tea_418.heal&at=900");
+    assert_tells(&told, &["R0’s links to R1 and R2 were clogged for 3.71 s"]);
+}

@@ -201,8 +201,10 @@ const CLAIMS = {
     return namesIn(text);
   },
 
-  "view-start"({ text, tick, rows: [row], witness, told, claim, judge }) {
+  "view-start"({ text, tick, step, rows: [row], witness, told, claim, judge }) {
     judge("a view has its primary", replicasIn(text)[0] === row.replica);
+    const hasJoined = (it) => it.replica === row.replica && it.view === row.view && it.tick <= step.tick;
+    claim(/\bbecame primary\b/, "a primary serves", () => witness.of("joined").some(hasJoined));
     const earlier = witness.own.filter(({ number }) => number < row.number);
     claim(/\bwith\b.*\bin its log\b/, "a view kept the subject", () => witness.mayList(row, earlier));
     claim(/\bwithout\b/, "a view dropped the subject", () => witness.mayLack(row.replica, tick, earlier));
