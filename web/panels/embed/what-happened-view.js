@@ -7,7 +7,6 @@ import { PAGE_COLOURS } from "../../pure/strip/bar.js";
 import { drawWhatHappened, foldedText, whatHappenedHeight } from "../../pure/what-happened/picture.js";
 import { requestOf, subjectError } from "../../pure/what-happened/request.js";
 import { timeLabel } from "../../pure/what-happened/table.js";
-import { whatHappenedIn } from "../../sim/what-happened.js";
 import { messageOf } from "../../state/errors.js";
 import { runLink } from "../../state/what-happened/shown.js";
 import { Panel, shared } from "../panel.js";
@@ -162,7 +161,7 @@ export class WhatHappenedView extends Panel {
     const isWanted = () => key === this.#key;
     this.#isBusy = true;
     try {
-      const result = await whatHappenedIn(link, request.until, request, isWanted);
+      const result = await this.app.whatHappened.inRun(link, request.until, request, isWanted);
       if (result && isWanted()) this.#show(result, subjectError(request.question, result));
     } catch (error) {
       if (isWanted()) this.#show(null, messageOf(error));

@@ -5,6 +5,7 @@
 
 import { Engine, EngineTrap } from "../../sim/engine.js";
 import { inSlices } from "../../sim/replay.js";
+import { whatHappenedIn } from "../../sim/what-happened.js";
 import { messageOf } from "../errors.js";
 import { liveOf } from "../store.js";
 import { isShared, runLink } from "./shown.js";
@@ -34,6 +35,9 @@ const isSameRun = (a, b) => a.link === b.link && a.looksAhead === b.looksAhead;
 const isSameQuestion = (a, b) => isSameRun(a, b) && isSameSubject(a.subject, b.subject) && a.choice === b.choice;
 
 export class Narrator {
+  /** What happened in a run, whether or not it is shown. */
+  inRun = whatHappenedIn;
+
   #store;
   /** The last one is on top of the others. @type {{ subject: Subject }[]} */
   #followers = [];
