@@ -1,7 +1,7 @@
 /** What the page's table of What happened and its picture share: time labels, the marks of cells, and the key. */
 
 import { secondsRangeText, secondsText } from "../format.js";
-import { shortViewText } from "../views.js";
+import { shortViewText, viewText } from "../views.js";
 
 /** @import { CellEntry, NarratedStep, ReplicaCell } from "../types.js" */
 /** @typedef {ReplicaCell["role"] | "paused"} Mark */
@@ -100,7 +100,7 @@ export function viewNote(steps) {
   const cells = steps.flatMap((step) => step.cells);
   const ofRoles = cells.filter((cell) => MARKS[markOf(cell)].hasView).map(({ view }) => view);
   const ofEntries = cells.flatMap(({ entry }) => entry?.view ?? []);
-  const notes = ofRoles.slice(0, 1).map((view) => `v${shortViewText(view)} is view ${view}.`);
+  const notes = ofRoles.slice(0, 1).map((view) => `v${shortViewText(view)} is view ${viewText(view)}.`);
   if (new Set([...ofRoles, ...ofEntries]).size > 1) {
     const forEntries = ofEntries.length > 0 ? " (for an entry, the view it was appended in)" : "";
     notes.push(`Colour means view${forEntries}.`);

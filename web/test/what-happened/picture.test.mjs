@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { figureOf } from "../../pure/share/figure.js";
 import { viewsIn } from "../../pure/share/embed-views.js";
 import { FAULT, PALETTES } from "../../pure/stage/palette.js";
+import { packView } from "../../pure/views.js";
 import { drawWhatHappened, whatHappenedHeight } from "../../pure/what-happened/picture.js";
 import { keyOf, timeLabel, viewNote } from "../../pure/what-happened/table.js";
 import { Engine } from "../../sim/engine.js";
@@ -119,6 +120,8 @@ test("a replica that is cut off has a frame and keeps its entry, and only then d
 test("the key says what v0 is, and what colours mean if there are several", () => {
   assert.match(viewNote(milk.steps), /^v0 is view 0\. Colour .*entry/);
   assert.equal(viewNote(milk.steps.slice(0, 1)), "v0 is view 0.");
+  const cells = milk.steps[0].cells.map((cell) => ({ ...cell, view: packView(6, 1, [2]), entry: null }));
+  assert.equal(viewNote([{ ...milk.steps[0], cells }]), "v6.1 is view 1 of configuration 6.");
 });
 
 test("a write's tiles show its text, but its ops if it has several or the text does not fit", () => {
