@@ -14,30 +14,6 @@ import { paceIndex } from "../pure/speed.js";
 import { hasPower } from "../pure/replica-state.js";
 import { actOrAdvance } from "../state/story/moves.js";
 
-/** As the dialog lists them. */
-export const KEYS = [
-  { keys: ["Space"], text: "Play or pause" },
-  { keys: ["←", "→"], text: "Previous or next event" },
-  { keys: ["Shift ←", "Shift →"], text: "Back or forward one simulated second" },
-  { keys: ["Home", "End"], text: "Go to the start or the latest tick" },
-  { keys: [",", "."], text: "Slower or faster (also [ and ])" },
-  { keys: ["+", "-"], text: "Zoom the timeline, while it has the focus" },
-  { keys: ["L"], text: "Return to live" },
-  { keys: ["1", "… 9"], text: "Select R0 … R8; Shift adds to the selection" },
-  { keys: ["C"], text: "Crash (cut the power) or restart the selected replicas, or the one that you pick next" },
-  { keys: ["K"], text: "The same with kill -9" },
-  { keys: ["P"], text: "Partition: move replicas with 1 … 9, then press P again" },
-  { keys: ["G"], text: "Clog the link between the two replicas that you pick next" },
-  { keys: ["W"], text: "Send a write" },
-  { keys: ["X"], text: "Isolate the selected replicas, or cut the selected link" },
-  { keys: ["H"], text: "Heal the network and restart crashed replicas" },
-  { keys: ["Ctrl Z", "Ctrl Shift Z"], text: "Undo or redo your last action (⌘ on a Mac)" },
-  { keys: ["F"], text: "Present in full screen" },
-  { keys: ["Page Down", "Page Up"], text: "While presenting: next or previous card or milestone" },
-  { keys: ["Esc"], text: "Cancel, clear the selection, close the card, or stop presenting" },
-  { keys: ["?"], text: "Show this help" },
-];
-
 const SECOND_TICKS = 100;
 /** What may be held down to go on and on; all else is done once. */
 const REPEATED = new Set(["ArrowLeft", "ArrowRight", ",", ".", "[", "]"]);

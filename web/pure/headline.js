@@ -51,13 +51,3 @@ export function headlineOf({ diagnosis, replicas, violations, quorums, lost_ops:
   if (!hasQuorum) return `${primary} is the primary, and needs no quorum to commit.`;
   return `${primary} is the primary, and has a quorum.`;
 }
-
-/**
- * @param {Frame} frame
- * @param {import("./stage/status-line.js").StatusLine} line
- * @returns {boolean} whether the line says only that the primary has a quorum, as the headline does
- */
-export function repeatsHeadline({ diagnosis, active_faults: faults }, { tone, label, loss, text }) {
-  const isRoutine = diagnosis.phase === "normal" && faults.length === 0 && !diagnosis.may_miscount;
-  return isRoutine && tone === "ok" && !label && !loss && text === diagnosis.text;
-}

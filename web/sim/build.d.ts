@@ -9,8 +9,8 @@ interface Window {
 }
 /** From `browser/recover.js`. Await it when a download has failed: if the site was updated, it reloads the page and never resolves. */
 declare var recoverFromRedeploy: (() => Promise<void>) | undefined;
-/** From `tools/source-url.mjs`: the line that each planted bug changes, by the bug's id. */
-declare const BUG_LINES: Record<string, { path: string; line: number }>;
+/** From `tools/source-url.mjs`: the line that each planted bug changes, by the bug's id, as JSON. */
+declare const BUG_LINES: string;
 /** From `tools/site/excerpts.mjs`: the Rust around each line that an event can name, by `path:line`, as JSON. */
 declare const EXCERPTS: string;
 /** The bytes of `sums.wat`, in base64. */

@@ -77,10 +77,11 @@ const STILLS = await writeStills(folder);
 const [SUMS, PACKS] = [await base64Of("sim/sums.wat"), await base64Of("sim/packs.wat")];
 // esbuild inlines a string into the one chunk that reads it, but would put an object into the first download.
 const EXCERPTS = JSON.stringify(await excerptsOf(await sourceLines(folder)));
+const BUG_LINES = JSON.stringify(bugLines(join(web, "..")));
 const parser = await storyParser(folder);
 const ARTICLE_STORIES = JSON.stringify((await articleStories()).map(parser.read));
 const VERSION = `${JSON.parse(await readSource("package.json")).version} (epoch ${valueIn(STORIES.opening.link, "epoch")})`;
-const define = constants({ VERSION, ENGINE, PARSER, STORIES, STILLS, SUMS, PACKS, EXCERPTS, ARTICLE_STORIES, BUG_LINES: bugLines(join(web, "..")) });
+const define = constants({ VERSION, ENGINE, PARSER, STORIES, STILLS, SUMS, PACKS, EXCERPTS, ARTICLE_STORIES, BUG_LINES });
 const app = await bundleApp(join(folder, ASSETS), { isRelease, define });
 const embed = await bundleEmbed(join(folder, ASSETS), { isRelease, define });
 const style = await writeAsset(folder, "style.css", await readSource("style.css"));

@@ -49,6 +49,26 @@ const oneMainChunk = {
 };
 
 /**
+ * To esbuild, a component's styles are a string, so it keeps their comments and indentation.
+ * @type {Plugin}
+ */
+const compactStyles = {
+  name: "compact-styles",
+  setup(plugin) {
+    const compact = (/** @type {string} */ styles) =>
+      styles
+        .replace(/\/\*.*?\*\//gs, "")
+        .replace(/\s*\n\s*/g, " ")
+        .replace(/([{;]) /g, "$1")
+        .replace(/([{;][\w-]+:) /g, "$1")
+        .replace(/(?<=\S) \{/g, "{");
+    plugin.onLoad({ filter: /panels.*\.js$/, namespace: "file" }, ({ path }) => ({
+      contents: readFileSync(path, "utf8").replace(/\bcss`[^`]*`/g, compact),
+    }));
+  },
+};
+
+/**
  * Redirects each dynamic import to a module that exports everything in its chunk.
  * @param {Set<string>} lazy the paths of the lazy modules. Those that the build meets are added
  * @returns {Plugin}
@@ -113,7 +133,7 @@ function split(prefix, plugin, { isRelease, define }) {
     format: "esm",
     target: "es2022",
     define,
-    plugins: [plugin],
+    plugins: isRelease ? [plugin, compactStyles] : [plugin],
     charset: "utf8",
     minify: isRelease,
     sourcemap: isRelease ? false : "inline",

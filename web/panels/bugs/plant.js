@@ -256,7 +256,8 @@ function ruleText({ id, rule, instead }, isFixed) {
 /** @param {Bug} bug @param {boolean} isFixed @param {unknown} writeButton */
 function diffOf({ id, text, diff, rule }, isFixed, writeButton) {
   const [removed, added] = isFixed ? diff.toReversed() : diff;
-  const { path, line } = BUG_LINES[id];
+  /** @type {{ path: string, line: number }} */
+  const { path, line } = JSON.parse(BUG_LINES)[id];
   const place = `${path.split("/").slice(-2).join("/")}:${line}`;
   return html`<p class="soft">${text}</p>
     <del class="mono">- ${removed}</del>

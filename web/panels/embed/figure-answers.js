@@ -1,7 +1,7 @@
 /** The answers of a decision in a figure. They stay after a choice, so that one press plays the other. */
 
 import { css, html, nothing } from "lit";
-import { chosenAnswer } from "../../pure/story/consequences.js";
+import { chosenAnswer } from "../../pure/story/chosen-answer.js";
 import { languageOf } from "../../pure/story/language.js";
 import { decisionAt } from "../../pure/story/playback.js";
 import { messageOf } from "../../state/errors.js";

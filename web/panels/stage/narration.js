@@ -2,8 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
-import { repeatsHeadline } from "../../pure/headline.js";
-import { statusLine } from "../../pure/stage/status-line.js";
+import { repeatsHeadline, statusLine } from "../../pure/stage/status-line.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { Panel, shared } from "../panel.js";
 

@@ -2,7 +2,8 @@
 
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
-import { alternativesAt, bugOf, chosenAnswer, harmOf, rulesAt } from "../../pure/story/consequences.js";
+import { alternativesAt, chosenAnswer } from "../../pure/story/chosen-answer.js";
+import { bugOf, harmOf, rulesAt } from "../../pure/story/consequences.js";
 import { languageOf } from "../../pure/story/language.js";
 import { decisionAt, markedAt } from "../../pure/story/playback.js";
 import { messageOf } from "../../state/errors.js";

@@ -1,6 +1,6 @@
 /** Remembers which endings of a decision the reader has seen, so that the main button leads to the other one. */
 
-import { chosenAnswer } from "../../pure/story/consequences.js";
+import { chosenAnswer } from "../../pure/story/chosen-answer.js";
 import { decisionAt } from "../../pure/story/playback.js";
 
 /** @import { Telling } from "../../pure/types.js" */

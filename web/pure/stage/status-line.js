@@ -94,3 +94,13 @@ function minorityText({ diagnosis, effective_quorums: quorums, membership }) {
   const count = membership.members.length;
   return ` A commit needs only ${quorums.replication} of ${count}, because a view change needs ${quorums.view_change}: the two always overlap.`;
 }
+
+/**
+ * @param {Frame} frame
+ * @param {StatusLine} line
+ * @returns {boolean} whether the line says only that the primary has a quorum, as free play's headline does
+ */
+export function repeatsHeadline({ diagnosis, active_faults: faults }, { tone, label, loss, text }) {
+  const isRoutine = diagnosis.phase === "normal" && faults.length === 0 && !diagnosis.may_miscount;
+  return isRoutine && tone === "ok" && !label && !loss && text === diagnosis.text;
+}

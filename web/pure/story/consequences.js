@@ -2,6 +2,7 @@
 
 import { BUGS } from "../bugs/ladder.js";
 import { secondsText } from "../format.js";
+import { alternativesAt } from "./chosen-answer.js";
 
 /** @import { Frame, Moment, StoryAlternative, Telling } from "../types.js" */
 
@@ -28,9 +29,6 @@ export function rulesOf({ actions }) {
   return actions.flatMap(([, action]) => action.match(/^mutate\.(M\d+)(\.on)?$/)?.[1] ?? []);
 }
 
-/** @param {Telling} story @param {number} card @returns {StoryAlternative[]} */
-export const alternativesAt = (story, card) => story.alternatives?.filter((each) => each.card === card) ?? [];
-
 /** @param {Telling} story @param {number} card @returns {string[]} the rules by which its answers differ */
 export const rulesAt = (story, card) => alternativesAt(story, card).flatMap(rulesOf);
 
@@ -55,12 +53,4 @@ export function harmOf({ violations, checks, data }, losses, decidedAt) {
   if (!worst) return null;
   const text = HARMS[worst.property] ?? `“${checks.find(({ id }) => id === worst.property)?.name}” was violated`;
   return `${text} (seen after ${secondsText(worst.tick - decidedAt).replace(" ", "\u00a0")}).`;
-}
-
-/** @param {Telling} story @param {number} card a decision @returns {number} the index of the answer that this run plays */
-export function chosenAnswer(story, card) {
-  const alternatives = alternativesAt(story, card);
-  const taken = alternatives.find((each) => each === story.answered?.alternative);
-  const { answers } = story.cards[card - 1];
-  return taken?.answer ?? answers.findIndex((_, index) => alternatives.every(({ answer }) => answer !== index));
 }

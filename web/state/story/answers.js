@@ -2,7 +2,8 @@
 
 import { actsOf, mergeLink } from "../../pure/link.js";
 import { withAnswer, withAnswerIn } from "../../pure/story/alternatives.js";
-import { alternativesAt, rulesOf } from "../../pure/story/consequences.js";
+import { alternativesAt } from "../../pure/story/chosen-answer.js";
+import { rulesOf } from "../../pure/story/consequences.js";
 import { knowledgeOf } from "../../pure/story/knowledge.js";
 import { decisionAt, isWithoutRules } from "../../pure/story/playback.js";
 import { branchOf } from "../store.js";

@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
-import { headlineOf, repeatsHeadline } from "../../pure/headline.js";
+import { headlineOf } from "../../pure/headline.js";
 import { slideOf } from "../../pure/share/slide.js";
 import { stillOf } from "../../pure/share/still.js";
 import { codeOf, readStill } from "../../pure/share/still-code.js";
-import { statusLine } from "../../pure/stage/status-line.js";
+import { repeatsHeadline, statusLine } from "../../pure/stage/status-line.js";
 import { invariantState, verdictOf } from "../../pure/verdict.js";
 import { brokenOps } from "../../pure/violations.js";
 import { withCacheFaults } from "../../sim/frames.js";

@@ -639,11 +639,15 @@ fn a_backup_catches_up_only_with_a_primary_whose_entry_it_has() {
 
 #[test]
 fn a_wait_has_one_line_for_each_thing_that_held_it_up() {
-    let clogged = free_play("act=218.clog.c0to0.1000_218.clog.0toc0.1000_218.send.c0.tea&at=2332");
-    let lines = Vec::from_iter(clogged.steps.iter().flat_map(|it| &it.waits));
+    let (cut, until) = replay(
+        &format!("{FREE_PLAY}&act=218.cut.c0-0_218.send.c0.tea&at=1218"),
+        "run",
+    );
+    let cut = cut.finish(until);
+    let lines = Vec::from_iter(cut.steps.iter().flat_map(|it| &it.waits));
     assert!(
-        lines.len() == 1 && lines[0].starts_with("For 10"),
-        "{clogged}"
+        lines.len() == 1 && lines[0].starts_with("For 10 s,"),
+        "{cut}"
     );
     let abdicated = free_play("act=179.mute.12-0_179.send.c0.tea_1068.heal&at=3774");
     assert_tells(
