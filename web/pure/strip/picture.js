@@ -33,8 +33,9 @@ export function overviewPicture(overview, form, hidesSessions = false) {
   const since = overview.range.from >= SECOND_TICKS ? "Since 0 s: " : "";
   const lines = overview.runs.flatMap(({ strip: { headline }, name }) => {
     const writes = `${name ? `${name}: ` : since}${headline.acknowledged}, ${headline.lost}`;
-    // A picture has no room to explain the errors that the workload provokes on purpose.
-    const others = otherRepliesText({ ...headline, refusals: "", ...(hidesSessions && { registrations: "" }) });
+    // A picture has no menu that could explain these.
+    const refusals = headline.refusals && `${headline.refusals} (invalid on purpose)`;
+    const others = otherRepliesText({ ...headline, refusals, ...(hidesSessions && { registrations: "" }) });
     // The width alone decides, so that the lanes do not move as the totals grow.
     const texts = form.width < 520 ? [writes, others] : [[writes, others].filter(Boolean).join(", ")];
     return texts.map((text) => ({ text, fill: headline.is_harmed ? colours.bad : colours.ink }));

@@ -9,7 +9,6 @@ import { proposedSentence, proposeSteps, storyOfSteps } from "../../pure/figure/
 import { figureOf, widened } from "../../pure/share/figure.js";
 import { sketchOf } from "../../pure/share/sketch.js";
 import { playbackSetting } from "../../pure/story/playback.js";
-import { replayRun } from "../../sim/replay.js";
 import { parse, record } from "./figures.mjs";
 
 const failover = await record("load=0.2&seed=1", "300.crash.0", 900);
@@ -195,11 +194,8 @@ test("Tasks follows one write to its commit, and simultaneous clogs are one faul
 test("the totals count the marks on the axis, and a log that is far behind says where it ends", async () => {
   const lag = await record("load=0.2", "350.crash.2_650.restart.2", 900);
   const svg = await lag.posterOf("clients", "sessions");
-  // A picture marks the expected errors, but does not name them.
-  const { tick } = defaultSteps(lag.recording, "clients").at(-1);
-  const run = await replayRun("v=1&load=0.2&act=350.crash.2_650.restart.2", tick, () => true);
-  const { refusals } = run.strip(0, tick, 1).headline;
-  const totals = `${wordsOf(svg)} ${refusals}`.matchAll(/(\d+) (?:write|read|expected error)/g);
+  const totals = wordsOf(svg).matchAll(/(\d+) (?:write|read|expected error)/g);
+  assert.match(wordsOf(svg), /expected errors? \(invalid on purpose\)/);
   const sum = [...totals].reduce((sum, [, count]) => sum + Number(count), 0);
   assert.equal(/<path d="([^"]*)"[^>]*class="replies"/.exec(svg)[1].split("M").length - 1, sum);
   assert.match(wordsOf(await lag.stepOf("cluster", "", stepTelling(lag, "cluster", "fault-end"))), /log ends at op \d+/);
