@@ -114,6 +114,11 @@ fn outcome(sim: &Simulation, hit: &Event, id: ReplicaId, ops: &[Op]) -> Option<(
                 note: ProtocolEvent::OpDecided { op, .. },
                 ..
             } if !ops.is_empty() && !ops.contains(op) => return None,
+            // The subject's commit has a sentence of its own.
+            EventKind::Noted {
+                note: ProtocolEvent::CommitAdvanced { commit_max },
+                ..
+            } if ops.contains(commit_max) => return None,
             _ => sim.event_log(event.number, 1).pop()?.text,
         };
         Some((event.number, text))
