@@ -35,7 +35,7 @@ test("without a measure, a figure does not rank heavy faults above light ones", 
   assert.ok(none < light && light < heavy, `${words}`);
 });
 
-test("a picture's totals leave out the errors that the workload provokes", () => {
+test("a picture's totals explain the errors that the workload provokes", () => {
   const link = "v=1&load=0.3&plane=uniform";
   const { refusals, acknowledged } = engine.use((glue) => {
     const run = new glue.Playground(link);
@@ -44,5 +44,5 @@ test("a picture's totals leave out the errors that the workload provokes", () =>
   });
   assert.notEqual(refusals, "");
   const words = posterWords("show=clients&to=1000", link).join(" ");
-  assert.ok(words.includes(acknowledged) && !words.includes(refusals), words);
+  assert.ok(words.includes(acknowledged) && words.includes(`${refusals} (invalid on purpose)`), words);
 });

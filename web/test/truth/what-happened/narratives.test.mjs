@@ -21,6 +21,8 @@ sweep("every step, cell, fault and wait of generated runs is true, and few waits
   const tally = new NarrativeTally();
   for (let seed = 1; seed <= sized(56, 1000); seed += 1) await tally.checkSeed(seed);
   await tally.check("v=1", 100);
+  // Only with unsafe quorums can a view change stall while the old primary still commits.
+  await tally.check("v=1&replicas=5&load=0.2&replication-quorum=2&view-change-quorum=2&act=100.cut.23-014", 800);
   for (const line of tally.summary().split("\n")) t.diagnostic(line);
   assert.deepEqual(tally.failures, []);
   assert.ok(tally.outages >= sized(25, 500), tally.summary());

@@ -188,7 +188,7 @@ const CLAIMS = {
     const [, view, listed] = /view (\d+).*? logs? of (.*?)(?:, (?:and none|and only|of which|with|which)|\.$)/.exec(text);
     const senders = replicasIn(listed);
     const hasReported = (id) => (it) => it.replica === id && viewNumber(it.view) === Number(view) && it.tick <= tick;
-    const reports = senders.map((id) => witness.of("view-change", "log-sent").findLast(hasReported(id)));
+    const reports = senders.map((id) => witness.of("view-change", "log-sent", "configuration").findLast(hasReported(id)));
     judge("a merge has the logs of its view", replicasIn(text)[0] === row.replica && reports.every(Boolean));
     const holders = replicasIn(/\b(only|of which) .*? reported\b/.exec(text)?.[0] ?? "");
     claim(/\b(only|of which)\b/, "a log had the subject", () => holders.every((id) => witness.hasHad(id, tick)));

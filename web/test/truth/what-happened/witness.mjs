@@ -67,7 +67,7 @@ export class Witness {
     );
     this.#findSubject(told);
     const hasMerge = told.steps.some(({ sentences }) => sentences.some(({ kind }) => kind === "merge"));
-    const read = [...this.of("start-view", ...(hasMerge ? ["view-change", "log-sent"] : [])), ...this.entries];
+    const read = [...this.of("start-view", ...(hasMerge ? ["view-change", "log-sent", "configuration"] : [])), ...this.entries];
     const ticks = new Set([...ticksOf(told), ...read.map(({ tick }) => tick)]);
     for (const tick of [...ticks].filter((it) => it >= 0 && it <= told.until).sort((a, b) => a - b)) {
       run.advance_to(tick, 0);
