@@ -120,7 +120,7 @@ test("a run that loses a write shrinks, and its estimate leads to the decisive a
   await person.open("v=1&story=a9&mutations=M02&at=1600", "?card=off");
   await person.findBugs("Fuzz this run");
   await person.button("Shrink this run").click();
-  await page.getByRole("list", { name: "Steps" }).getByText("partition R0, R1 and R2 from R3 and R4").waitFor({ timeout: 60_000 });
+  await page.getByRole("list", { name: "Steps" }).locator(".fault", { hasText: "R3 and R4" }).first().waitFor({ timeout: 60_000 });
   await person.button("Failure probability").click();
   const estimate = page.getByRole("region", { name: "Failure probability" });
   await estimate.getByText("The probability jumps at tick 64 (story: partition R0, R1 and R2 from R3 and R4)").waitFor({ timeout: 60_000 });
