@@ -143,7 +143,7 @@ export const courseStyles = css`
     grid-column: span 2;
     gap: 4px;
   }
-  .half > p:not(.progress), .finale button, .ending :is(a, .link) {
+  .ending > p, .finale button, .ending :is(a, .link) {
     color: var(--ink);
     font-size: 16px;
   }

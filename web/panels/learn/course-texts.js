@@ -2,9 +2,8 @@
 
 /** The title and summary of each of `UNITS`. */
 export const UNIT_TEXTS = [
-  ["Try to break it", "What a cluster survives."],
-  ["How it works", "The protocol, message by message."],
-  ["Break it, then fix it", "Each cluster has one bug."],
+  ["Writes and reads", "Break a cluster, then fix its bug."],
+  ["Crashes", "Replace a primary, and lose nothing."],
   ["Find the bug", "With a simulator, as Apache Iggy did."],
 ];
 
@@ -15,17 +14,13 @@ export const UNIT_TEXTS = [
  */
 export const LESSON_TEXTS = {
   rescue: { recap: "Two majorities share a replica" },
-  "split-it": { recap: "Only the majority commits" },
-  "clog-it": { recap: "An old view’s messages are refused" },
-  "one-write": { recap: "Prepare, PrepareOk, Commit" },
-  "view-change-lesson": { recap: "Vote, report, start" },
+  "what-to-report": { recap: "Vote, report, start" },
   "restart-lesson": { recap: "Read the disk, then catch up" },
   "fix-commit": { title: "When to commit", recap: "Wait for a quorum of acks", rule: "commit" },
   "fix-retry": { title: "A payment, retried", recap: "Execute each request once", rule: "new-request" },
   "fix-read": { title: "A quick read", recap: "A read needs a quorum too" },
   "fix-fsync": { title: "When to ack", recap: "First fsync, then ack" },
   "fix-log": { title: "Two different logs", recap: "The latest view’s log wins", rule: "log" },
-  "your-seed": { recap: "The same seed, the same run" },
   "fuzz-it": { recap: "Fuzz, then shrink" },
   "seed-144": { title: "Iggy's seed 144", recap: "Compare checksums, not lengths" },
   "rolling-bug": { recap: "Repair from the first missing op" },

@@ -3,7 +3,16 @@
 import { html, nothing } from "lit";
 import { counted } from "../../pure/format.js";
 import { RULE_NAMES } from "../../pure/rule/exercise.js";
-import { CHALLENGES, DEEPER, FINALE_ID, LESSONS, lessonTitle, UNITS } from "../../pure/story/course.js";
+import {
+  CHALLENGES,
+  DEEPER,
+  FINALE_ID,
+  FORMER_LESSONS,
+  LESSONS,
+  lessonTitle,
+  SLOWER_START,
+  UNITS,
+} from "../../pure/story/course.js";
 import { isDone, lessonToContinue } from "../../pure/story/progress.js";
 import { requestPersistence } from "../../state/course/persist.js";
 import { savedProgress } from "../../state/course/saved-progress.js";
@@ -55,7 +64,7 @@ export class CoursePage extends Panel {
       ${this.#controls.messages()}
       <div class="units">
         ${hasEnding ? this.#ending() : nothing} ${UNITS.map((_, index) => this.#unit(index, progress, next))}
-        ${this.#finale(hasEnding)} ${this.#deeper(progress)}
+        ${this.#finale(hasEnding)} ${this.#optional(progress)}
       </div>
       ${this.#controls.storageNote()}`;
   }
@@ -126,7 +135,7 @@ export class CoursePage extends Panel {
   /** @param {boolean} hasPassed */
   #finale(hasPassed) {
     const written = `${Object.keys(savedProgress.rules()).length} of ${RULE_NAMES.length} rules written`;
-    return html`<section class="half finale" aria-label="Finale">
+    return html`<section class="finale" aria-label="Finale">
       <h3>Finale: your protocol</h3>
       <p>Your three rules together, against 1,000 seeds. Then share the URL, and dare someone to break it.</p>
       <p class="progress">
@@ -137,19 +146,25 @@ export class CoursePage extends Panel {
   }
 
   /** @param {Progress} progress */
-  #deeper(progress) {
+  #optional(progress) {
     const button = (/** @type {string} */ id) => {
       const moves = progress.get(id);
       const result = html`<b class="num">${CHECK} ${moves ? counted(moves, "move") : ""}</b>`;
       return html`<button class="quiet" @click=${() => this.app.course.open(id)}>
-        ${this.#titleOf(id)} ${moves === undefined ? nothing : result}
+        ${this.#titleOf(id)} ${isDone(progress, id) ? result : nothing}
       </button>`;
     };
-    return html`<section class="half" aria-label="Go deeper">
-      <h3>Go deeper <small>Optional</small></h3>
-      <div class="extras">${DEEPER.map(button)}</div>
-      <div class="extras" role="group" aria-label="Challenges"><span>Challenges:</span>${CHALLENGES.map(button)}</div>
-    </section>`;
+    const deeper = [...DEEPER, ...FORMER_LESSONS.filter((id) => isDone(progress, id))];
+    return html`<section class="half" aria-label="Slower start">
+        <h3>Slower start <small>Optional</small></h3>
+        <p>New to consensus? Take these after lesson 1. They show a correct cluster, step by step.</p>
+        <div class="extras">${SLOWER_START.map(button)}</div>
+      </section>
+      <section class="half" aria-label="Go deeper">
+        <h3>Go deeper <small>Optional</small></h3>
+        <div class="extras">${deeper.map(button)}</div>
+        <div class="extras" role="group" aria-label="Challenges"><span>Challenges:</span>${CHALLENGES.map(button)}</div>
+      </section>`;
   }
 
   /** @param {string} id */

@@ -3,7 +3,7 @@
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { PLACES } from "../../pure/routes.js";
-import { DEEPER, FINALE_ID, isInCourse, LESSONS, lessonNumber, UNITS } from "../../pure/story/course.js";
+import { DEEPER, FINALE_ID, isInCourse, LESSONS, lessonNumber, SLOWER_START } from "../../pure/story/course.js";
 import { DARE_ID } from "../../pure/story/library.js";
 import { hasUnseenEnding } from "./seen-endings.js";
 
@@ -16,10 +16,17 @@ const OTHER_PLACES = /** @type {const} */ (["free", "bugs"]);
 /** @param {Telling | null | undefined} story */
 export const isLesson = (story) => !isEmbed && isInCourse(story);
 
+/** @param {Telling} story */
+function positionOf(story) {
+  if (lessonNumber(story) > 0) return `Lesson ${lessonNumber(story)} of ${LESSONS.length}`;
+  const index = SLOWER_START.indexOf(story.name ?? "");
+  return index < 0 ? "Go deeper" : `Slower start ${index + 1} of ${SLOWER_START.length}`;
+}
+
 /** @param {Telling} story @param {{ number: number, prediction: string }} card */
 export function kicker(story, { number, prediction }) {
   const lesson = lessonNumber(story);
-  const parts = [lesson > 0 ? `Lesson ${lesson} of ${LESSONS.length}` : "Go deeper"];
+  const parts = [positionOf(story)];
   if (prediction) parts.push(`You predicted: ${prediction}`);
   // This is the front page, and a phone's header has no room for the site's name.
   else if (lesson === 1) parts.push("VSR consensus");
@@ -30,8 +37,10 @@ export function kicker(story, { number, prediction }) {
 
 /** @param {App} app @param {Telling} story @returns {CardButton[]} where the lesson's end leads */
 export function lessonExits({ course, audience }, story) {
-  const order = lessonNumber(story) > 0 ? [...LESSONS, FINALE_ID] : DEEPER;
-  const next = order.at(order.indexOf(story.name ?? "") + 1);
+  const name = story.name ?? "";
+  const order = [SLOWER_START, DEEPER].find((ids) => ids.includes(name)) ?? [...LESSONS, FINALE_ID];
+  const next = order.at(order.indexOf(name) + 1);
+  if (order === SLOWER_START && !next) return [{ label: "Next lesson", work: () => course.rejoin(), isMain: true }];
   const exit = (/** @type {string} */ label, id = next) => ({ label, work: () => course.moveOn(id) });
   const onward = next ? exit(next === FINALE_ID ? "Go to the finale" : "Next lesson") : exit("Back to the course");
   if (story.broken && !story.isBrokenRun) {
@@ -40,17 +49,17 @@ export function lessonExits({ course, audience }, story) {
   return [
     // Until both endings are seen, the decision's panel has the main button.
     { ...onward, isMain: !hasUnseenEnding(story) },
-    ...(lessonNumber(story) === 1 ? [exit("Try to lose it", DARE_ID)] : []),
+    ...(lessonNumber(story) === 1 ? [exit("Slower start", SLOWER_START[0]), exit("Try to lose it", DARE_ID)] : []),
   ];
 }
 
 /**
- * The first unit has taught the fault tools, so its end also leads out of the course.
+ * “Clog it” has taught the last fault tool, so its end also leads out of the course.
  * @param {Telling} story
  * @param {App} [app] without it, the buttons only reserve their room
  */
 export function placeButtons(story, app) {
-  if (isEmbed || story.name !== UNITS[0].at(-1)) return nothing;
+  if (isEmbed || story.name !== "clog-it") return nothing;
   const buttons = OTHER_PLACES.map((place) => {
     const { label } = PLACES[place];
     if (!app) return html`<button data-text=${label}></button>`;

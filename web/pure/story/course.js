@@ -4,20 +4,32 @@
  */
 
 export const UNITS = [
-  ["rescue", "split-it", "clog-it"],
-  ["one-write", "view-change-lesson", "restart-lesson"],
-  ["fix-commit", "fix-retry", "fix-read", "fix-fsync", "fix-log"],
-  ["your-seed", "fuzz-it", "seed-144", "rolling-bug"],
+  ["rescue", "fix-commit", "fix-retry", "fix-read"],
+  ["what-to-report", "fix-log", "fix-fsync", "restart-lesson"],
+  ["fuzz-it", "seed-144", "rolling-bug"],
 ];
 // The annotations let the bundler drop these lists from an embed's poster.
 export const LESSONS = /* @__PURE__ */ UNITS.flat();
 export const FINALE_ID = "finale";
+/** The optional lessons between the first and the second. */
+export const SLOWER_START = ["split-it", "clog-it", "one-write"];
 /** The optional lessons of “Go deeper”. */
-export const DEEPER = ["what-to-report", "late-prepare", "pull-the-plug", "unreadable-entry", "m13", "mid-await", "sleeping-shard", "endless-view-change"];
+export const DEEPER = [
+  "view-change-lesson",
+  "late-prepare",
+  "pull-the-plug",
+  "unreadable-entry",
+  "m13",
+  "mid-await",
+  "sleeping-shard",
+  "endless-view-change",
+];
+/** Stories that were lessons. The course page lists one only for those who have finished it. */
+export const FORMER_LESSONS = ["your-seed"];
 /** Those whose best score the course page shows. */
 export const CHALLENGES = ["lose-hi", "two-primaries", "choose-primary", "repair-loop"];
 /**
- * What an earlier release's course had, and the lesson that inherits its progress.
+ * What an earlier release's course had, and what takes its place and inherits its progress.
  * @type {Record<string, string>}
  */
 export const SUCCESSORS = {
@@ -33,16 +45,26 @@ export const SUCCESSORS = {
   "rolling-restart": "rolling-bug",
 };
 const REPLACED = /* @__PURE__ */ Object.keys(SUCCESSORS);
-export const COURSE_IDS = /* @__PURE__ */ [LESSONS, FINALE_ID, DEEPER, CHALLENGES, REPLACED].flat();
+export const COURSE_IDS = /* @__PURE__ */ [
+  LESSONS,
+  FINALE_ID,
+  SLOWER_START,
+  DEEPER,
+  FORMER_LESSONS,
+  CHALLENGES,
+  REPLACED,
+].flat();
 
 /** @param {{ name: string | null } | null | undefined} story @returns {boolean} whether it is any kind of lesson */
-export const isInCourse = (story) => [...LESSONS, ...DEEPER].includes(story?.name ?? "");
+export const isInCourse = (story) => [...LESSONS, ...SLOWER_START, ...DEEPER].includes(story?.name ?? "");
 
 /** @param {{ name: string | null } | null | undefined} story @returns {number} from 1; 0 if it is not a lesson */
 export const lessonNumber = (story) => LESSONS.indexOf(story?.name ?? "") + 1;
 
 /** @param {{ name: string | null } | null | undefined} story @returns {boolean} whether a later lesson teaches them */
-export const precedesInvariants = (story) => LESSONS.slice(0, LESSONS.indexOf("your-seed")).includes(story?.name ?? "");
+export function precedesInvariants(story) {
+  return [...SLOWER_START, ...LESSONS.slice(0, LESSONS.indexOf("fuzz-it"))].includes(story?.name ?? "");
+}
 
 /**
  * The first lesson's own title is the front page's headline.

@@ -1,14 +1,16 @@
 /** Progress in the course: its form in a URL, and the lesson to continue with. */
 
-import { COURSE_IDS, LESSONS, SUCCESSORS } from "./course.js";
+import { COURSE_IDS, LESSONS, SLOWER_START, SUCCESSORS } from "./course.js";
 
 /** @typedef {Map<string, number>} Progress what is done, by id, with the fewest moves; 0 where none are counted */
 /** @typedef {Record<string, string>} Rules the expressions that the visitor wrote, by the rule's name */
 
 const URL_VERSION = 1;
+/** The longer lesson on view changes is still there, but it covers the shorter one. @type {Record<string, string>} */
+const COUNTS_FOR = { ...SUCCESSORS, "view-change-lesson": "what-to-report" };
 
 /** @param {Progress} progress @param {string} id @returns {boolean} whether it, or what it replaces, is finished */
-export const isDone = (progress, id) => [...progress.keys()].some((done) => done === id || SUCCESSORS[done] === id);
+export const isDone = (progress, id) => [...progress.keys()].some((done) => done === id || COUNTS_FOR[done] === id);
 
 /** @param {string | null} text @returns {number | null} */
 export const parseMoves = (text) => (/^\d{1,4}$/.test(text ?? "") ? Number(text) : null);
@@ -49,8 +51,9 @@ export function decodeProgress(code) {
  */
 export function lessonToContinue(progress, lastOpened) {
   const opened = LESSONS.indexOf(lastOpened ?? "");
-  // Inherited results were reached in another order.
-  const furthest = LESSONS.findLastIndex((id) => progress.has(id));
+  // Earlier releases began with the slower start, and had another order. Its gaps are not lessons that were skipped.
+  const mayBeOtherOrder = [...progress.keys()].some((id) => SLOWER_START.includes(id) || id in COUNTS_FOR);
+  const furthest = mayBeOtherOrder ? -1 : LESSONS.findLastIndex((id) => progress.has(id));
   // The front page always opens the first lesson, so that says nothing about where a visitor left off.
   const from = opened > 0 ? opened : furthest + 1;
   return [...LESSONS.slice(from), ...LESSONS].find((id) => !isDone(progress, id));

@@ -93,6 +93,11 @@ export class Course {
     else this.show();
   }
 
+  /** Moves on from the end of the slower start. */
+  async rejoin() {
+    await this.moveOn((await this.#saved())?.lessonToRejoin());
+  }
+
   get #hasEditedFinale() {
     const { exercise, ruleDrafts } = this.#store.state.jobs;
     return ruleDrafts.get(exercise.id) !== exercise.start;

@@ -4,8 +4,8 @@
  */
 
 import { RULE_NAMES } from "../../pure/rule/exercise.js";
-import { COURSE_IDS } from "../../pure/story/course.js";
-import { parseMoves } from "../../pure/story/progress.js";
+import { COURSE_IDS, LESSONS } from "../../pure/story/course.js";
+import { lessonToContinue, parseMoves } from "../../pure/story/progress.js";
 import { requestPersistence } from "./persist.js";
 import { KEY_PREFIX } from "./progress-keys.js";
 
@@ -35,6 +35,11 @@ export class SavedProgress extends EventTarget {
   read() {
     const done = COURSE_IDS.filter((id) => Number.isFinite(this.#best(id)));
     return new Map(done.map((id) => [id, this.#best(id)]));
+  }
+
+  /** @returns {string | undefined} the first unfinished lesson after the slower start */
+  lessonToRejoin() {
+    return lessonToContinue(this.read(), LESSONS[1]);
   }
 
   /** @returns {Rules} */

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
 import { LESSON_TEXTS } from "../../panels/learn/course-texts.js";
-import { CHALLENGES, DEEPER, LESSONS } from "../../pure/story/course.js";
+import { CHALLENGES, DEEPER, LESSONS, SLOWER_START } from "../../pure/story/course.js";
 import { parseSources } from "../../pure/story/sources.js";
 import { StorySearch } from "../../pure/story/search.js";
 import { SYNONYMS } from "../../pure/story/synonyms.js";
@@ -104,7 +104,7 @@ test("unknown words give no results, or results marked as partial", () => {
 test("every story is a lesson, is replaced, or is listed once, and Next story follows the list", () => {
   const listed = sectionsOf(stories).flatMap((section) => section.stories.map(({ name }) => name));
   const all = [...stories, ...challenges].map(({ name }) => name);
-  const shown = [...LESSONS, ...DEEPER, ...listed, ...challenges.filter(isListed).map(({ name }) => name)];
+  const shown = [...LESSONS, ...SLOWER_START, ...DEEPER, ...listed, ...challenges.filter(isListed).map(({ name }) => name)];
   const replaced = Object.keys(REPLACED_BY).filter((id) => id !== "plant-a-bug");
   assert.deepEqual([...shown, ...replaced].sort(), all.sort());
   assert.ok([...replaced.map(listedAs), ...CHALLENGES].every((id) => shown.includes(id)));

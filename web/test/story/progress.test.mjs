@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CHALLENGES, COURSE_IDS, DEEPER, LESSONS, UNITS } from "../../pure/story/course.js";
+import { CHALLENGES, COURSE_IDS, DEEPER, LESSONS, SLOWER_START } from "../../pure/story/course.js";
 import { decodeProgress, encodeProgress, isDone, lessonToContinue } from "../../pure/story/progress.js";
 import { SavedProgress } from "../../state/course/saved-progress.js";
 
@@ -84,11 +84,11 @@ test("released progress opens whole, from a URL and from storage, and counts for
   const storage = new FakeStorage([...released].map(([id, moves]) => [`vsr-course-1:${id}`, `${moves}`]));
   const progress = new SavedProgress(() => storage).read();
   assert.deepEqual([progress.size, progress], [24, released]);
-  const shown = [...LESSONS, ...DEEPER, ...CHALLENGES];
+  const shown = [...LESSONS, ...SLOWER_START, ...DEEPER, "your-seed", ...CHALLENGES];
   const left = shown.filter((id) => !isDone(progress, id));
-  assert.deepEqual(left, [...UNITS[1], "m13"]);
+  assert.deepEqual(left, ["restart-lesson", "one-write", "view-change-lesson", "m13"]);
   for (const old of released.keys()) assert.equal(shown.filter((id) => isDone(done([old]), id)).length, 1, old);
-  assert.equal(lessonToContinue(done([...released.keys()].slice(0, 8)), "rescue"), UNITS[1][0]);
+  assert.equal(lessonToContinue(done([...released.keys()].slice(0, 8)), "rescue"), "fix-read");
 });
 
 test("the visitor's latest rules are kept, also while storage is full, until a reset", () => {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { DEEPER, LESSONS } from "../../pure/story/course.js";
+import { DEEPER, LESSONS, SLOWER_START } from "../../pure/story/course.js";
 import { sectionsOf } from "../../pure/story/topics.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
@@ -14,7 +14,7 @@ glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
 const TICKS_MAX = 10_000;
 const stories = await builtInStories(dist);
 const sections = sectionsOf(stories);
-const lessons = [...LESSONS, ...DEEPER].flatMap((id) => stories.filter(({ name }) => name === id));
+const lessons = [...LESSONS, ...SLOWER_START, ...DEEPER].flatMap((id) => stories.filter(({ name }) => name === id));
 const inReadingOrder = new Set([...lessons, ...sections.flatMap((section) => section.stories), ...stories]);
 const quizzes = [...inReadingOrder].flatMap(quizzesOf);
 
