@@ -36,6 +36,8 @@ const KEYS = [
   "fixed",
   "rule",
   "expr",
+  "review",
+  "guess",
   "attack",
   "card",
   "step",

@@ -40,6 +40,7 @@ const OPTIONS = [
   "first",
   "rule",
   "expr",
+  "review",
   "attack",
   "subject",
 ];

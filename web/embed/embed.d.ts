@@ -101,6 +101,8 @@ export interface PlaygroundOptions {
   rule: string;
   /** The expression that the reader starts from, such as `log.length`. */
   expr: string;
+  /** With `rule="all"`, the seed of a code review. */
+  review: string | number;
   /** The share URL of a run that the reader's rule must survive first. */
   attack: string;
   /** Pixels or a CSS length. */

@@ -35,6 +35,7 @@ export function optionsOf(query, run) {
         "first",
         "rule",
         "expr",
+        "review",
         "attack",
         ...EXPERIMENT_KEYS,
       ].includes(key) &&

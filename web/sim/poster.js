@@ -10,6 +10,7 @@ import { mergeLink, valueIn } from "../pure/link.js";
 import { focusOf } from "../pure/logs/brief.js";
 import { drawExercise } from "../pure/rule/draw.js";
 import { parseExercise, singleRules } from "../pure/rule/exercise.js";
+import { reviewedRules } from "../pure/rule/review.js";
 import { writtenLabel } from "../pure/rule/written.js";
 import { figureViews } from "../pure/share/embed-views.js";
 import { figureOf, sentencesOf, widened } from "../pure/share/figure.js";
@@ -109,7 +110,8 @@ function posterWithoutRules(glue, link, story, options, faces) {
 function editor(glue, exercise) {
   // An editor of several rules opens on the first.
   const [{ rule, start: lines, line }] = singleRules(exercise);
-  const start = line === undefined ? lines : lines?.split("\n")[line];
+  const text = exercise.review === undefined ? lines : reviewedRules(exercise.review);
+  const start = line === undefined ? text : text?.split("\n")[line];
   const catalog = glue.rule_catalog();
   const info = catalog.find(({ name }) => name === rule);
   if (!info) throw new Error(`there is no rule "${rule}". Use one of ${catalog.map(({ name }) => name).join(", ")}`);

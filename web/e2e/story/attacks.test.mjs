@@ -1,4 +1,4 @@
-/** The “Break it, fix it, check it” lessons and the finale, through visible controls. `test/state/lessons` repeats them. */
+/** The “Break it, fix it, check it” lessons, through visible controls. `test/state/lessons` repeats them. */
 
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
@@ -131,33 +131,5 @@ test("a teacher's own lesson plays in an embed, where a wrong fix fails, and its
   await person.button(/^Ack after fsync/).click();
   await press(person, SKIP);
   await heading(person, "An ack means");
-  await person.close();
-});
-
-sweep("the finale checks three rules together, and its URL carries them", async () => {
-  const person = await Person.calm(site, { permissions: ["clipboard-read", "clipboard-write"] });
-  const { page } = person;
-  const { field, result } = editorIn(page);
-  await person.open("", `?${new URLSearchParams({ rule: "all", expr: "acks > replicas / 2\nrequest > last" })}`);
-  await person.button("Check my rules").click();
-  await field.fill("log.length");
-  await page.reload();
-  await person.button("Check my rules").click();
-  await result.getByRole("button", { name: "Watch it happen" }).waitFor(CHECK);
-  if (sized(false, true)) {
-    await person.button(/highest log\.length$/).click();
-    await field.fill("log.view, log.length");
-    await person.button("Check my rules").click();
-    await page.getByRole("heading", { name: /^Your rules survived 1.000 seeds/ }).waitFor(CHECK);
-    await person.picture("finale");
-    await person.button("Copy URL").click();
-    await page.getByText("URL copied.").first().waitFor();
-    await person.button("See the recap").click();
-    await person.button("Open the finale").click();
-    await person.button(/\(log\.view, log\.length\)$/).waitFor();
-    await page.evaluate(() => sessionStorage.clear());
-    await page.goto(await page.evaluate(() => navigator.clipboard.readText()));
-    await person.button(/\(log\.view, log\.length\)$/).waitFor();
-  }
   await person.close();
 });

@@ -62,7 +62,7 @@ export class FindBugs extends Panel {
     return [state.route.task];
   }
 
-  /** A tab leaves the course's finale, which borrows the rule editor. @param {BugTask} task */
+  /** A tab leaves the check of three rules or the finale, which borrow the rule editor. @param {BugTask} task */
   #show(task) {
     const { jobs, route } = this.app.store;
     if (jobs.value.exercise.rule === ALL_RULES) jobs.openExercise(FIRST_EXERCISE);

@@ -2,7 +2,6 @@
 
 import { html, nothing } from "lit";
 import { counted } from "../../pure/format.js";
-import { RULE_NAMES } from "../../pure/rule/exercise.js";
 import {
   CHALLENGES,
   DEEPER,
@@ -134,13 +133,12 @@ export class CoursePage extends Panel {
 
   /** @param {boolean} hasPassed */
   #finale(hasPassed) {
-    const written = `${Object.keys(savedProgress.rules()).length} of ${RULE_NAMES.length} rules written`;
     return html`<section class="finale" aria-label="Finale">
-      <h3>Finale: your protocol</h3>
-      <p>Your three rules together, against 1,000 seeds. Then share the URL, and dare someone to break it.</p>
+      <h3>Finale: a code review</h3>
+      <p>A colleague rewrote three rules, and one is subtly wrong. Find it, and fix it.</p>
       <p class="progress">
         <button @click=${() => this.app.course.open(FINALE_ID)}>Open the finale</button>
-        ${hasPassed ? html`<b>${CHECK} Passed</b>` : html`<span class="num">${written}</span>`}
+        ${hasPassed ? html`<b>${CHECK} Passed</b>` : nothing}
       </p>
     </section>`;
   }
@@ -182,7 +180,7 @@ function introduction() {
 
 /** @param {number} left the number of unfinished lessons */
 function farewell(left) {
-  return html`<h2>${left > 0 ? "Your protocol passed" : "You finished the course"}</h2>
+  return html`<h2>${left > 0 ? "You passed the finale" : "You finished the course"}</h2>
     <p class="lead">Each rule prevents a failure, and a simulator finds the rule that you forgot.</p>
     ${left > 0 ? html`<p>You have ${counted(left, "lesson")} left.</p>` : nothing}`;
 }

@@ -21,13 +21,18 @@ function isTold({ tick }, steps) {
   return steps.some((step) => step.tick >= tick && step.sentences.some(({ kind }) => kind === "decision"));
 }
 
-/** @param {RuleDecision} decision @param {NarratedStep[]} steps of what happened, which it does not repeat */
-export function wrongDecision(decision, steps) {
+/**
+ * @param {RuleDecision} decision
+ * @param {NarratedStep[]} steps of what happened, which it does not repeat
+ * @param {boolean} isOneOfSeveral rules, so that it needs its name
+ */
+export function wrongDecision(decision, steps, isOneOfSeveral) {
+  const owner = isOneOfSeveral ? `The ${decision.rule} rule` : "Your rule";
   const { situation, text, rows, tick, conclusion } = decision;
   const isAnyLost = rows.some(({ tiles }) => tiles.some((tile) => tile?.is_lost));
   return html`<div class="decision" role="group" aria-label="The decision">
       <div class="situation">
-        <p><b class="num">Your rule’s decision at ${secondsText(tick)}.</b> ${situation}</p>
+        <p><b class="num">${owner}’s decision at ${secondsText(tick)}.</b> ${situation}</p>
         <p class="quoted soft"><code translate="no">${text}</code> gives</p>
       </div>
       <ul class="rows" aria-label="What your rule read and gave">${rows.map((row) => rowOf(row, decision))}</ul>

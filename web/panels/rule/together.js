@@ -1,9 +1,8 @@
-/** What the editor adds when all rules are checked together, as in the course's finale. */
+/** What the editor adds when all rules are checked together. */
 
 import { css, html } from "lit";
 import { FRONT_PAGE } from "../../browser/site.js";
 import { counted, countText } from "../../pure/format.js";
-import { ALL_RULES } from "../../pure/rule/exercise.js";
 import { checkStatus } from "../../pure/rule/status.js";
 import { stageItem, seedSquares } from "./stages.js";
 
@@ -37,7 +36,7 @@ const seedsOf = (catalog) => catalog.reduce((sum, { seeds }) => sum + seeds, 0);
 /** @param {RuleInfo[]} catalog @param {RuleCheck | undefined} check of the current drafts */
 export function togetherStatus(catalog, check) {
   const seeds = countText(seedsOf(catalog));
-  const headline = "Finale: your three rules together";
+  const headline = "Three rules together";
   const sentence = `One cluster runs all three, through ${seeds} seeds of crashes and partitions.`;
   if (!check) return { headline, sentence };
   if (check.isRunning) return { ...checkStatus(check), headline };
@@ -65,9 +64,9 @@ export function togetherStages(catalog, check) {
     ${progress && seedSquares(progress)}`;
 }
 
-/** @param {string} text a line for each rule */
-export function togetherUrl(text) {
+/** @param {string} query */
+export function frontPageUrl(query) {
   const url = new URL(FRONT_PAGE, location.href);
-  url.search = new URLSearchParams({ rule: ALL_RULES, expr: text }).toString();
+  url.search = query;
   return url.href;
 }

@@ -9,24 +9,28 @@ import { isEmbed } from "../../browser/host.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { FRONT_PAGE, isEmbedsOnly } from "../../browser/site.js";
 import { mergeLink } from "../../pure/link.js";
+import { onDemand } from "../../pure/on-demand.js";
 import { ALL_RULES, exerciseOf, singleRules } from "../../pure/rule/exercise.js";
 import { checkStatus } from "../../pure/rule/status.js";
 import { RuleChecker } from "../../state/analysis/rule-checker.js";
 import { messageOf } from "../../state/errors.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
+import { loadFailure } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
 import { UrlCopier } from "../story/url-copier.js";
 import "../what-happened/failure.js";
 import { raftNote, wrongDecision } from "./decision.js";
+import { reviewStyles } from "./review-styles.js";
 import "./rule-input.js";
 import { stageList } from "./stages.js";
 import { writeRuleStyles } from "./styles.js";
-import { ruleButton, togetherStages, togetherStatus, togetherStyles, togetherUrl } from "./together.js";
+import { frontPageUrl, ruleButton, togetherStages, togetherStatus, togetherStyles } from "./together.js";
 
 /** @import { Exercise } from "../../pure/rule/exercise.js" */
 /** @import { RuleFailure, RuleInfo, RuleName, RuleOutcome } from "../../pure/types.js" */
 /** @import { RuleCheck } from "../../state/analysis/rule-checker.js" */
 /** @import { State } from "../panel.js" */
+/** @import { ReviewScreen } from "./review.js" */
 /** @import { RuleInput } from "./rule-input.js" */
 
 /** @type {Record<RuleName, { label: string }>} */
@@ -39,7 +43,7 @@ export class WriteRule extends Panel {
   static properties = { ...Panel.properties, exercise: { attribute: false } };
 
   /** @override */
-  static styles = [shared, segmentStyles, writeRuleStyles, togetherStyles];
+  static styles = [shared, segmentStyles, writeRuleStyles, togetherStyles, reviewStyles];
 
   #id = "";
   #loadError = "";
@@ -51,6 +55,10 @@ export class WriteRule extends Panel {
   /** Of several rules, the one that is being edited. @type {number | null} */
   #line = null;
   #copier = new UrlCopier(this);
+  /** @type {ReviewScreen | null} */
+  #reviewScreen = null;
+  /** @type {unknown} */
+  #reviewError = null;
 
   constructor() {
     super();
@@ -66,9 +74,18 @@ export class WriteRule extends Panel {
     return this.#exercise.rule === ALL_RULES;
   }
 
+  /** Null unless the exercise is a code review, and its code has loaded. */
+  get #review() {
+    return this.#exercise.review ? this.#reviewScreen : null;
+  }
+
+  get #isWithheld() {
+    return this.#review?.isNamed === false;
+  }
+
   /** The rule in the field. */
   get #edited() {
-    return singleRules(this.#exercise)[this.#line ?? 0] ?? this.#exercise;
+    return singleRules(this.#exercise)[this.#line ?? this.#review?.suspect ?? 0] ?? this.#exercise;
   }
 
   get #checker() {
@@ -106,6 +123,7 @@ export class WriteRule extends Panel {
   /** @override */
   willUpdate() {
     const exercise = this.#exercise;
+    if (exercise.review !== undefined && !this.#review && !this.#reviewError) void this.#loadReview();
     if (this.#wasRunning && !this.#isRunning) this.#isReading = this.#checker.checkOf(exercise)?.outcome?.kind === "failed";
     if (exercise.id === this.#id || !this.#checker.infoOf(this.#edited)) return;
     this.#line = null;
@@ -114,15 +132,28 @@ export class WriteRule extends Panel {
     this.#checker.setDraft(exercise, this.#checker.draftOf(exercise));
   }
 
+  async #loadReview() {
+    this.#reviewError = null;
+    try {
+      const { ReviewScreen } = await onDemand("the review", () => import("./review.js"));
+      this.#reviewScreen ??= new ReviewScreen(this);
+      if (this.#exercise.review === "") this.#reviewScreen.reviewer.chooseSeed();
+    } catch (error) {
+      this.#reviewError = error;
+    }
+    this.requestUpdate();
+  }
+
   /** @override */
   updated() {
+    this.#review?.reviewer.recordIfDone();
     this.toggleAttribute("reading", this.renderRoot.querySelector(".reading") !== null);
     const hasEnded = this.#wasRunning && !this.#isRunning;
     const { outcome, error } = this.#checker.checkOf(this.#exercise) ?? {};
     if (hasEnded && (outcome || error)) this.#scrollTo(".result");
     const focused = /** @type {ShadowRoot} */ (this.renderRoot).activeElement;
     const isFocusCovered = hasEnded && focused?.getClientRects().length === 0;
-    if (isFocusCovered) /** @type {HTMLElement | null} */ (this.renderRoot.querySelector(".body"))?.focus({ preventScroll: true });
+    if (isFocusCovered) this.#focus(".body");
     this.#wasRunning = this.#isRunning;
   }
 
@@ -130,10 +161,11 @@ export class WriteRule extends Panel {
   render() {
     const [checker, exercise] = [this.#checker, this.#edited];
     const [info, parsed, check] = [checker.infoOf(exercise), checker.parse(exercise), checker.checkOf(exercise)];
-    if (!info || !parsed) return this.#placeholder();
+    const review = this.#review;
+    if (!info || !parsed || (exercise.review !== undefined && !review)) return this.#placeholder();
     const current = checker.compile(this.#exercise)?.text === check?.text ? check : undefined;
     const status = current ? checkStatus(current) : { headline: info.question, sentence: INVITATION };
-    const { headline, sentence } = this.#isTogether ? togetherStatus(checker.catalog, current) : status;
+    const { headline, sentence } = review?.status(current) ?? (this.#isTogether ? togetherStatus(checker.catalog, current) : status);
     const input = html`<vsr-rule-input .info=${info} .text=${checker.draftOf(exercise)}
       .error=${parsed.kind === "error" ? parsed : null} @edit=${this.#edit} @check=${this.#check}></vsr-rule-input>`;
     const hasTabs = !this.exercise && !isEmbed && !this.#isTogether;
@@ -145,9 +177,11 @@ export class WriteRule extends Panel {
       <div class="cards">
         <div class="card editor">
           <div class="top" ?hidden=${!hasTabs}><h3>Your rule</h3>${hasTabs ? this.#tabs(info) : nothing}</div>
+          ${review?.task()}
           ${this.#isTogether ? this.#allRules(input) : keyed(exercise.id, input)}
           ${this.#isTogether ? togetherStages(checker.catalog, current) : stageList(info, exercise, current)}
-          ${check?.outcome?.kind === "failed" ? raftNote(check.outcome.failure.decision) : nothing}
+          ${check?.outcome?.kind === "failed" && !this.#isWithheld ? raftNote(check.outcome.failure.decision) : nothing}
+          ${review?.links(() => this.#backToRule())}
         </div>
         <div class="card result ${check?.outcome ? "" : "empty"}" role="group" aria-label="Result">
           ${check?.outcome ? this.#outcome(check.outcome, check, !current) : pending(current)}
@@ -159,12 +193,27 @@ export class WriteRule extends Panel {
 
   /** @param {unknown} input the field, which takes the place of the rule that is being edited */
   #allRules(input) {
+    if (this.#isWithheld) return this.#review?.choices(() => this.#showBlame());
     const checker = this.#checker;
     const rows = singleRules(this.#exercise).map((single, line) => {
       const info = checker.infoOf(single);
       return line === this.#line ? input : info && ruleButton(info, checker.draftOf(single), () => this.#editLine(line));
     });
     return html`<div class="together">${rows}</div>`;
+  }
+
+  /** The pressed button has gone, so the focus goes to the verdict, or to Stop until there is one. */
+  async #showBlame() {
+    [this.#line, this.#hints, this.#isReading] = [null, 0, !this.#isRunning];
+    this.requestUpdate();
+    await this.updateComplete;
+    this.#scrollTo(".result");
+    this.#focus(this.#isRunning ? ".check" : ".body");
+  }
+
+  /** @param {string} selector */
+  #focus(selector) {
+    /** @type {HTMLElement | null} */ (this.renderRoot.querySelector(selector))?.focus({ preventScroll: true });
   }
 
   /** @param {number} line */
@@ -177,17 +226,19 @@ export class WriteRule extends Panel {
   }
 
   /** @param {string} text the rules that passed together */
-  #finaleButtons(text) {
+  #togetherButtons(text) {
+    if (this.#review) return this.#review.recapButton();
     if (isEmbedsOnly) return nothing;
+    const url = frontPageUrl(new URLSearchParams({ rule: ALL_RULES, expr: text }).toString());
     return html`${this.#copier.field("URL of your rules")}
-      <button @click=${() => this.#copier.copy(togetherUrl(text), "URL copied.")}>Copy URL</button>
-      ${isEmbed ? nothing : html`<button class="main" @click=${() => this.app.course.show()}>See the recap</button>`}`;
+      <button @click=${() => this.#copier.copy(url, "URL copied.")}>Copy URL</button>`;
   }
 
   #placeholder() {
     const { catalog } = this.#checker;
     if (this.#loadError) return html`<p class="lazy" role="alert">${this.#loadError}</p>`;
-    if (catalog.length === 0) return html`<p class="lazy" aria-busy="true">Loading the editor…</p>`;
+    if (this.#reviewError) return html`<p class="lazy" role="alert">${loadFailure(this.#reviewError, () => this.#loadReview())}</p>`;
+    if (catalog.length === 0 || this.#exercise.review !== undefined) return html`<p class="lazy" aria-busy="true">Loading the editor…</p>`;
     return html`<p class="lazy" role="alert">
       There is no rule named “${this.#exercise.rule}”. Choose one:
       ${catalog.map(({ name }) => html`<button @click=${() => this.#choose(name)}>${name}</button> `)}
@@ -205,28 +256,35 @@ export class WriteRule extends Panel {
   }
 
   /** It stays while the rule is corrected. @param {RuleOutcome} outcome @param {RuleCheck} check @param {boolean} isStale */
-  #outcome(outcome, { text, whatHappened }, isStale) {
+  #outcome(outcome, check, isStale) {
+    const [review, text] = [this.#review, check.text];
+    const whatHappened = review ? review.told(check.whatHappened) : check.whatHappened;
     const stale = isStale ? html`<span class="tag soft">Before your edit</span>` : nothing;
-    const back = html`<button class="back" @click=${this.#backToRule}>Edit the rule</button>`;
+    const back = html`<button class="back" @click=${this.#backToRule}>${this.#backLabel}</button>`;
     if (outcome.kind === "passed") {
       return html`<div class="top"><h3>No run broke it</h3>${stale}</div>
         <div class="body" tabindex="0">
           <p class="accepted"><code translate="no">${text}</code></p>
           ${[outcome.summary, ...outcome.notes].map((note) => html`<p class="conclusion">${note}</p>`)}
         </div>
-        <div class="actions">${this.#isTogether ? this.#finaleButtons(text) : [back, this.#nextRule()]}</div>`;
+        <div class="actions">${this.#isTogether ? this.#togetherButtons(text) : [back, this.#nextRule()]}</div>`;
     }
     const { failure } = outcome;
     const run = failure.stage === "attack" ? this.#exercise.attack?.name : failure.title;
     const verdict = html`<b class="verdict">${failure.headline} · </b>`;
-    const source = html`<p class="source soft">${verdict}${run}. ${this.#openButton(failure)} ${stale}</p>`;
+    const origin = html`<p class="source soft">${review ? nothing : verdict}${run}. ${this.#openButton(failure)} ${stale}</p>`;
+    const source = [review?.blame(failure, text), this.#isWithheld ? nothing : origin];
     const steps = html`<vsr-failure class="${failure.harm} ${failure.stage}" .link=${failure.link} .result=${whatHappened}
       .isCalm=${this.state.preferences.isCalm} @toggle=${() => this.#scrollTo(".result")}>${source}</vsr-failure>`;
     return html`<div class="body" tabindex="0">
         ${whatHappened ? steps : html`${source}<p class="harm">${failure.harm_text}</p>`}
-        ${failure.decision ? wrongDecision(failure.decision, whatHappened?.steps ?? []) : nothing}
+        ${failure.decision && !this.#isWithheld ? wrongDecision(failure.decision, whatHappened?.steps ?? [], this.#isTogether) : nothing}
       </div>
       <div class="actions of-failure">${back}</div>`;
+  }
+
+  get #backLabel() {
+    return this.#review?.backLabel ?? "Edit the rule";
   }
 
   #nextRule() {
@@ -253,9 +311,13 @@ export class WriteRule extends Panel {
   }
 
   /** @param {RuleInfo} info @param {RuleCheck | undefined} check */
-  #footer({ hints, answer }, check) {
-    const texts = [nothing, ...hints, html`One rule that passes: <code translate="no">${answer}</code>`];
-    const labels = [...hints.map((_, index) => (index === 0 ? "Hint" : "Next hint")), "Show me", "Hide hint"];
+  #footer(info, check) {
+    const { hints, answer } = this.#review && this.#isWithheld ? this.#review.generalHelp : info;
+    const answers = answer ? [html`One rule that passes: <code translate="no">${answer}</code>`] : [];
+    const texts = [nothing, ...hints, ...answers];
+    this.#hints %= texts.length;
+    const hintLabels = hints.map((_, index) => (index === 0 ? "Hint" : "Next hint"));
+    const labels = [...hintLabels, ...answers.map(() => "Show me"), "Hide hint"];
     const nextHint = () => {
       this.#hints = (this.#hints + 1) % texts.length;
       this.requestUpdate();
@@ -265,8 +327,8 @@ export class WriteRule extends Panel {
     return html`<footer class=${this.#hints > 0 ? "hinting" : ""}>
       <progress aria-label="Progress" value=${passed / seeds} ?hidden=${!this.#isRunning}></progress>
       <p aria-live="polite">${texts[this.#hints]}</p>
-      <button ?hidden=${this.#isTogether && this.#line === null} @click=${nextHint}>${labels[this.#hints]}</button>
-      <button class="edit" @click=${this.#backToRule}>Edit the rule</button>
+      <button ?hidden=${this.#isTogether && this.#line === null && !this.#review} @click=${nextHint}>${labels[this.#hints]}</button>
+      <button class="edit" @click=${this.#backToRule}>${this.#backLabel}</button>
       <button class="check ${isMain ? "main" : ""}" @click=${work}>${label}</button>
     </footer>`;
   }
@@ -275,6 +337,7 @@ export class WriteRule extends Panel {
   #mainButton(hasPassed) {
     if (this.#isRunning) return { label: "Stop", work: () => this.#checker.stop(), isMain: true };
     if (hasPassed && this.#exercise.replay) return { label: "Replay your attack", work: this.#replayAttack, isMain: true };
+    if (this.#review) return { label: "Run the check", work: this.#check, isMain: !hasPassed };
     return { label: this.#isTogether ? "Check my rules" : "Check my rule", work: this.#check, isMain: !hasPassed };
   }
 
@@ -287,7 +350,9 @@ export class WriteRule extends Panel {
   /** @param {CustomEvent<string>} event */
   #edit({ detail: text }) {
     this.#checker.stop();
-    this.#checker.setDraft(this.#edited, text);
+    const change = () => this.#checker.setDraft(this.#edited, text);
+    if (this.#review) this.#review.reviewer.edit(change);
+    else change();
   }
 
   async #check() {
@@ -300,10 +365,13 @@ export class WriteRule extends Panel {
 
   async #backToRule() {
     this.#isReading = false;
+    if (this.#review?.isNamed) this.#line = this.#review.suspect;
     this.requestUpdate();
     await this.updateComplete;
+    await this.#input?.updateComplete;
     this.#scrollTo(".editor");
-    this.#input?.focus();
+    if (this.#input) this.#input.focus();
+    else this.#focus(".editor :is(.task, .together button)");
   }
 
   /** `scrollIntoView` would scroll an embed's host too. @param {".editor" | ".result"} selector */

@@ -5,6 +5,7 @@ import { METRICS } from "../analysis/experiment-text.js";
 import { listText } from "../format.js";
 import { mergeLink } from "../link.js";
 import { ALL_RULES, writeExercise } from "../rule/exercise.js";
+import { puzzleOf } from "../rule/review.js";
 
 /**
  * @import { ExperimentRequest } from "../analysis/experiment.js"
@@ -26,7 +27,7 @@ const VARIANT_HEIGHT = { each: 50, margins: 52 };
 /** @param {Exercise} exercise @param {string} draft what its editor holds @returns {TaskFigure} */
 export function ruleFigure(exercise, draft) {
   const query = new URLSearchParams();
-  writeExercise(exercise, new Map([[exercise.id, draft]]), query);
+  writeExercise(puzzleOf(exercise), new Map([[exercise.id, draft]]), query);
   const rules = exercise.rule === ALL_RULES ? "three rules" : `the ${exercise.rule} rule`;
   const caption = `An editor for ${rules} of Viewstamped Replication, with a check by simulation.`;
   return { link: NO_RUN, query, height: HEIGHTS.rule, caption };

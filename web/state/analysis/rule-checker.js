@@ -2,6 +2,7 @@
 
 import { mergeLink } from "../../pure/link.js";
 import { RULE_NAMES, singleRules } from "../../pure/rule/exercise.js";
+import { reviewedRules } from "../../pure/rule/review.js";
 import { Engine } from "../../sim/engine.js";
 import { trapText, WorkerPool } from "../../sim/jobs.js";
 import { whatHappenedIn } from "../../sim/what-happened.js";
@@ -56,9 +57,11 @@ export class RuleChecker {
 
   /** @param {Exercise} exercise @returns {string} what its editor holds */
   draftOf(exercise) {
-    const { id, start, line } = exercise;
+    const { id, start, line, review, guess } = exercise;
     const kept = this.#store.state.jobs.ruleDrafts.get(id) ?? this.#stored((all) => all.getItem(STORAGE_PREFIX + id));
-    const draft = kept ?? start ?? this.infoOf(exercise)?.start ?? "";
+    let draft = kept ?? start ?? this.infoOf(exercise)?.start ?? "";
+    // A review can be edited only once a rule has been named.
+    if (review !== undefined && !(guess && draft)) draft = reviewedRules(review);
     return line === undefined ? draft : (draft.split("\n")[line] ?? "");
   }
 

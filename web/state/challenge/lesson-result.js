@@ -1,12 +1,10 @@
-/** What the course needs to know of a “Break it, fix it, check it” lesson and of the finale. Their code loads on demand. */
+/** What the course needs to know of a “Break it, fix it, check it” lesson, whose code loads on demand. */
 
-import { ALL_RULES, exerciseOf, RULE_NAMES } from "../../pure/rule/exercise.js";
-import { FINALE_ID } from "../../pure/story/course.js";
 import { branchOf, challengeOf } from "../store.js";
 import { cardExercise } from "../story/exercise.js";
 
 /** @import { Rules } from "../../pure/story/progress.js" */
-/** @import { State, Store } from "../store.js" */
+/** @import { State } from "../store.js" */
 
 /**
  * @param {Readonly<State>} state
@@ -14,12 +12,6 @@ import { cardExercise } from "../story/exercise.js";
  */
 export function lessonResult(state) {
   const { route, jobs } = state;
-  if (route.screen === "bugs" && route.task === "rule" && jobs.exercise.rule === ALL_RULES) {
-    const check = jobs.ruleChecks.get(ALL_RULES);
-    const isDone = check?.outcome?.kind === "passed";
-    const lines = isDone ? check.text.split("\n") : [];
-    return { id: FINALE_ID, isDone, rules: Object.fromEntries(lines.map((text, line) => [RULE_NAMES[line], text])) };
-  }
   const story = branchOf(state)?.telling;
   if (route.screen !== "guided" || !story?.lesson) return null;
   // A rule that passed has survived the attack, so leaving before the replay ends loses nothing.
@@ -39,15 +31,4 @@ export function hasSurvived(state) {
   const fix = challengeOf(state)?.fix;
   const hasFailed = ruling?.outcome === "not-reached" || ruling?.outcome === "out-of-time";
   return Boolean(fix && !isJudging && hasFailed && state.run.shown.tick >= fix.until);
-}
-
-/** @param {Store} store @param {Record<string, string | undefined>} rules the visitor's, by name */
-export function openFinale(store, rules) {
-  const text = RULE_NAMES.map((name) => rules[name] ?? "").join("\n");
-  store.batch(() => {
-    // Edits in the finale stay, until a lesson gives another rule.
-    if (store.state.jobs.exercise.start !== text) store.jobs.draftRule(ALL_RULES, text);
-    store.jobs.openExercise(exerciseOf(ALL_RULES, text));
-    store.route.showView("rule");
-  });
 }

@@ -2,7 +2,7 @@
 
 import { onDemand } from "../../pure/on-demand.js";
 import { COURSE_IDS, FINALE_ID, isAtEnd } from "../../pure/story/course.js";
-import { lessonResult, openFinale } from "../challenge/lesson-result.js";
+import { lessonResult } from "../challenge/lesson-result.js";
 import { messageOf } from "../errors.js";
 import { branchOf } from "../store.js";
 
@@ -53,8 +53,6 @@ export class Course {
     return this.#store.subscribe((state) => {
       const task = taskOf(state);
       if (!task) return;
-      // A finale that has passed is still done at the press that checks an edited rule.
-      if (task.id === FINALE_ID && !task.isDone) this.#attempted = task.id;
       if (task.isDone && task.id === this.#attempted) void this.#record(task);
       if (task.isDone || task.id !== this.#attempted) this.#attempted = "";
     });
@@ -78,7 +76,7 @@ export class Course {
     if (story) {
       await this.#audience.open(story);
       this.#audience.waitForReader();
-    } else if (id === FINALE_ID) openFinale(this.#store, (await this.#saved())?.rules() ?? {});
+    } else if (id === FINALE_ID) await this.#openFinale();
     else await this.#audience.openChallenge(id);
   }
 
@@ -98,16 +96,17 @@ export class Course {
     await this.moveOn((await this.#saved())?.lessonToRejoin());
   }
 
-  get #hasEditedFinale() {
-    const { exercise, ruleDrafts } = this.#store.state.jobs;
-    return ruleDrafts.get(exercise.id) !== exercise.start;
+  async #openFinale() {
+    try {
+      (await onDemand("the finale", () => import("./review.js"))).openReview(this.#store);
+    } catch (error) {
+      this.#store.notices.notify(messageOf(error), "warn");
+    }
   }
 
   /** @param {Task} task */
   async #record({ id, moves, rules }) {
-    // A friend's rules, from a shared URL, must not replace the visitor's.
-    const areOwn = id !== FINALE_ID || this.#hasOpenedFinale || this.#hasEditedFinale;
-    (await this.#saved())?.merge([[id, moves]], areOwn ? rules : {});
+    (await this.#saved())?.merge([[id, moves]], rules);
   }
 
   async #saved() {

@@ -1,0 +1,102 @@
+/**
+ * The course's finale, a code review: three rules, of which one is wrong. A seed chooses them.
+ * Shared URLs hold only the seed, so the order and the length of these lists must not change.
+ */
+
+import { RULE_NAMES, writeExercise } from "./exercise.js";
+
+/** @import { NarratedStep, RuleName, WhatHappened } from "../types.js" */
+/** @import { Exercise } from "./exercise.js" */
+
+/** None is a lesson's answer, so that the wrong rule is not the only unfamiliar one. */
+export const RIGHT_FORMS = {
+  commit: ["acks > replicas - acks", "acks >= (replicas + 2) / 2", "acks >= replicas - (replicas - 1) / 2"],
+  "new-request": ["request - last >= 1", "max(request, last) != last", "last - request < 0"],
+  log: [
+    "(log.view, log.last_op_view, log.length)",
+    "(max(log.view, log.last_op_view), log.length)",
+    "(log.view, log.length, log.commit)",
+  ],
+};
+
+/** Each survives a failover of three replicas. @type {{ rule: RuleName, text: string }[]} */
+export const WRONG_FORMS = [
+  // Half of an even number of replicas is no majority.
+  { rule: "commit", text: "acks >= (replicas + 1) / 2" },
+  // A client may skip numbers.
+  { rule: "new-request", text: "request - last == 1" },
+  // Raft's rule, with a tie-break.
+  { rule: "log", text: "(log.last_op_view, log.view, log.length)" },
+  // Five replicas need four acks, so two crashes stop them.
+  { rule: "commit", text: "acks >= replicas - replicas / 3" },
+  // An old copy can arrive after a newer request.
+  { rule: "new-request", text: "last - request != 0" },
+  // A restart can lower a commit number.
+  { rule: "log", text: "(log.view, log.commit, log.length)" },
+];
+
+const SEEDS = 1_000_000;
+
+/** @param {string} seed @returns {string} a line for each rule */
+export function reviewedRules(seed) {
+  const wrong = WRONG_FORMS[Number(seed) % WRONG_FORMS.length];
+  let rest = Math.floor(Number(seed) / WRONG_FORMS.length);
+  const lines = RULE_NAMES.map((rule) => {
+    if (rule === wrong.rule) return wrong.text;
+    const forms = RIGHT_FORMS[rule];
+    const form = forms[rest % forms.length];
+    rest = Math.floor(rest / forms.length);
+    return form;
+  });
+  return lines.join("\n");
+}
+
+/** @param {() => number} random @param {string} previous a seed whose bug must not come again; may be empty */
+export function drawSeed(random, previous) {
+  const seed = Math.floor(random() * SEEDS);
+  const isSameBug = previous !== "" && (seed - Number(previous)) % WRONG_FORMS.length === 0;
+  return String(isSameBug ? seed + 1 : seed);
+}
+
+/** @param {Exercise} exercise @returns {Exercise} a review without its guess and edits; any other as it is */
+export function puzzleOf(exercise) {
+  return exercise.review === undefined ? exercise : { ...exercise, start: null, guess: null };
+}
+
+/** @param {Exercise} exercise @param {Map<string, string>} drafts by id */
+export function exerciseQuery(exercise, drafts = new Map()) {
+  const query = new URLSearchParams();
+  writeExercise(exercise, drafts, query);
+  return query.toString();
+}
+
+/**
+ * @param {{ route: { screen: string, task: string }, jobs: { exercise: Exercise } }} state
+ * @returns {string | null} the query of the review on screen, without its answer
+ */
+export function reviewPuzzleQuery({ route, jobs: { exercise } }) {
+  const isShown = route.screen === "bugs" && route.task === "rule" && exercise.review !== undefined;
+  return isShown ? exerciseQuery(puzzleOf(exercise)) : null;
+}
+
+/** @param {WhatHappened} result @returns {WhatHappened} without the sentences that tell what a rule decided */
+export function withoutDecisions(result) {
+  /** @type {NarratedStep[]} */
+  const steps = [];
+  /** The step before, if it was left empty. Its waits pass to the next. @type {NarratedStep | null} */
+  let emptied = null;
+  for (const step of result.steps) {
+    const sentences = step.sentences.filter(({ kind }) => kind !== "decision");
+    /** @type {NarratedStep} */
+    const told = {
+      ...step,
+      sentences,
+      text: sentences.map(({ text }) => text).join(" "),
+      waits: [...(emptied?.waits ?? []), ...step.waits],
+      wait_ends: [...(emptied?.wait_ends ?? []), ...step.wait_ends],
+    };
+    emptied = sentences.length === 0 ? told : null;
+    if (!emptied) steps.push(told);
+  }
+  return { ...result, steps };
+}
