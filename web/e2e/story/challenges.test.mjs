@@ -107,20 +107,20 @@ test("the verdict follows hints, undo, rewind, reload and cheating", async () =>
   await shows(person, "Goal not reached yet.");
   await page.waitForURL(`${person.url}#${(await person.place()).link}`);
   await page.reload();
-  await shows(person, "1 of 1 action");
+  await shows(person, "at most 1 action, 1 used");
   await page.goto(`${person.url}#${solution}`);
   await shows(person, /^Solved\.$/);
   await page.goto(`${person.url}#${solution.replace("crash.0", "pause.0")}`);
   await shows(person, "not allowed: pause R0");
 
   await press(person, "Try again, Crash, R1");
-  await shows(person, "1 of 1 action");
+  await shows(person, "at most 1 action, 1 used");
   await page.keyboard.press("ControlOrMeta+z");
-  await shows(person, "0 of 1 action");
+  await shows(person, "at most 1 action, 0 used");
   await press(person, "Open in free play");
   await person.button("Partition").waitFor();
   await page.goBack();
-  await shows(person, "0 of 1 action");
+  await shows(person, "at most 1 action, 0 used");
   await person.close();
 });
 

@@ -1,12 +1,16 @@
 /** What a “Break it, fix it, check it” lesson puts on the card: its three steps, its words and its buttons. */
 
 import { html, nothing } from "lit";
+import { solutionUrl } from "../../browser/solution-url.js";
+import { exceededLimit, limitsAt } from "../../pure/story/challenge-limits.js";
 import { languageOf } from "../../pure/story/language.js";
 import { Lesson } from "../../state/challenge/lesson.js";
 import "./attack-panel.js";
 import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
 import { valuesOf } from "./challenge-content.js";
 import { isLesson, kicker, lessonExits } from "./lesson.js";
+import { termsLine, termsRoom } from "./terms.js";
+import { UrlCopier } from "./url-copier.js";
 
 /** @import { Telling } from "../../pure/types.js" */
 /** @import { Phase } from "../../state/challenge/lesson.js" */
@@ -20,6 +24,7 @@ const LATE_PRESS_MS = 800;
 
 export class AttackContent extends CardSource {
   #lesson = new Lesson(this.app);
+  #copier = new UrlCopier(this.card);
   /** @type {Phase | null} */
   #announced = null;
   /** Runs while a press would be a late one. @type {ReturnType<typeof setTimeout> | null} */
@@ -29,7 +34,14 @@ export class AttackContent extends CardSource {
   /** @override */
   watched() {
     const { phase, moves, hint, willSucceed, setback } = this.#lesson;
-    return [phase, moves.length, hint, willSucceed, setback];
+    return [phase, moves.length, hint, willSucceed, setback, this.#limits.join()];
+  }
+
+  /** They apply to the attack, and not to its replay. */
+  get #limits() {
+    const { story, phase } = this.#lesson;
+    const isAttacking = story?.challenge && (phase === "attacking" || phase === "refused");
+    return isAttacking ? limitsAt(story, this.state.story.ruling, this.state.run.shown) : [];
   }
 
   /** A wide screen has room for the hint beside its button. */
@@ -41,9 +53,12 @@ export class AttackContent extends CardSource {
   get #words() {
     const { story } = this.#lesson;
     const [fixing, done] = story.cards.slice(-2);
+    const { ruling } = this.state.story;
+    const exceeded = exceededLimit(story, ruling, this.state.run.shown);
+    const refusal = exceeded && { title: exceeded.title, text: `${exceeded.reason} ${exceeded.advice}` };
     return {
       attacking: { title: story.cards[0].title, text: story.hook },
-      refused: { title: "This run does not count", text: this.state.story.ruling?.reason ?? "" },
+      refused: refusal ?? { title: "This run does not count", text: ruling?.reason ?? "" },
       broken: { title: "You broke it", text: valuesOf(story, "explanation").join("\n") },
       fixing,
       replaying: { title: "Your attack, against your fix", text: "The same moves, at the same times." },
@@ -63,12 +78,14 @@ export class AttackContent extends CardSource {
     const hinted = this.#showsHints ? hints.map((each) => ({ ...words.attacking, text: `Hint: ${each}` })) : [];
     const reserved = phase === "fixing" ? [words.fixing] : [words.attacking, words.broken, words.done, ...hinted];
     const name = isLesson(story) ? kicker(story, { number: 1, prediction: "" }) : html`<span>${story.title}</span>`;
+    const limitsRoom = termsRoom(phase === "fixing" ? [] : limitsAt(story, null, { tick: 0, step: 0 }));
     return {
-      head: html`${name}${this.#steps()}`,
+      head: html`<div class="lesson-name">${name}${this.#copyButton()}</div>${this.#steps()}`,
       headline: title,
       language: languageOf(title, story.language),
       text: paragraphs(text, story.formatted ?? [], new Set()),
-      spacers: reserved.map((each) => spacer(each.title, each.text)),
+      body: html`${termsLine(this.#limits)}${this.#urlField()}`,
+      spacers: reserved.map((each) => spacer(each.title, each.text, limitsRoom)),
       buttons: this.#guarded(this.#buttons(story)),
     };
   }
@@ -80,6 +97,19 @@ export class AttackContent extends CardSource {
     const { title, text } = this.#words[phase];
     if (this.#announced) this.app.store.notices.say(`${title}. ${text}`);
     this.#announced = phase;
+  }
+
+  /** It is in the head, because the editor of a rule takes the place of the buttons. */
+  #copyButton() {
+    if (!solutionUrl(this.state)) return nothing;
+    const copy = () => this.#copier.copy(solutionUrl(this.state) ?? "", "Solution URL copied.");
+    return html`<button class="link" @click=${copy}>Copy solution URL</button>`;
+  }
+
+  /** A URL that the clipboard refused must not outlast its step. */
+  #urlField() {
+    if (this.#lesson.phase !== this.#announced) this.#copier.clear();
+    return this.#copier.field("Solution URL");
   }
 
   /** @param {CardButton[]} buttons @returns {CardButton[]} */
@@ -120,7 +150,7 @@ export class AttackContent extends CardSource {
       case "attacking":
         return [skip, undo, startOver];
       case "refused":
-        return withMain([startOver, undo]);
+        return withMain(this.state.story.ruling?.outcome === "over-budget" ? [undo, startOver] : [startOver, undo]);
       case "broken":
         return withMain([toFix("Now fix it"), replay, startOver]);
       case "fixing":

@@ -79,6 +79,8 @@ export class AttackPanel extends Panel {
     const count = this.state.story.ruling?.spent.length ?? 0;
     if (phase === "broken") return this.#harm() ?? `Done in ${counted(count, "move")}.`;
     if (willSucceed && moves.length === count) return "That will do it. Now let time pass.";
+    // The card counts against a budget, which a second count would contradict.
+    if (this.#lesson.story.challenge?.budget.max !== null) return "";
     return `${counted(moves.length, "move")} so far. It can be done in ${par}.`;
   }
 

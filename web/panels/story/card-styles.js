@@ -203,6 +203,16 @@ const lesson = css`
     justify-content: var(--words-align, start);
     margin: 4px 14px 0;
   }
+  .lesson-name {
+    display: flex;
+    gap: 14px;
+    min-width: 0;
+  }
+  /* It appears without moving the cluster. */
+  .lesson-name button {
+    flex: none;
+    margin-block: -4px;
+  }
   .lesson-steps,
   .lesson-steps li {
     display: flex;

@@ -2,9 +2,12 @@
 
 import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
+import { solutionUrl } from "../../browser/solution-url.js";
 import { writeState } from "../../pure/data.js";
+import { counted } from "../../pure/format.js";
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { progressAt, ticksToVerdict } from "../../pure/story/challenge.js";
+import { exceededLimit, limitsAt } from "../../pure/story/challenge-limits.js";
 import { CHALLENGES } from "../../pure/story/course.js";
 import { languageOf } from "../../pure/story/language.js";
 import { withSource } from "../../pure/story/url.js";
@@ -12,6 +15,7 @@ import { branchOf } from "../../state/store.js";
 import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
 import { proseOf } from "./prose.js";
 import { sourceLinks } from "./sources.js";
+import { termsLine, termsRoom } from "./terms.js";
 import { UrlCopier } from "./url-copier.js";
 
 /** @import { Challenge, Ruling } from "../../pure/story/challenge.js" */
@@ -32,7 +36,18 @@ export class ChallengeContent extends CardSource {
 
   /** @override */
   watched() {
-    return [this.#acts.length, this.#write, ...Object.values(this.#progress)];
+    return [this.#acts.length, this.#write, this.#terms.join(), ...Object.values(this.#progress)];
+  }
+
+  get #terms() {
+    const story = branchOf(this.state)?.telling;
+    return story?.challenge ? termsOf(story, this.state.story.ruling, this.state.run.shown) : [];
+  }
+
+  get #exceeded() {
+    const story = branchOf(this.state)?.telling;
+    const { ruling, isJudging } = this.state.story;
+    return story?.challenge && !isJudging ? exceededLimit(story, ruling, this.state.run.shown) : null;
   }
 
   get #progress() {
@@ -54,8 +69,7 @@ export class ChallengeContent extends CardSource {
 
   /** @override @param {Telling} story @returns {CardContent} */
   content(story) {
-    const { verdict, used } = this.#progress;
-    const challenge = /** @type {Challenge} */ (story.challenge);
+    const { verdict } = this.#progress;
     const prose = (/** @type {string} */ text) => {
       return paragraphs(text, story.formatted ?? [], new Set(), languageOf(text, story.language));
     };
@@ -65,14 +79,13 @@ export class ChallengeContent extends CardSource {
       head: html`<span>Challenge${detail ? ` · ${detail}` : ""}</span>`,
       headline: verdict ? html`<span class=${verdict.outcome}>${headlineOf(verdict)}</span>` : inLanguage(story, story.title),
       text: verdict ? html`<p><b>${verdict.reason}</b></p>` : prose(taskOf(story)),
-      spacers: spacers(story, challenge),
+      spacers: spacers(story),
     };
     if (verdict?.outcome === "solved") {
       const body = html`${valuesOf(story, "explanation").map(prose)}${this.#copier.field("Solution URL")}${sources}`;
-      return { ...common, body, buttons: this.#solvedButtons(story, verdict) };
+      return { ...common, body, buttons: this.#solvedButtons(story) };
     }
-    const terms = termsOf(challenge, used).map(([name, value]) => html`<span>${name} <b>${value}</b></span> `);
-    const body = html`<p class="detail terms num">${terms}</p>${sources}${this.#status(challenge)}${hintOf(story)}`;
+    const body = html`${termsLine(this.#terms)}${sources}${this.#status()}${hintOf(story)}`;
     return { ...common, body, buttons: this.#buttons(story) };
   }
 
@@ -86,11 +99,11 @@ export class ChallengeContent extends CardSource {
     if (verdict) this.app.store.notices.say(`${headlineOf(verdict)} ${verdict.reason}`);
   }
 
-  /** @param {Challenge} challenge */
-  #status({ hold_ticks: hold }) {
+  #status() {
     const { verdict, heldSeconds } = this.#progress;
-    if (verdict || this.#acts.length === 0) return nothing;
-    if (heldSeconds > 0) return html`<p class="detail num">The goal has held for ${heldSeconds} of ${hold / 100} s.</p>`;
+    const exceeded = this.#exceeded;
+    if (exceeded) return html`<p class="detail">${verdict ? "" : `${exceeded.title}. `}${exceeded.advice}</p>`;
+    if (verdict || heldSeconds > 0 || this.#acts.length === 0) return nothing;
     return html`<p class="detail"><b><bdi>${this.#write}</bdi></b> ${this.state.playback.isPlaying ? NOT_REACHED : PAUSED}</p>`;
   }
 
@@ -106,13 +119,13 @@ export class ChallengeContent extends CardSource {
     ];
   }
 
-  /** @param {Telling} story @param {Ruling} solution */
-  #solvedButtons(story, solution) {
+  /** @param {Telling} story */
+  #solvedButtons(story) {
     const next = story.challenge?.next;
     const onward = next
       ? { label: "Next challenge", hint: next.title, work: () => this.#open(`challenge=${next.name}`) }
       : { label: "More challenges", work: () => this.app.store.route.showView("challenges") };
-    const url = new URL(`${isEmbed ? "./" : location.pathname}#${this.#linkAt(story, solution.tick)}`, location.href).href;
+    const url = solutionUrl(this.state) ?? "";
     const copy = { label: "Copy solution URL", work: () => this.#copier.copy(url, "Solution URL copied.") };
     /** @type {CardButton[]} */
     const leading = next ? [onward, copy] : [copy, onward];
@@ -170,13 +183,15 @@ function taskOf({ hook, cards }) {
   return [hook, ...cards.map(({ text }) => text)].filter(Boolean).join("\n");
 }
 
-/** @param {Challenge} challenge @param {number} used */
-function termsOf({ named_goal, tools, budget: { max, unit } }, used) {
-  const units = (max ?? used) === 1 ? unit : `${unit}s`;
+/** @param {Telling} story @param {Ruling | null} ruling @param {import("../../pure/link.js").Position} shown */
+function termsOf(story, ruling, shown) {
+  const { named_goal, tools, budget } = /** @type {Challenge} */ (story.challenge);
+  const used = ["Used:", counted(progressAt(ruling, shown).used, budget.unit)];
   return [
     ["Goal:", named_goal],
     ["Tools:", tools.map((tool) => (tool === "one-way" ? "one-way cut" : tool)).join(", ")],
-    ["Used:", max === null ? `${used} ${units}` : `${used} of ${max} ${units}`],
+    ...(budget.max === null ? [used] : []),
+    ...limitsAt(story, ruling, shown),
   ];
 }
 
@@ -195,11 +210,11 @@ function inLanguage(story, text, explained = null) {
   return html`<bdi lang=${lang} dir=${dir}>${proseOf(text, story.formatted ?? [], explained)}</bdi>`;
 }
 
-/** Room for the task with each of its hints, and for the explanation. @param {Telling} story @param {Challenge} challenge */
-function spacers(story, challenge) {
-  const terms = termsOf(challenge, 0).map((term) => html`<b data-text=${term.join(" ")}></b>`);
+/** Room for the task with each of its hints, and for the explanation. @param {Telling} story */
+function spacers(story) {
+  const terms = termsRoom(termsOf(story, null, { tick: 0, step: 0 }));
   const sources = story.sources.length > 0 ? html`<p class="sources" data-text="Source"></p>` : nothing;
-  const details = html`<p class="detail terms">${terms}</p>${sources}<p class="detail" data-text=${PAUSED}></p>`;
+  const details = html`${terms}${sources}<p class="detail" data-text=${PAUSED}></p>`;
   const hints = valuesOf(story, "hint").map((hint) => html`<p class="detail" data-text="Hint 0 of 0. ${hint}"></p>`);
   const playing = [nothing, ...hints].map((hint) => spacer(story.title, taskOf(story), [details, hint]));
   return [...playing, spacer("Solved.", [NOT_REACHED, ...valuesOf(story, "explanation")].join("\n"), sources)];

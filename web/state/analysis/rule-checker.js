@@ -14,6 +14,7 @@ import { whatHappenedIn } from "../../sim/what-happened.js";
 /**
  * @typedef {object} RuleCheck
  * @property {string} text the expression, as the engine prints it
+ * @property {Record<string, string>} keys its keys in a link
  * @property {string | undefined} attack the link of its first stage
  * @property {RuleProgress | null} progress null until the worker has started
  * @property {RuleOutcome | null} outcome
@@ -116,7 +117,7 @@ export class RuleChecker {
     this.stop();
     this.#id = exercise.id;
     const attack = exercise.attack?.link;
-    this.#set({ text: compiled.text, attack, progress: null, outcome: null, isRunning: true, error: "" });
+    this.#set({ ...compiled, attack, progress: null, outcome: null, isRunning: true, error: "" });
     const rules = mergeLink("v=1", compiled.keys);
     this.#pool.start({ kind: "check-rule", rules, ...(attack && { attack }) }, (report) => {
       if (report.kind === "refused") this.stop(report.text);

@@ -6,6 +6,7 @@
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { lapsedPart, partsAt, skipTarget } from "../../pure/story/attack.js";
 import { progressAt } from "../../pure/story/challenge.js";
+import { isOutOfTime } from "../../pure/story/challenge-limits.js";
 import { withSource } from "../../pure/story/url.js";
 import { branchOf } from "../store.js";
 import { attackLink, replayLink } from "../story/exercise.js";
@@ -45,7 +46,10 @@ export class Lesson {
     const { ruling, isJudging, isFixing } = this.#state.story;
     const verdict = isJudging ? undefined : progressAt(ruling, this.#state.run.shown).verdict?.outcome;
     if (hasSurvived(this.#state)) return this.fix?.isRight ? "done" : "lucky";
-    if (verdict && verdict !== "solved" && verdict !== "not-reached") return "refused";
+    const isAllowed = !verdict || ["solved", "not-reached", "out-of-time"].includes(verdict);
+    // Only the replay on a fix may outlast the time limit.
+    const isLate = !this.fix && !isJudging && isOutOfTime(this.story, ruling, this.#state.run.shown);
+    if (!isAllowed || isLate) return "refused";
     if (this.fix) return verdict === "solved" ? "still-broken" : "replaying";
     if (isFixing && this.willSucceed) return "fixing";
     return verdict === "solved" ? "broken" : "attacking";

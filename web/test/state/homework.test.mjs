@@ -1,0 +1,111 @@
+/** Lessons as homework: the limits that a student is told of, and how the CLI grades what the page hands in. */
+
+import { openPage } from "./node-page.mjs";
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { tickOf } from "../../pure/link.js";
+import { exceededLimit, limitsAt } from "../../pure/story/challenge-limits.js";
+import { nextSlice } from "../../sim/replay.js";
+import { Lesson } from "../../state/challenge/lesson.js";
+
+const LESSON = readFileSync(new URL("../../../engine/challenges/fix-commit.md", import.meta.url), "utf8");
+
+class Student {
+  /** @param {string} lesson its link or its Markdown */
+  static async open(lesson) {
+    return new Student(await openPage(lesson));
+  }
+
+  constructor(app) {
+    this.app = app;
+    this.lesson = new Lesson(app);
+  }
+
+  get state() {
+    return this.app.store.state;
+  }
+
+  /** Waits for the work, and for the judge. */
+  async after(work) {
+    await work;
+    while (this.state.story.isJudging) await nextSlice();
+  }
+
+  wait(ticks) {
+    return this.after(this.app.commands.seek({ tick: this.state.run.shown.tick + ticks, step: 0 }));
+  }
+
+  async skipTo(phase) {
+    await this.after(this.lesson.skip());
+    assert.equal(this.lesson.phase, phase, this.app.now.link());
+  }
+
+  act(...actions) {
+    return this.after(this.app.commands.act(...actions));
+  }
+
+  /** Makes the moves of the lesson's own attack, each somewhat later. @param {() => unknown} beforeLast */
+  async attack(beforeLast = () => {}) {
+    const acts = this.lesson.story.lesson.attack.split("_");
+    const ticks = [...new Set(acts.map(tickOf))];
+    for (const [index, tick] of ticks.entries()) {
+      await this.wait(tick - (ticks[index - 1] ?? tick) + 37);
+      if (index === ticks.length - 1) await beforeLast();
+      await this.act(...acts.filter((act) => tickOf(act) === tick).map((act) => act.replace(/^\d+\./, "")));
+    }
+    await this.skipTo("broken");
+  }
+
+  get limits() {
+    return limitsAt(this.lesson.story, this.state.story.ruling, this.state.run.shown).map((limit) => limit.join(" "));
+  }
+
+  get exceeded() {
+    return exceededLimit(this.lesson.story, this.state.story.ruling, this.state.run.shown)?.title;
+  }
+}
+
+/** @param {string} fields */
+const lessonWith = (fields) => Student.open(LESSON.replace(/^Tools:/m, `${fields}\n\nTools:`));
+
+test("a lesson states its budget before the first move, counts against it, and refuses one more", async () => {
+  const student = await lessonWith("Budget: 2 actions");
+  assert.deepEqual(student.limits, ["Budget: at most 2 actions, 0 used"]);
+  for (const replica of [0, 1, 2]) {
+    assert.equal(student.lesson.phase, "attacking");
+    await student.act(`crash.${replica}`);
+    await student.wait(10);
+  }
+  assert.deepEqual(student.limits, ["Budget: at most 2 actions, 3 used"]);
+  assert.deepEqual([student.lesson.phase, student.exceeded], ["refused", "Over budget"]);
+  await student.after(student.lesson.undo());
+  assert.deepEqual([student.lesson.phase, student.exceeded], ["attacking", undefined]);
+});
+
+test("a lesson counts its time limit down, also if the student does nothing", async () => {
+  const student = await lessonWith("Time limit: 12 s\n\nHold: 2 s");
+  assert.deepEqual(student.limits, ["Time limit: 12 s, 12 s left", "Hold the goal for: 2 s, 0 s so far"]);
+  await student.wait(1199);
+  assert.deepEqual([student.lesson.phase, student.limits[0]], ["attacking", "Time limit: 12 s, 1 s left"]);
+  await student.wait(1);
+  assert.deepEqual([student.lesson.phase, student.exceeded], ["refused", "Out of time"]);
+  await student.act("crash.0");
+  assert.deepEqual([student.lesson.phase, student.exceeded], ["refused", "Out of time"]);
+  await student.after(student.lesson.startOver());
+  await student.attack();
+});
+
+test("the replay on a fix may outlast the time limit", async () => {
+  const first = await lessonWith("Time limit: 60 s");
+  await first.after(first.lesson.showMe());
+  const { start, tick } = first.state.story.ruling;
+  const student = await lessonWith(`Time limit: ${tick - start + 10} ticks`);
+  await student.after(student.lesson.showMe());
+  await student.skipTo("broken");
+  const setup = student.lesson.story.link.replace("mutations=M01", "rule-commit=acks.gt.replicas.div.2");
+  await student.after(student.lesson.check(setup));
+  await student.after(student.app.commands.seek({ tick: tick + 50, step: 0 }));
+  assert.equal(student.lesson.phase, "replaying");
+  await student.skipTo("done");
+});
