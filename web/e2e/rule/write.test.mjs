@@ -164,6 +164,27 @@ for (const [width, height] of [
   });
 }
 
+test("at 200% zoom, a failure has two thirds of the window in Find bugs, the finale and a lesson", async () => {
+  const person = await Person.calm(host.site, { viewport: { width: 683, height: 325 } });
+  const { result } = editorIn(person.page);
+  const screens = [
+    ["", "?rule=commit", "Check my rule"],
+    ["", "?rule=all&review=0", "Blame the commit rule"],
+    ["challenge=fix-commit", "", "Show me", "Now fix it", "Check my rule"],
+  ];
+  for (const [fragment, query, ...buttons] of screens) {
+    await person.open(fragment, query);
+    for (const name of buttons) await person.button(name).click({ timeout: 60_000 });
+    const steps = result.getByRole("list", { name: "Steps" }).getByRole("listitem");
+    await expect(steps.first()).toBeInViewport({ ratio: 1, timeout: 60_000 });
+    await poll(async () => (await result.locator(".body").boundingBox()).height).toBeGreaterThan(210);
+    await person.button(/^(Edit|Fix) the .*rule$/).click();
+    await expect(editorIn(person.page).field).toBeInViewport({ ratio: 1 });
+    if (query) await expect(person.page.getByRole("tab", { name: "Plant a bug" })).toBeVisible();
+  }
+  await person.close();
+});
+
 test("in a lesson, keys leave the hidden run alone, and the field undoes its buttons", async () => {
   const person = await Person.shared(host.site);
   const { page } = person;

@@ -60,19 +60,18 @@ for (const { name, isTouch, answer, sample } of STUDENTS) {
       await expect(mains, `${id} ends with one main button`).toHaveCount(1);
       await student.press(student.exit);
     }
-    await person.button(lessons.includes(LESSONS.at(-1)) ? "Check my rules" : "Show me").waitFor();
+    await person.button(lessons.includes(LESSONS.at(-1)) ? "Run the check" : "Show me").waitFor();
     await student.press(person.button("Course"));
     await hasDone(page, LESSONS.length);
 
     await page.goto(host.site.url);
     const rules = lessons.flatMap((id) => FIXES[id]?.rule ?? []);
-    await page.getByText(`${rules.length} of 3 rules written`).waitFor();
     await expect(page.locator("vsr-course code")).toHaveText(rules);
     await student.press(person.button("Continue: The finale"));
-    for (const rule of rules) await page.locator("vsr-write-rule").getByText(rule).waitFor();
-    if (rules.length === 3) {
-      await student.press(person.button("Check my rules"));
-      await person.button("See the recap").click({ timeout: 600_000 });
+    await page.getByRole("heading", { name: "Finale: a code review" }).waitFor();
+    if (sized(false, true)) {
+      await student.review();
+      await student.press(person.button("See the recap"));
       await page.getByRole("heading", { name: "You finished the course" }).waitFor();
     }
     await person.close();
@@ -138,7 +137,7 @@ test("progress merges from a URL, shows in another tab, and comes back after a r
   await hasDone(other, 0);
   await person.button("Undo reset").click();
   await hasDone(other, 3);
-  await other.getByText("1 of 3 rules written").waitFor();
+  await expect(other.locator("vsr-course code")).toHaveCount(1);
   await page.goto(url.slice(0, url.lastIndexOf("&") - 4));
   await page.getByRole("alert").getByText("incomplete or damaged").waitFor();
   await hasDone(page, 3);

@@ -1,6 +1,7 @@
 /** Takes any lesson by touch or by keyboard alone. It knows the card's controls, but no lesson's text. */
 
 import assert from "node:assert/strict";
+import { RULE_NAMES } from "../../pure/rule/exercise.js";
 import { expect } from "../expect.mjs";
 
 const EXIT = /^(Next lesson|Go to the finale|Back to the course)$/;
@@ -59,6 +60,21 @@ export class Student {
       await this.#pressInTurn("Check my rule", "Replay your attack");
     } else await this.#pressInTurn(fix.choice);
     await this.exit.waitFor({ timeout: STEP_TIMEOUT_MS });
+  }
+
+  /** Takes the finale: guesses, and then gives the blamed rule the answer that Show me gives. */
+  async review() {
+    const { page, person } = this;
+    await this.press(person.button("Blame the commit rule"));
+    const blame = await page.getByText(/the check blames the \S+ rule/).textContent({ timeout: STEP_TIMEOUT_MS });
+    const fix = person.button(/^Fix the /).first();
+    const line = RULE_NAMES.findIndex((name) => blame.includes(`blames the ${name} rule`));
+    await this.press((await fix.isVisible()) ? fix : page.getByTitle("Edit this rule").nth(line));
+    for (const name of ["Hint", "Next hint", "Next hint", "Show me"]) await this.press(person.button(name));
+    const answer = await page.locator("vsr-write-rule footer code").textContent();
+    await page.getByRole("textbox").fill(answer);
+    await this.press(person.button("Run the check"));
+    await page.getByRole("heading", { name: "Review done" }).waitFor({ timeout: 600_000 });
   }
 
   /** @param {(string | RegExp)[]} names */

@@ -39,7 +39,14 @@ export class FindBugs extends Panel {
         box-shadow: inset 0 -1px var(--rule);
       }
       [role="tabpanel"] {
+        grid-row: 2;
         display: grid;
+      }
+      /* A failed rule needs the room of the tabs, which return with the editor. */
+      @media (width >= 660px) and (height < 480px) {
+        [role="tablist"]:has(~ * vsr-write-rule[reading]) {
+          display: none;
+        }
       }
       @media (width < 720px) {
         button[role="tab"] {

@@ -384,7 +384,7 @@ export class WriteRule extends Panel {
 
 /** @param {RuleCheck | undefined} check one without an outcome */
 function pending(check) {
-  const idle = "Check your rule. If a run breaks it, that run and what your rule decided appear here.";
+  const idle = "The check runs a cluster with your rule through each listed case. If one fails, you see here what happened.";
   return html`<p class="soft num">${check ? checkStatus(check).sentence : idle}</p>`;
 }
 

@@ -19,8 +19,8 @@ export function checkStatus({ progress, outcome, isRunning, error }) {
 
 /** @param {RuleProgress | null} progress */
 function activity(progress) {
-  if (progress?.is_shrinking) return "A run broke it. Shrinking that run to the faults that matter.";
-  if (!progress?.seeds_passed) return "Running the scripted cases.";
+  if (progress?.is_shrinking) return "A run broke it. Removing the faults that do not matter.";
+  if (!progress?.seeds_passed) return "Running the listed cases.";
   return `${countText(progress.seeds_passed)} of ${countText(progress.seeds)} seeds have passed.`;
 }
 
