@@ -1,4 +1,4 @@
-/** Defines every card. They are small and share much, so they download together. */
+/** Defines every card, and the frames around them. They are small and share much, so they download together. */
 
 import "../data/write-card.js";
 import "../history/entry-card.js";
@@ -12,3 +12,4 @@ import "./link-card.js";
 import "./message-card.js";
 import "./poll-card.js";
 import "./replica-card.js";
+import "./sheet.js";

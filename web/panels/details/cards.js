@@ -2,18 +2,16 @@
 
 import { html } from "lit";
 import { guard } from "lit/directives/guard.js";
-import { lazy } from "../lazy.js";
+import { cards } from "../shell/secondary.js";
 
 /** @import { Control } from "../../pure/faults.js" */
 /** @import { Selection } from "../../state/slices/selection.js" */
 /** @import { App } from "../panel.js" */
 
-const whenLoaded = lazy("the card", () => import("./all-cards.js"));
-
 /** @param {string} tag of the card's element */
 function card(tag) {
   return (/** @type {App} */ app, /** @type {readonly Control[] | null} */ controls) =>
-    html`${whenLoaded(guard([tag, app, controls?.join()], () => Object.assign(document.createElement(tag), { app, controls })))}`;
+    html`${cards(guard([tag, app, controls?.join()], () => Object.assign(document.createElement(tag), { app, controls })))}`;
 }
 
 const span = card("vsr-span-card");

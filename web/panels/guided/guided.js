@@ -2,28 +2,29 @@
 
 import { css, html, nothing } from "lit";
 import { LEVELS, timelineView } from "../../pure/routes.js";
+import { OPENING_ID } from "../../pure/story/library.js";
 import { isPictureCue } from "../../pure/story/picture-cue.js";
 import { branchOf, cardFuzz, challengeOf, openCard, showsCardPicture, showsGroups, showsTable } from "../../state/store.js";
 import { isCued } from "../../state/story/cued-history.js";
 import { cardExercise } from "../../state/story/exercise.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
-import "../data/requests.js";
 import { insetClass, insetStyles, isInset } from "../details/inset.js";
-import { cardSheet } from "../details/sheet.js";
+import { lazy } from "../lazy.js";
 import { shared } from "../panel.js";
 import { Screen } from "../shell/screen.js";
-import { freePlay, logTable, pair } from "../shell/secondary.js";
+import { cards, freePlay, logTable, pair } from "../shell/secondary.js";
 import { RENDER } from "../shell/views.js";
 import "../stage/active-faults.js";
 import "../stage/disabled-rules.js";
 import "../stage/fault-tools.js";
 import "../stage/narration.js";
-import "../stage/tool-prompt.js";
 import "../timeline/transport.js";
 import { guidedScreen, guidedStyles, hasDecision, lessonClass, runBar, scrubber } from "./screen.js";
 
 /** @import { Level } from "../../pure/routes.js" */
 /** @import { State } from "../panel.js" */
+
+const interactive = lazy("the tools", () => import("./interactive.js"));
 
 /** The least widths at which the bar fits into one row, and the tools fit beside the card's buttons. */
 const ONE_ROW_WIDTH = 1120;
@@ -52,7 +53,21 @@ const styles = css`
   vsr-groups {
     min-width: 0;
   }
-  :is(.guided-tools, .context, vsr-transport) > [aria-busy="true"] {
+  :is(.guided-tools, .guided-status, .context, vsr-transport) > [aria-busy="true"] {
+    display: none;
+  }
+  /* A card that is still loading, or has failed to, moves nothing. */
+  :is(.guided-screen, .scene) > .lazy:not(:first-child) {
+    z-index: 4;
+    grid-area: picture;
+    place-self: end center;
+    background: var(--sheet);
+  }
+  .scene > .lazy:not(:first-child) {
+    grid-area: 1 / 1;
+  }
+  /* The prompt downloads with the status, which reports a failure. */
+  .guided-screen > .lazy:has(+ .guided-status) {
     display: none;
   }
   button[slot="end"] {
@@ -143,6 +158,7 @@ export class Guided extends Screen {
       isInset(state),
       isCued(state),
       this.#hasTable,
+      this.#isIntroduction,
       showsCardPicture(state),
       cardFuzz(state),
       showsGroups(state),
@@ -161,6 +177,14 @@ export class Guided extends Screen {
     return showsTable(this.state, this.size !== "wide");
   }
 
+  /** Whether the first lesson has yet to ask its question, and the visitor has not reached for a tool or a card. */
+  get #isIntroduction() {
+    const { story, selection, run } = this.state;
+    const { number = 0, count = 0 } = story.caption?.told ?? {};
+    const isUnused = !selection.tool && openCard(this.state) === null && !run.frame?.data.read;
+    return branchOf(this.state)?.telling?.name === OPENING_ID && number < count && isUnused;
+  }
+
   /** @override */
   willUpdate() {
     this.#width ||= this.clientWidth;
@@ -177,7 +201,8 @@ export class Guided extends Screen {
     const isPair = state.run.beside !== null;
     const hasTable = !isPair && level !== "executor" && this.#hasTable;
     const hasInset = isInset(state) && (this.size !== "wide" || this.preview !== null);
-    const details = html`<vsr-details class=${hasInset ? insetClass(state) : ""} .app=${app}></vsr-details>`;
+    const details = cards(html`<vsr-details class=${hasInset ? insetClass(state) : ""} .app=${app}></vsr-details>`);
+    const sheet = cards(html`<vsr-sheet .app=${app}><vsr-details floating .app=${app}></vsr-details></vsr-sheet>`);
     const hasCard = openCard(state) !== null && !hasInset;
     const isStoryCard = isCued(state) && state.route.panel === null;
     const width = this.#width;
@@ -196,7 +221,8 @@ export class Guided extends Screen {
       </section>`,
       table: hasTable ? html`<div class="guided-table">${logTable(html`<vsr-logs .app=${app}></vsr-logs>`)}</div>` : nothing,
       details: hasCard && isStoryCard ? details : null,
-      sheet: hasCard && !isStoryCard ? cardSheet(app) : null,
+      sheet: hasCard && !isStoryCard ? sheet : null,
+      prompt: this.#isIntroduction ? nothing : interactive(html`<vsr-tool-prompt .app=${app}></vsr-tool-prompt>`),
       status: this.#status(),
       tools: isPair ? nothing : this.#tools(),
       steps: html`<vsr-transport .app=${app} .stepping=${controlsTime && !lessonClass(state) ? stepping : null}>
@@ -219,7 +245,7 @@ export class Guided extends Screen {
     const isNarrated = NARRATED.includes(state.story.caption?.step ?? "");
     return html`<vsr-active-faults class=${isNarrated ? "narrated" : ""} .app=${app}></vsr-active-faults>
       <vsr-narration .app=${app}></vsr-narration>
-      <vsr-latest-requests .app=${app}></vsr-latest-requests>
+      ${this.#isIntroduction ? nothing : interactive(html`<vsr-latest-requests .app=${app}></vsr-latest-requests>`)}
       <div class="context">
         <vsr-disabled-rules .app=${app}></vsr-disabled-rules>
         ${showsGroups(state) ? freePlay(html`<vsr-groups .app=${app}></vsr-groups>`) : nothing}

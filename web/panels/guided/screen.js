@@ -22,6 +22,7 @@ export { guidedStyles } from "./styles.js";
  * @property {unknown} [details] a card that the story opened, beside the picture
  * @property {unknown} [sheet] a card that the visitor opened, over the picture
  * @property {boolean} [hasTimeline] under the picture
+ * @property {unknown} [prompt] in place of the fault tools' prompt, while its code may be missing
  * @property {unknown} [status]
  * @property {unknown} [tools]
  * @property {unknown} [steps]
@@ -47,7 +48,8 @@ export function lessonClass(state) {
 }
 
 /** @param {import("../panel.js").App} app @param {Size} size @param {Parts} parts */
-export function guidedScreen(app, size, { picture, words, tabs, table, details, sheet, status, tools, steps, isStacked, hasTimeline }) {
+export function guidedScreen(app, size, parts) {
+  const { picture, words, tabs, table, details, sheet, prompt, status, tools, steps, isStacked, hasTimeline } = parts;
   const { caption } = app.store.state.story;
   const kind = caption?.step === "challenge" ? "challenge" : "story";
   const lesson = lessonClass(app.store.state);
@@ -72,7 +74,7 @@ export function guidedScreen(app, size, { picture, words, tabs, table, details, 
       ${editor ? html`<div class="guided-editor">${editor}</div>` : pictures}
     </div>
     ${sheet ?? nothing}
-    <vsr-tool-prompt .app=${app}></vsr-tool-prompt>
+    ${prompt ?? html`<vsr-tool-prompt .app=${app}></vsr-tool-prompt>`}
     <div class="guided-status">${status ?? nothing}</div>
     <section class="guided-steps" aria-label="Time">${steps ?? nothing}</section>
   </div>`;

@@ -10,6 +10,7 @@ import { cardExercise } from "../../state/story/exercise.js";
 import { back, goOn } from "../../state/story/moves.js";
 import { RENDER } from "../shell/views.js";
 import { cardSheet } from "../details/sheet.js";
+import "../guided/interactive.js";
 import { guidedScreen, guidedStyles, isOnSteps, scrubber } from "../guided/screen.js";
 import "../stage/pair.js";
 import { Panel, shared } from "../panel.js";

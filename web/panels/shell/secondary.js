@@ -12,4 +12,5 @@ export const logTable = lazy("the logs", () => import("../logs/logs.js"));
 export const pair = lazy("the side-by-side view", () => import("../stage/pair.js"));
 export const freePlayScreen = lazy("free play", () => import("../free-play/free-play.js"));
 export const cardPicture = lazy("the picture", () => import("../story/card-picture.js"));
+export const cards = lazy("the card", () => import("../details/all-cards.js"));
 export const attack = lazy("the lesson", () => import("../story/attack-content.js"));
