@@ -82,6 +82,10 @@ const words = css`
   a {
     color: inherit;
   }
+  .offer, .offer .link {
+    min-height: 28px;
+    font-size: max(14px, 0.85em);
+  }
   .sources {
     margin-top: 6px;
     font-size: 12.5px;

@@ -49,17 +49,26 @@ export function lessonExits({ course, audience }, story) {
   return [
     // Until both endings are seen, the decision's panel has the main button.
     { ...onward, isMain: !hasUnseenEnding(story) },
-    ...(lessonNumber(story) === 1 ? [exit("Slower start", SLOWER_START[0]), exit("Try to lose it", DARE_ID)] : []),
+    ...(lessonNumber(story) === 1 ? [exit("Try to lose it", DARE_ID)] : []),
   ];
 }
 
 /**
- * “Clog it” has taught the last fault tool, so its end also leads out of the course.
+ * What a lesson's end offers under its text. “Clog it” has taught the last fault tool, so it leads out of the course.
  * @param {Telling} story
  * @param {App} [app] without it, the buttons only reserve their room
  */
-export function placeButtons(story, app) {
-  if (isEmbed || story.name !== "clog-it") return nothing;
+export function sideExits(story, app) {
+  if (isEmbed) return nothing;
+  if (lessonNumber(story) === 1) {
+    // It fits into the room of the lesson's predictions.
+    if (!app) return nothing;
+    const start = () => app.course.moveOn(SLOWER_START[0]);
+    return html`<p class="offer">
+      New to consensus? <button class="link" @click=${start}>Take the slower start</button>
+    </p>`;
+  }
+  if (story.name !== "clog-it") return nothing;
   const buttons = OTHER_PLACES.map((place) => {
     const { label } = PLACES[place];
     if (!app) return html`<button data-text=${label}></button>`;

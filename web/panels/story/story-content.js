@@ -15,7 +15,7 @@ import { cardExercise } from "../../state/story/exercise.js";
 import { explain } from "../controls/term.js";
 import { InputControl, inputRoom } from "./card-input.js";
 import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
-import { isLesson, kicker, lessonExits, placeButtons } from "./lesson.js";
+import { isLesson, kicker, lessonExits, sideExits } from "./lesson.js";
 import { proseOf } from "./prose.js";
 import { hasUnseenEnding } from "./seen-endings.js";
 import { sourceLinks } from "./sources.js";
@@ -61,7 +61,7 @@ export class StoryContent extends CardSource {
       isInMotion: Boolean(moving),
       language: isStoryText(caption) ? languageOf(`${title} ${text}`, story.language) : undefined,
       text: step === "broke" ? html`<p>${explain(text, new Set())}</p>` : paragraphs(text, formatted, seen),
-      body: html`${isAtEnd(caption) ? placeButtons(story, this.app) : nothing}
+      body: html`${isAtEnd(caption) ? sideExits(story, this.app) : nothing}
         ${this.#input.render(story, ["card", "end"].includes(step) ? told.number : -1)}
         ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
         ${answersOf(isQuiz ? told.answers : [], formatted, told.chosen, (answer) => this.app.audience.answer(answer))}
@@ -236,7 +236,7 @@ function spacers(story) {
     const arePredictions = index < cards.length && isPrediction(invites);
     const buttons = [decisionAt(story, index) === index ? [] : answers, isInRow && !arePredictions ? [] : invites].filter(({ length }) => length > 0);
     const body = html`
-      ${isLast || (index >= cards.length && invites.length === 0) ? placeButtons(story) : nothing}
+      ${isLast || (index >= cards.length && invites.length === 0) ? sideExits(story) : nothing}
       ${inputRoom(story, index)}
       ${buttons.map((each) => html`<div class="answers ${isInRow && arePredictions ? "choices" : ""}">${each.map(({ text }) => html`<button data-text=${text}></button>`)}</div>`)}
       ${story.sources.length > 0 && (isLast || (index === 0 && !isEmbed && !isLesson(story))) ? html`<p class="sources" data-text=${sources}></p>` : nothing}`;
