@@ -2,9 +2,10 @@
 
 import assert from "node:assert/strict";
 import { after } from "node:test";
-import { DEEPER, LESSONS } from "../../pure/story/course.js";
+import { DEEPER, LESSONS, SLOWER_START } from "../../pure/story/course.js";
 import { encodeProgress } from "../../pure/story/progress.js";
 import { sized, sweep, test } from "../../test/soak.mjs";
+import { ALL_OF_15, FIRST_7_OF_15 } from "../../test/story/released-progress.mjs";
 import { isClean } from "../axe.mjs";
 import { expect, poll } from "../expect.mjs";
 import { openHost, pressPlay } from "../host-page.mjs";
@@ -96,26 +97,53 @@ sweep("the optional lessons lead to each other and back to the course, after eit
   }
 });
 
-test("progress of the earlier course continues at the bare address, and is made persistent", async () => {
-  const person = await Person.calm(host.site);
+sweep("the first lesson's end offers the slower start, which leads to the next unfinished lesson", async () => {
+  const person = await Person.hasty(host.site, PHONE);
+  const student = new Student(person, { isTouch: true, reloadsEvery: sized(50, 3) });
   const { page } = person;
+  await person.open("", `${withDone([LESSONS[1]])}&speed=1`);
+  await student.press(person.button(/^1\s+Crash it/));
+  await student.finish(0);
+  await expectMain(person.button("Next lesson"));
+  await student.press(person.button("Take the slower start"));
+  await page.getByText("Slower start 1 of 3").waitFor();
+  const lessons = sized(SLOWER_START.slice(-1), SLOWER_START);
+  if (lessons.length === 1) await person.visit(`v=1&story=${lessons[0]}`);
+  for (const id of lessons) {
+    await page.getByText(`Slower start ${SLOWER_START.indexOf(id) + 1} of 3`).waitFor();
+    await student.finish(0);
+    await student.press(student.exit);
+  }
+  await page.getByText("Lesson 3 of").waitFor({ state: "attached" });
+  await student.press(person.button("Course"));
+  await hasDone(page, 2);
+  const finished = page.getByRole("region", { name: "Slower start" }).getByRole("img", { name: "Done:" });
+  await expect(finished).toHaveCount(lessons.length);
+  await person.close();
+});
+
+test("progress of an earlier course continues at the bare address, and persistence is requested once", async () => {
+  const origin = new URL(host.site.url).origin;
+  const localStorage = Object.entries(FIRST_7_OF_15.storage).map(([name, value]) => ({ name, value }));
+  const person = await Person.calm(host.site, { storageState: { cookies: [], origins: [{ origin, localStorage }] } });
+  const { page } = person;
+  let requests = 0;
+  await page.exposeFunction("countRequest", () => (requests += 1));
   await page.addInitScript(() => {
-    if (location.href === "about:blank") return;
-    const released = { rescue: 0, "split-it": 0, "clog-it": 0, "two-logs": 0, "what-to-report": 0, "lose-hi": 5 };
-    for (const [id, moves] of Object.entries(released)) localStorage.setItem(`vsr-course-1:${id}`, moves);
-    navigator.storage.persist = async () => document.documentElement.toggleAttribute("data-persisted", true);
+    if (navigator.storage) navigator.storage.persist = window.countRequest;
   });
   await person.open("");
   await hasDone(page, 4);
-  for (const name of ["Done: Two different logs", "What to report Done:", "Lose “hi” Done: 5 moves"]) {
-    await person.button(name).waitFor();
-  }
-  await page.locator("html[data-persisted]").waitFor();
-  await person.button("Continue: One write").click();
-  await page.getByText("Lesson 4 of").waitFor();
-  await person.open("", withDone([...LESSONS, "finale"]));
-  await page.getByRole("heading", { name: "You finished the course" }).waitFor();
+  for (const name of ["Done: A restart", "Split it Done:"]) await person.button(name).waitFor();
+  await expect(person.button(/^One seed/)).toHaveCount(0);
+  await person.button("Continue: A payment, retried").click();
+  await page.getByText("Lesson 3 of").waitFor();
+  await poll(() => requests).toBe(1);
+  await person.open("", `?view=stories&progress=${ALL_OF_15.code}`);
+  await page.getByRole("heading", { name: "You finished the course" }).click();
+  for (const name of ["One seed Done:", "Lose “hi” Done: 4 moves"]) await person.button(name).waitFor();
   await isClean(person, "the ending");
+  assert.equal(requests, 1);
   await person.close();
 });
 

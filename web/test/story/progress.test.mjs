@@ -2,9 +2,18 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CHALLENGES, COURSE_IDS, DEEPER, LESSONS, SLOWER_START } from "../../pure/story/course.js";
+import {
+  CHALLENGES,
+  COURSE_IDS,
+  DEEPER,
+  FINALE_ID,
+  FORMER_LESSONS,
+  LESSONS,
+  SLOWER_START,
+} from "../../pure/story/course.js";
 import { decodeProgress, encodeProgress, isDone, lessonToContinue } from "../../pure/story/progress.js";
 import { SavedProgress } from "../../state/course/saved-progress.js";
+import { ALL_OF_15, ALL_OF_18, FIRST_7_OF_15, FIRST_8_OF_18 } from "./released-progress.mjs";
 
 const progressOf = (results) => new Map(Object.entries(results));
 const done = (ids) => new Map(ids.map((id) => [id, 0]));
@@ -72,23 +81,61 @@ test("Continue goes on from where the visitor is, and then to the lessons that w
   assert.equal(lessonToContinue(done(LESSONS), null), undefined);
 });
 
-/** The whole course of 18 lessons and six challenges, as its release wrote it. */
-const RELEASED = [
-  "1.rescue.split-it.clog-it.when-to-reply.what-to-report.two-logs.late-prepare.retried-payment.quick-read.when-to-ack",
-  "pull-the-plug.unreadable-entry.one-seed.mid-await.sleeping-shard.same-length.endless-view-change.rolling-restart",
-  "two-primaries_1.choose-primary_4.stale-read_3.lose-hi_5.plant-a-bug.repair-loop_7.24",
-].join(".");
+const savedIn = (storage) => new SavedProgress(() => storage);
+const unfinished = (progress, ids = LESSONS) => ids.filter((id) => !isDone(progress, id));
 
-test("released progress opens whole, from a URL and from storage, and counts for the lessons that replace it", () => {
-  const released = decodeProgress(RELEASED);
-  const storage = new FakeStorage([...released].map(([id, moves]) => [`vsr-course-1:${id}`, `${moves}`]));
-  const progress = new SavedProgress(() => storage).read();
-  assert.deepEqual([progress.size, progress], [24, released]);
-  const shown = [...LESSONS, ...SLOWER_START, ...DEEPER, "your-seed", ...CHALLENGES];
-  const left = shown.filter((id) => !isDone(progress, id));
-  assert.deepEqual(left, ["restart-lesson", "one-write", "view-change-lesson", "m13"]);
-  for (const old of released.keys()) assert.equal(shown.filter((id) => isDone(done([old]), id)).length, 1, old);
-  assert.equal(lessonToContinue(done([...released.keys()].slice(0, 8)), "rescue"), "fix-read");
+test("released progress opens whole from a URL and from storage, and survives a copy, a reset and its undo", () => {
+  for (const { code, storage } of [ALL_OF_18, FIRST_8_OF_18, ALL_OF_15, FIRST_7_OF_15]) {
+    const released = decodeProgress(code);
+    assert.equal(released.size, Number(code.split(".").at(-1)));
+    const stored = new FakeStorage(Object.entries(storage));
+    const saved = savedIn(stored);
+    assert.deepEqual(saved.read(), released);
+
+    const otherDevice = savedIn(new FakeStorage());
+    otherDevice.merge(decodeProgress(encodeProgress(saved.read())));
+    assert.deepEqual(otherDevice.read(), released);
+
+    const [rules, results] = [saved.rules(), saved.reset()];
+    assert.equal(stored.size, 0);
+    saved.merge(results, rules);
+    assert.deepEqual(Object.fromEntries(stored), storage);
+  }
+});
+
+test("every released result shows on the course page, as itself or as its successor", () => {
+  const shown = [...LESSONS, FINALE_ID, ...SLOWER_START, ...DEEPER, ...FORMER_LESSONS, ...CHALLENGES];
+  const shownAs = (old) => shown.filter((id) => isDone(done([old]), id));
+  for (const old of decodeProgress(ALL_OF_15.code).keys()) {
+    assert.equal(shownAs(old).length, old === "view-change-lesson" ? 2 : 1, old);
+  }
+  assert.deepEqual(shownAs("view-change-lesson"), ["what-to-report", "view-change-lesson"]);
+  assert.deepEqual([shownAs("one-seed"), shownAs("your-seed")], [["your-seed"], ["your-seed"]]);
+  assert.deepEqual(unfinished(decodeProgress(ALL_OF_15.code), shown), []);
+  assert.deepEqual(unfinished(decodeProgress(ALL_OF_18.code)), ["restart-lesson"]);
+});
+
+test("half-way through an earlier order, Continue skips nothing that the visitor has not done", () => {
+  assert.equal(lessonToContinue(decodeProgress(FIRST_7_OF_15.code), "rescue"), "fix-retry");
+  assert.equal(lessonToContinue(decodeProgress(FIRST_8_OF_18.code), "rescue"), "fix-read");
+  for (const [{ code }, lessonCount] of [[ALL_OF_15, 15], [ALL_OF_18, 18]]) {
+    const order = [...decodeProgress(code).keys()];
+    for (let count = 0; count <= lessonCount; count += 1) {
+      const progress = done(order.slice(0, count));
+      assert.equal(lessonToContinue(progress, "rescue"), unfinished(progress)[0], `after ${order[count - 1]}`);
+    }
+  }
+});
+
+test("the slower start leads to the second lesson, or to the next unfinished one", () => {
+  const rejoined = (ids) => {
+    const saved = savedIn(new FakeStorage());
+    saved.merge(done(ids));
+    return saved.lessonToRejoin();
+  };
+  assert.equal(rejoined(SLOWER_START), LESSONS[1]);
+  assert.equal(rejoined([...LESSONS.slice(0, 3), LESSONS[5]]), LESSONS[3]);
+  assert.equal(rejoined(LESSONS), undefined);
 });
 
 test("the visitor's latest rules are kept, also while storage is full, until a reset", () => {
