@@ -124,11 +124,11 @@ test("a teacher's own lesson plays in an embed, where a wrong fix fails, and its
   await person.page.goto(`${site.url}embed.html#${link}&text=${await packStory(text)}`);
   await person.button(/Play/).click();
   await press(person, `Show me, ${SKIP}, Now fix it`);
-  await person.button(/all three have acked/).click();
+  await person.button(/all three acks/).click();
   await press(person, SKIP);
   await heading(person, "Your attack still works");
   await press(person, "Try another fix");
-  await person.button(/^Ack after fsync/).click();
+  await person.button(/waits for fsync/).click();
   await press(person, SKIP);
   await heading(person, "An ack means");
   await person.close();

@@ -32,10 +32,10 @@ async function goToEnd(person) {
 const FIXES = {
   "fix-commit": { rule: "2 * acks > replicas" },
   "fix-retry": { rule: "last < request" },
-  "fix-read": { choice: /^Through the log/ },
-  "fix-fsync": { choice: /^Ack after fsync/ },
+  "fix-read": { choice: /^A read that reaches/ },
+  "fix-fsync": { choice: /waits for fsync/ },
   "fix-log": { rule: "(log.view, log.length)" },
-  "seed-144": { choice: /^Compare each/ },
+  "seed-144": { choice: /^A backup throws away/ },
 };
 
 /** The two take opposite answers, so the soak plays both of every decision. */

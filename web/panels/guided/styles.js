@@ -473,6 +473,21 @@ export const guidedStyles = css`
       width: 34%;
     }
   }
+  .wide .guided-goal:has([telling]) {
+    width: clamp(300px, 46cqw, 640px);
+  }
+  /* What happened draws the replicas too, so on a small screen it takes the cluster's place. */
+  .guided-screen.attack:not(.wide) .guided-picture:has(vsr-attack[telling]) {
+    & > :first-child {
+      display: none;
+    }
+    .guided-goal {
+      flex: 1 1 0;
+      width: auto;
+      min-height: 110px;
+      contain: size;
+    }
+  }
   .attack:not(.with-read) vsr-latest-requests {
     position: absolute;
     width: 1px;

@@ -18,7 +18,17 @@ import { UrlCopier } from "./url-copier.js";
 
 const STEPS = ["Break it", "Fix it", "Check it"];
 /** @type {Record<Phase, number>} */
-const STEP_OF = { attacking: 0, refused: 0, broken: 0, fixing: 1, replaying: 2, "still-broken": 2, lucky: 2, done: 3 };
+const STEP_OF = {
+  attacking: 0,
+  refused: 0,
+  broken: 0,
+  fixing: 1,
+  replaying: 2,
+  "still-broken": 2,
+  lucky: 2,
+  unlisted: 2,
+  done: 3,
+};
 /** A press this soon after the wait has ended was meant for “Skip the wait”, and not for the button in its place. */
 const LATE_PRESS_MS = 800;
 
@@ -64,6 +74,7 @@ export class AttackContent extends CardSource {
       replaying: { title: "Your attack, against your fix", text: "The same moves, at the same times." },
       "still-broken": { title: "Your attack still works", text: "That change does not prevent the harm." },
       lucky: { title: "The bug is still there", text: "That change stops your attack, but not the one under Show me." },
+      unlisted: { title: "These settings stop your attack", text: "The lesson does not offer them, so they do not count." },
       done,
     };
   }

@@ -1,18 +1,28 @@
-/** The panel beside a lesson's cluster: the bug or its fix, and the goal or the fixes to choose from. */
+/** The panel beside a lesson's cluster: the bug or its fix, and the goal, the fixes or what happened on one. */
 
 import { html, nothing } from "lit";
 import { counted } from "../../pure/format.js";
 import { Lesson } from "../../state/challenge/lesson.js";
-import { lessonOf } from "../../state/store.js";
+import { messageOf } from "../../state/errors.js";
+import { branchOf, lessonOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
+import "../what-happened/narrative.js";
 import { attackStyles } from "./attack-styles.js";
 import { paragraphs } from "./card-source.js";
 
+/** @import { Fix } from "../../pure/story/attack.js" */
+/** @import { WhatHappened } from "../../pure/types.js" */
+/** @import { Phase } from "../../state/challenge/lesson.js" */
 /** @import { State } from "../panel.js" */
+
+/** @typedef {{ run: number | undefined, result: WhatHappened | null, error: string }} Told what happened on a fix */
 
 export class AttackPanel extends Panel {
   /** @override */
   static styles = [shared, attackStyles];
+
+  /** @type {Told | null} */
+  #told = null;
 
   get #lesson() {
     return new Lesson(this.app);
@@ -22,22 +32,81 @@ export class AttackPanel extends Panel {
   watched(state) {
     if (!lessonOf(state)) return [null];
     const { story, phase, parts, moves, hint, willSucceed } = this.#lesson;
-    return [story, phase, JSON.stringify(parts), moves.length, hint, willSucceed];
+    return [story, phase, JSON.stringify(parts), moves.length, hint, willSucceed, this.#reached];
+  }
+
+  /** What happened stays while the visitor goes back to one of its steps. */
+  get #isTelling() {
+    if (!lessonOf(this.state)) return false;
+    const { phase } = this.#lesson;
+    return phase === "still-broken" || (phase === "replaying" && this.#told?.run === branchOf(this.state)?.run);
+  }
+
+  /** @returns {number} how many of its steps the playhead has reached */
+  get #reached() {
+    return this.#told?.result?.steps.filter(({ tick }) => tick <= this.state.run.shown.tick).length ?? 0;
+  }
+
+  /** @override */
+  updated() {
+    // The screen gives it more room.
+    this.toggleAttribute("telling", this.#isTelling);
   }
 
   /** @override */
   render() {
     if (!lessonOf(this.state)) return nothing;
     const { phase, fix, story } = this.#lesson;
-    const bug = paragraphs(story.cards[0].text, story.formatted ?? [], null);
-    const [written] = this.state.run.frame?.written_rules ?? [];
-    const change = html`<p>${fix?.choice ?? html`<code translate="no">${written?.text}</code>`}</p>`;
+    const terms = paragraphs(story.cards[0].text, story.formatted ?? [], null);
+    const bug = terms.pop();
+    const hasTerms = terms.length > 0 && !this.#isTelling;
     return html`<section aria-label="Your goal" tabindex="0">
+      ${hasTerms ? html`<div class="terms" dir="auto">${terms}</div>` : nothing}
       <div class="code ${fix ? "fix" : "bug"}" dir="auto">
-        <h3>${fix ? "Your fix" : "The bug"}</h3> ${fix ? change : bug}
+        <h3>${fix ? "Your fix" : "The bug"}</h3> ${fix ? html`<p>${this.#change(fix)}</p>` : bug}
       </div>
-      ${phase === "fixing" ? this.#choices() : this.#goal()}
+      ${this.#body(phase)}
     </section>`;
+  }
+
+  /** @param {Fix} fix */
+  #change({ kind, choice }) {
+    if (kind !== "written") return choice ?? "Other settings";
+    return html`<code translate="no">${this.state.run.frame?.written_rules[0]?.text}</code>`;
+  }
+
+  /** @param {Phase} phase */
+  #body(phase) {
+    if (phase === "fixing") return this.#choices();
+    return this.#isTelling ? this.#whatHappened() : this.#goal();
+  }
+
+  #whatHappened() {
+    const run = branchOf(this.state)?.run;
+    if (this.#told?.run !== run) void this.#tell(run);
+    const { result, error } = this.#told ?? {};
+    if (error) return html`<p role="alert">What happened cannot be shown: ${error}.</p>`;
+    if (!result) return html`<p class="soft" aria-busy="true">Replaying the run…</p>`;
+    const playhead = { reached: this.#reached, current: this.#reached - 1 };
+    return html`<vsr-narrative .result=${result} .playhead=${playhead} @go-to=${this.#goTo}></vsr-narrative>`;
+  }
+
+  /** @param {number | undefined} run */
+  async #tell(run) {
+    /** @type {Told} */
+    const told = { run, result: null, error: "" };
+    this.#told = told;
+    try {
+      told.result = await this.#lesson.whatHappened(() => this.#told === told);
+    } catch (error) {
+      told.error = messageOf(error);
+    }
+    this.requestUpdate();
+  }
+
+  /** @param {CustomEvent<{ tick: number }>} event */
+  #goTo({ detail }) {
+    void this.app.commands.seek({ tick: detail.tick, step: 0 });
   }
 
   #choices() {
@@ -74,7 +143,6 @@ export class AttackPanel extends Panel {
   #status() {
     const { phase, moves, par, fix, willSucceed } = this.#lesson;
     if (phase === "done") return "Your attack no longer works.";
-    if (phase === "still-broken") return "Your attack still works.";
     if (fix) return "";
     const count = this.state.story.ruling?.spent.length ?? 0;
     if (phase === "broken") return this.#harm() ?? `Done in ${counted(count, "move")}.`;

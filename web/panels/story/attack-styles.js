@@ -31,6 +31,14 @@ export const attackStyles = css`
     width: 100%;
     --tint: var(--wash);
   }
+  .terms {
+    width: 100%;
+  }
+  vsr-narrative {
+    flex: none;
+    width: 100%;
+    padding-inline: 6px;
+  }
   .bug {
     --tint: var(--mark);
   }
@@ -70,15 +78,13 @@ export const attackStyles = css`
   }
   strong,
   .next,
-  .done,
-  .still-broken {
+  .done {
     font-weight: 600;
   }
   .done {
     color: var(--ok);
   }
-  strong,
-  .still-broken {
+  .status strong {
     color: var(--bad);
   }
   .help,

@@ -32,7 +32,7 @@ export function logsOf(frame, packets, card, ops) {
       const unknown = { cell: BLANK, word: "?", status: "" };
       return { tiles: tiles.map((tile) => (isKnown(tile) ? tile : { ...unknown, op: tile.op })), struck: [] };
     }
-    const struck = struckIn(frame, replica).filter(({ op, word, isLost }) => {
+    const struck = struckIn(frame, replica, card).filter(({ op, word, isLost }) => {
       const isQuoted = card.quoted.includes(word);
       if (isLost || card.shows.includes("truncation")) return isQuoted || ops.includes(op);
       // A retry may have brought the word back.
@@ -75,7 +75,9 @@ function tileOf(frame, replica, op, card) {
   const tile = { cell, op, word, isQuoted: card.quoted.includes(name) };
   const checksum = replica.log.find((entry) => entry.op === op)?.checksum;
   const isLost = frame.data.writes.some((write) => write.state === "lost" && write.checksum === checksum);
-  return isLost && !replica.up ? { ...tile, status: "left out" } : { ...tile, ...storageOf(cell, replica, op, card) };
+  // A card that describes the run may be about a replica that still takes the write for committed.
+  if (isLost && (!replica.up || card.isOpenEnded)) return { ...tile, status: "left out" };
+  return { ...tile, ...storageOf(cell, replica, op, card) };
 }
 
 /**
@@ -112,18 +114,25 @@ function wordOf({ replicas }, cell, op) {
   return label.text || label.request === 0 || isContested ? entryName(label) : "";
 }
 
-/** @param {Frame} frame @param {Replica} replica @returns {Tile[]} what it truncated, or acked and no longer has */
-function struckIn({ data, counted, truncated }, { id, log, pinned, checkpoint }) {
+/**
+ * @param {Frame} frame
+ * @param {Replica} replica
+ * @param {Card} card
+ * @returns {Tile[]} what it truncated, or acked and no longer has
+ */
+function struckIn({ data, counted, truncated }, { id, up, log, pinned, checkpoint }, card) {
+  // The frame omits acks that came after the commit, so this says what is true of every crashed replica without a copy.
+  const showsDisk = card.isOpenEnded && card.isAboutDisk && !up;
   const entries = [...log, ...pinned];
   const dropped = truncated.flatMap(({ replica, entry }) => (replica === id ? entry : []));
   const lostWrites = data.writes.filter(({ state }) => state === "lost");
   const lost = lostWrites.flatMap(({ op, checksum, text }) => {
     const isIt = (/** @type {{ checksum: string | null }} */ entry) => entry.checksum === checksum;
     const hadIt = dropped.some(isIt) || counted.commits.some((each) => each.op === op && each.from.includes(id));
-    if (op === null || op <= checkpoint || !hadIt || entries.some(isIt)) return [];
+    if (op === null || op <= checkpoint || !(hadIt || showsDisk) || entries.some(isIt)) return [];
     /** @type {Cell} */
     const cell = { ...BLANK, state: "truncated" };
-    return { cell, op, word: text ?? "", status: "lost", isLost: true };
+    return { cell, op, word: text ?? "", status: showsDisk ? "not on disk" : "lost", isLost: true };
   });
   const others = dropped
     .filter(({ checksum }) => !lostWrites.some((write) => write.checksum === checksum))

@@ -1,11 +1,12 @@
 /** The progress of the visitor's attack in a “Break it, fix it, check it” lesson, from what the judge found. */
 
-/** @import { PartSpan, Ruling } from "../types.js" */
+/** @import { PartSpan, Ruling, WhatHappened } from "../types.js" */
 
 /**
  * @typedef {object} Fix what a lesson's run has in place of the bug
  * @property {string} setup its link, without actions
- * @property {string | null} choice the answer's text; null for a written rule
+ * @property {"listed" | "written" | "other"} kind one of the lesson's answers, a written rule, or any other settings
+ * @property {string | null} choice the text of a listed answer
  * @property {boolean} isRight
  * @property {number} harmTick when the same actions reached the goal with the bug
  * @property {number} until where the replay ends
@@ -81,4 +82,17 @@ export function skipTarget(spans, ruling, fix, tick) {
   if (fix || ruling.outcome === "solved") return restTick(spans, ruling, fix);
   const last = lastChange(spans, ruling);
   return last > tick ? last + STEADY_TICKS : tick + WAIT_TICKS;
+}
+
+/**
+ * The sentence on a disabled rule names it by its number and describes it, which would give the fix away.
+ * @param {WhatHappened} result
+ * @returns {WhatHappened}
+ */
+export function withoutRule(result) {
+  const steps = result.steps.map((step) => {
+    const sentences = step.sentences.filter(({ kind }) => kind !== "decision");
+    return { ...step, sentences, text: sentences.map(({ text }) => text).join(" ") };
+  });
+  return { ...result, setup: [], steps: steps.filter(({ sentences }) => sentences.length > 0) };
 }

@@ -32,3 +32,6 @@ export function hasSurvived(state) {
   const hasFailed = ruling?.outcome === "not-reached" || ruling?.outcome === "out-of-time";
   return Boolean(fix && !isJudging && hasFailed && state.run.shown.tick >= fix.until);
 }
+
+/** @param {Readonly<State>} state @returns {boolean} whether the lesson on screen is at its conclusion */
+export const isFinished = (state) => hasSurvived(state) && Boolean(challengeOf(state)?.fix?.isRight);

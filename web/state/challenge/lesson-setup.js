@@ -9,6 +9,8 @@ import { judge } from "./referee.js";
 
 /** The replay goes on for this long after the tick at which the bug did its harm. */
 const AFTERMATH_TICKS = 100;
+/** The seed, the cluster, the fault profile and the script. A link that changes one is another run, and not a fix. */
+const SCENARIO_KEYS = ["seed", "replicas", "clients", "partitions", "faults", "story", "do"];
 
 /** @param {Telling} story @param {string} setup @param {string | null} act */
 async function rulingOn(story, setup, act) {
@@ -21,16 +23,34 @@ const setupKey = (link) =>
     .sort()
     .join("&");
 
-/** @param {Telling} story @param {string} link @returns {Promise<Fix | null>} null too if its attack never worked */
+/**
+ * @param {Telling} story
+ * @param {string} setup a link without actions
+ * @returns {Pick<Fix, "kind" | "choice" | "isRight">}
+ */
+function describeFix(story, setup) {
+  const choices = story.lesson?.choices ?? [];
+  const listed = choices.find((choice) => setupKey(choice.setup) === setupKey(setup));
+  if (listed) return { kind: "listed", choice: listed.text, isRight: listed.is_right };
+  const rules = writtenKeys(setup);
+  const hasOnlyRules = setupKey(setup) === setupKey(mergeLink(story.link, { mutations: null, ...rules }));
+  const isWritten = choices.length === 0 && Object.keys(rules).length > 0 && hasOnlyRules;
+  return { kind: isWritten ? "written" : "other", choice: null, isRight: isWritten };
+}
+
+/**
+ * Any change of settings or rules is a fix, so that a URL outlives the answer that it chose.
+ * @param {Telling} story
+ * @param {string} link
+ * @returns {Promise<Fix | null>} null too if its attack never worked
+ */
 export async function findFix(story, link) {
   if (!story.lesson || setupKey(link) === setupKey(story.link)) return null;
-  const { choices } = story.lesson;
-  const written = { setup: mergeLink(story.link, { mutations: null, ...writtenKeys(link) }), text: null, is_right: true };
-  const found = (choices.length > 0 ? choices : [written]).find(({ setup }) => setupKey(setup) === setupKey(link));
-  const ruling = found && (await rulingOn(story, story.link, valueIn(link, "act")));
-  if (!found || ruling?.outcome !== "solved") return null;
-  const { setup, text: choice, is_right: isRight } = found;
-  return { setup, choice, isRight, harmTick: ruling.tick, until: ruling.tick + AFTERMATH_TICKS };
+  if (SCENARIO_KEYS.some((key) => valueIn(link, key) !== valueIn(story.link, key))) return null;
+  const ruling = await rulingOn(story, story.link, valueIn(link, "act"));
+  if (ruling?.outcome !== "solved") return null;
+  const setup = mergeLink(link, { act: null, at: null, hash: null });
+  return { setup, ...describeFix(story, setup), harmTick: ruling.tick, until: ruling.tick + AFTERMATH_TICKS };
 }
 
 /** Runs the same trials as the CLI. @param {Telling} story @returns {Promise<string | null>} the first error */

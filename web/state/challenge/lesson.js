@@ -3,22 +3,23 @@
  * restores them.
  */
 
-import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
-import { lapsedPart, partsAt, skipTarget } from "../../pure/story/attack.js";
+import { actsUpTo, mergeLink, runOf, tickOf } from "../../pure/link.js";
+import { lapsedPart, partsAt, skipTarget, withoutRule } from "../../pure/story/attack.js";
 import { progressAt } from "../../pure/story/challenge.js";
 import { isOutOfTime } from "../../pure/story/challenge-limits.js";
 import { withSource } from "../../pure/story/url.js";
-import { branchOf } from "../store.js";
+import { branchOf, linkShown } from "../store.js";
 import { attackLink, replayLink } from "../story/exercise.js";
 import { hasSurvived } from "./lesson-result.js";
 
-/** @import { LessonPlan, Telling } from "../../pure/types.js" */
+/** @import { LessonPlan, Telling, WhatHappened } from "../../pure/types.js" */
 /** @import { App } from "../parts.js" */
 /** @import { Controls } from "../run/commands.js" */
 
 /**
- * @typedef {"attacking" | "refused" | "broken" | "fixing" | "replaying" | "still-broken" | "lucky" | "done"} Phase
- *   refused: the attempt broke the challenge's terms; lucky: a wrong fix stopped this attack
+ * @typedef {"attacking" | "refused" | "broken" | "fixing" | "replaying" | "still-broken" | "lucky" | "unlisted" | "done"
+ *   } Phase refused: the attempt broke the challenge's terms; lucky: a wrong answer stopped this attack;
+ *   unlisted: settings that the lesson does not offer stopped it
  */
 
 export class Lesson {
@@ -45,7 +46,10 @@ export class Lesson {
   get phase() {
     const { ruling, isJudging, isFixing } = this.#state.story;
     const verdict = isJudging ? undefined : progressAt(ruling, this.#state.run.shown).verdict?.outcome;
-    if (hasSurvived(this.#state)) return this.fix?.isRight ? "done" : "lucky";
+    if (hasSurvived(this.#state)) {
+      if (this.fix?.kind === "other") return "unlisted";
+      return this.fix?.isRight ? "done" : "lucky";
+    }
     const isAllowed = !verdict || ["solved", "not-reached", "out-of-time"].includes(verdict);
     // Only the replay on a fix may outlast the time limit.
     const isLate = !this.fix && !isJudging && isOutOfTime(this.story, ruling, this.#state.run.shown);
@@ -98,6 +102,16 @@ export class Lesson {
     return title === this.story.title ? this.hints[number - 1] : undefined;
   }
 
+  /**
+   * @param {() => boolean} isWanted
+   * @returns {Promise<WhatHappened | null>} in the replay on a fix, up to the harm; null if cancelled
+   */
+  async whatHappened(isWanted) {
+    const link = runOf(linkShown(this.#state));
+    const result = await this.#app.whatHappened.inRun(link, this.#state.story.ruling?.tick ?? 0, {}, isWanted);
+    return result && withoutRule(result);
+  }
+
   /** After the last hint, none is shown. */
   nextHint() {
     this.#showHint(this.hint ? this.#state.story.hint.number + 1 : 1);
@@ -129,7 +143,9 @@ export class Lesson {
   /** Plays the lesson's own attack from the start, under the last hint, which describes it. */
   showMe() {
     this.#showHint(this.hints.length);
-    return this.#play(() => mergeLink(this.story.link, { act: this.story.lesson.attack }));
+    // With a position in the link, the address follows the playhead, so that Back returns to it.
+    const at = this.story.challenge?.idle.start ?? null;
+    return this.#play(() => mergeLink(this.story.link, { act: this.story.lesson.attack, at }));
   }
 
   /** Shows the successful attack, or the question of how to fix it. @param {boolean} isFixing */

@@ -77,7 +77,7 @@ export class Course {
       await this.#audience.open(story);
       this.#audience.waitForReader();
     } else if (id === FINALE_ID) await this.#openFinale();
-    else await this.#audience.openChallenge(id);
+    else await this.#places.openChallenge(id);
   }
 
   /**

@@ -5,6 +5,7 @@ import { freePlayLink } from "../../pure/new-run.js";
 import { FREE_PLAY_SEED, SCREENS, timelineView } from "../../pure/routes.js";
 import { plantedBugOf } from "../../pure/story/library.js";
 import { splitChallenge, withSource } from "../../pure/story/url.js";
+import { isFinished } from "../challenge/lesson-result.js";
 import { branchOf, linkShown } from "../store.js";
 import { goToCard } from "../story/moves.js";
 
@@ -22,6 +23,7 @@ import { goToCard } from "../story/moves.js";
  * @property {number | null} card
  * @property {UrlView} level
  * @property {boolean} isOwn the visitor has worked on it, and not just opened it
+ * @property {boolean} isFixing a lesson's attack has succeeded, and the visitor has gone on to its fix
  */
 
 const STORAGE_KEY = "vsr-places-1";
@@ -43,7 +45,7 @@ export function pausedCard(state) {
 
 export class Places {
   #app;
-  /** @type {Partial<Record<Place, Bookmark>>} */
+  /** By place, and by the id of each unfinished lesson with an attack. @type {Record<string, Bookmark | undefined>} */
   #bookmarks = {};
   /** The last state in which a run was on screen. @type {State | null} */
   #seen = null;
@@ -88,6 +90,12 @@ export class Places {
     else await this.#open(place, this.#bookmarks[place]);
   }
 
+  /** Opens a built-in challenge. A lesson that was left unfinished has its attempt. @param {string} id */
+  async openChallenge(id) {
+    const attempt = this.#bookmarks[id];
+    await (attempt ? this.#open("learn", attempt) : this.#app.audience.openChallenge(id));
+  }
+
   /** @param {Place} place @param {UrlView} level */
   #show(place, level) {
     const { store, audience } = this.#app;
@@ -107,6 +115,7 @@ export class Places {
     const how = { isCalm: store.state.preferences.isCalm, isGiven: true, reusesBranch: true, isOwn, onShown };
     await commands.open(bookmark?.link ?? freePlayLink(FREE_PLAY_SEED), how, async (controls) => {
       if (bookmark?.isOwn) store.run.setActed(true);
+      if (bookmark?.isFixing) store.story.setFixing(true);
       if (bookmark?.card) await goToCard(controls, bookmark.card);
     });
   }
@@ -141,8 +150,9 @@ export class Places {
     const [story, link] = [branchOf(state)?.telling, linkShown(state)];
     const [run, old] = [runOf(link), this.#bookmarks[place]];
     const isOwn = state.run.hasActed || (old?.run === run && old.isOwn);
-    const bookmark = { link: withSource(link, story), run, title: story?.title ?? "", card: pausedCard(state), level: timelineView(state.route), isOwn };
-    if (JSON.stringify(bookmark) === JSON.stringify(old)) return;
+    const view = { card: pausedCard(state), level: timelineView(state.route), isFixing: state.story.isFixing };
+    const bookmark = { link: withSource(link, story), run, title: story?.title ?? "", ...view, isOwn };
+    if (story?.lesson && story.name) this.#bookmarks[story.name] = isFinished(state) ? undefined : bookmark;
     this.#bookmarks[place] = bookmark;
     try {
       sessionStorage.setItem(STORAGE_KEY, JSON.stringify(this.#bookmarks));
