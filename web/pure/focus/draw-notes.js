@@ -23,6 +23,7 @@ const TOWARDS = { right: 0, below: 4, left: 8 };
 const COSTS = { onLink: 18, laterForm: 10, beyondWall: 60 };
 const ARROW_POINTS = 10;
 const STRUCK_MAX = 3;
+const SMALL_FONT = 11;
 
 /** @param {Layout} layout */
 const fontSize = ({ radius }) => clamp(radius * 0.38, 12.5, 17);
@@ -32,9 +33,10 @@ const fontSize = ({ radius }) => clamp(radius * 0.38, 12.5, 17);
  * @param {Point & Size} anchor
  * @param {number} towards
  * @param {Canvas} canvas
+ * @param {number} wallCost of a place on the other side of a partition
  * @returns {string} the note at the nearest place that covers nothing; empty if there is none
  */
-function placeNear(forms, anchor, towards, { layout, taken, links }) {
+function placeNear(forms, anchor, towards, { layout, taken, links }, wallCost = COSTS.beyondWall) {
   const spots = forms.flatMap((form, rank) => {
     const around = spotsAround(layout, anchor, { ...form, cost: rank * COSTS.laterForm }, towards);
     return Array.from(around, (spot) => Object.assign(spot, { markup: form.markup }));
@@ -42,7 +44,7 @@ function placeNear(forms, anchor, towards, { layout, taken, links }) {
   const best = bestSpot(layout, taken, spots, (box, { x }) => {
     if (layout.walls.some((wall) => box.left < wall && wall < box.right)) return Number.POSITIVE_INFINITY;
     const isBeyondWall = layout.walls.some((wall) => (wall - x) * (wall - anchor.x) < 0);
-    return COSTS.onLink * Number(!isFree(layout, links, box)) + COSTS.beyondWall * Number(isBeyondWall);
+    return COSTS.onLink * Number(!isFree(layout, links, box)) + (isBeyondWall ? wallCost : 0);
   });
   if (!best) return "";
   taken.push(best.box);
@@ -72,13 +74,21 @@ export function drawFault(label, id, canvas) {
 /** @param {string[]} lines @param {Point & Size} row the replica's tiles @param {Canvas} canvas */
 export function drawVariables(lines, row, canvas) {
   const { layout, colours } = canvas;
-  const size = fontSize(layout);
-  const width = Math.max(...lines.map((each) => textWidth(each, size)));
-  const height = 1.2 * size * lines.length;
   const style = { ...BOLD, ...halo(colours.stage) };
-  const rowY = (/** @type {number} */ index) => 1.2 * size * (index + 0.5) - height / 2;
-  const markup = lines.map((each, index) => fitted(rowY(index), each, size, width, colours.ink, style)).join("");
-  return placeNear([{ width, height, markup }], row, TOWARDS.below, canvas);
+  /** @param {string[]} rows @param {number} size @returns {Note} */
+  const formOf = (rows, size) => {
+    const width = Math.max(...rows.map((each) => textWidth(each, size)));
+    const height = 1.2 * size * rows.length;
+    const rowY = (/** @type {number} */ index) => 1.2 * size * (index + 0.5) - height / 2;
+    const markup = rows.map((each, index) => fitted(rowY(index), each, size, width, colours.ink, style)).join("");
+    return { width, height, markup };
+  };
+  const forms = [formOf(lines, fontSize(layout))];
+  // A rule accepts the names without their prefix too.
+  const inOneRow = lines.map((each) => each.replace(/^log\./, "").replace(" = ", "=")).join(", ");
+  if (lines.length > 1) forms.push(formOf(lines, SMALL_FONT), formOf([inOneRow], SMALL_FONT));
+  // Beyond a wall, they would be read as another replica's.
+  return placeNear(forms, row, TOWARDS.below, canvas, Number.POSITIVE_INFINITY);
 }
 
 /** @param {Tile[]} struck @param {Point & Size} row the replica's tiles @param {Canvas} canvas */
