@@ -454,6 +454,14 @@ export const guidedStyles = css`
     .guided-goal {
       width: 26cqw;
     }
+    &.fixing .guided-goal {
+      width: 50cqw;
+    }
+    /* The status row is empty, and would take the presses on the panel's lower end. */
+    &:not(.with-read) .guided-picture {
+      grid-row-end: status;
+      z-index: 1;
+    }
   }
   /* Without a status line, the prompt has too little room above the tools, so it grows upwards from them. */
   .upright.attack > vsr-tool-prompt {

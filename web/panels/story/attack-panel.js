@@ -59,7 +59,7 @@ export class AttackPanel extends Panel {
     const { phase, fix, story } = this.#lesson;
     const terms = paragraphs(story.cards[0].text, story.formatted ?? [], null);
     const bug = terms.pop();
-    const hasTerms = terms.length > 0 && !this.#isTelling;
+    const hasTerms = terms.length > 0 && phase !== "fixing" && !this.#isTelling;
     return html`<section aria-label="Your goal" tabindex="0">
       ${hasTerms ? html`<div class="terms" dir="auto">${terms}</div>` : nothing}
       <div class="code ${fix ? "fix" : "bug"}" dir="auto">
