@@ -436,6 +436,7 @@ export const guidedStyles = css`
     margin: 4px 10px;
   }
   .wide.attack {
+    --goal-width: clamp(300px, 32cqw, 460px);
     --words-padding: 0 14px 1.4cqh;
     .guided-status {
       height: 48px;
@@ -444,9 +445,16 @@ export const guidedStyles = css`
     vsr-active-faults {
       max-width: 70%;
     }
+    &:has(vsr-attack[telling]) {
+      --goal-width: clamp(300px, 46cqw, 640px);
+    }
+    /* The goal and the hint stay in sight while the visitor looks at a replica. */
+    & > vsr-sheet {
+      margin-right: calc(var(--goal-width) + 24px);
+    }
   }
   .wide .guided-goal {
-    width: clamp(300px, 32cqw, 460px);
+    width: var(--goal-width);
     margin: 0 20px 0 12px;
   }
   .short.attack {
@@ -481,9 +489,6 @@ export const guidedStyles = css`
       width: 34%;
     }
   }
-  .wide .guided-goal:has([telling]) {
-    width: clamp(300px, 46cqw, 640px);
-  }
   /* What happened draws the replicas too, so on a small screen it takes the cluster's place. */
   .guided-screen.attack:not(.wide) .guided-picture:has(vsr-attack[telling]) {
     & > :first-child {
@@ -511,7 +516,7 @@ export const guidedStyles = css`
   .fixing::before {
     display: none;
   }
-  .guided-screen:has(> [side="bottom"], > [side="right"]) .guided-goal {
+  .guided-screen:not(.wide):has(> [side="bottom"], > [side="right"]) .guided-goal {
     visibility: hidden;
   }
   .guided-screen.attack.fixing {

@@ -98,7 +98,7 @@ function nameOf({ data: { read } }, { kind, from, to, message }, { arrowTerms })
   const term = packetText(kind, -1, to, message);
   if (term === "Request" && read?.state === "pending" && read.is_sent && from === `c${read.client}`) return "read";
   if (term !== KINDS[kind]) return term;
-  const everyday = { ...EVERYDAY_NAMES, StartView: "new log", RepairPrepare: "repair" }[term] ?? term;
+  const everyday = { ...EVERYDAY_NAMES, RepairPrepare: "repair" }[term] ?? term;
   return arrowTerms.includes(kind) ? term : everyday;
 }
 

@@ -62,7 +62,7 @@ export const EVERYDAY_NAMES = {
   Commit: "heartbeat",
   StartViewChange: "vote",
   DoViewChange: "log report",
-  StartView: "headers",
+  StartView: "new log",
   RequestPrepares: "fetch request",
 };
 const LOAD_REPLIES = ["PrepareOk", "Reply"];
