@@ -22,7 +22,7 @@ import { isDownRole, isSpareRole } from "../replica-state.js";
  * @returns {Record<SideVerdict, [string, string?]>}
  */
 const labelsOf = (quorum) => ({
-  "commits-without-quorum": ["commits", "without a quorum"],
+  "commits-without-quorum": ["commits", `without a ${quorum}`],
   commits: [`has ${quorum}`, "can commit"],
   elects: [`has ${quorum}`, "can elect a primary"],
   unreached: [`has ${quorum}`, "no client reaches it"],
