@@ -1,10 +1,9 @@
 /** The finale's code review and the plain check of three rules, through visible controls. `test/rule/` has their logic. */
 
-import assert from "node:assert/strict";
 import { after } from "node:test";
 import { sized, soakTest, sweep, test } from "../../test/soak.mjs";
 import { isClean } from "../axe.mjs";
-import { expect } from "../expect.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openHost, pressPlay } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 import { Student } from "../story/student.mjs";
@@ -31,11 +30,7 @@ for (const { name, ...device } of DEVICES) {
     const { page } = person;
     const { root, field, result, button } = editorIn(page);
     const press = (label) => student.press(button(label).first());
-    const copied = async (label) => {
-      await press(label);
-      await page.getByText(label.includes("puzzle") ? "without your answer" : "with your answer").first().waitFor();
-      return new URL(await page.evaluate(() => navigator.clipboard.readText())).search;
-    };
+    const copied = () => poll(async () => new URL(await page.evaluate(() => navigator.clipboard.readText()), host.site.url).search);
     await person.open("", REVIEW);
     await expect(root.getByText("log.last_op_view:")).toBeVisible();
     await press("Run the check");
@@ -62,8 +57,10 @@ for (const { name, ...device } of DEVICES) {
     await root.getByText("You named the commit rule.").waitFor();
     await button(/highest log\.view$/).waitFor();
 
-    assert.equal(await copied("Copy puzzle URL"), REVIEW);
-    assert.match(await copied("Copy solution URL"), /review=2&guess=commit&expr=.*log\.view$/);
+    await press("Copy puzzle URL");
+    await copied().toBe(REVIEW);
+    await press("Copy solution URL");
+    await copied().toMatch(/review=2&guess=commit&expr=.*log\.view$/);
     await press("Review another");
     await expect(button("Blame the log rule")).toBeVisible();
     await expect(page).toHaveURL(/review=(?!2$)\d+$/);

@@ -17,6 +17,7 @@ import { frontPageUrl } from "./together.js";
 
 const TITLE = "Finale: a code review";
 const TASK = "A colleague rewrote three rules, and tested one failover of three replicas. Exactly one rule is wrong.";
+const DONE = { headline: "Review done: all three pass", sentence: "You can approve the change." };
 /** They are the same for every seed. */
 const HINTS = [
   "Run the check. It shows a run that fails, and you work out which rule let that happen.",
@@ -67,9 +68,9 @@ export class ReviewScreen {
   /** @param {RuleCheck | undefined} check of the current drafts */
   status(check) {
     if (!check) return { headline: TITLE, sentence: "Name the wrong rule, see what it breaks, and fix it." };
-    if (check.outcome?.kind === "passed") return { headline: "Review done: all three pass", sentence: "You can approve the change." };
+    if (check.outcome?.kind === "passed") return DONE;
     if (!check.outcome) return check.isRunning ? { ...checkStatus(check), headline: TITLE } : checkStatus(check);
-    const sentence = this.isNamed ? "Fix the rule, and run the check again." : "Read what happened, and name the wrong rule.";
+    const sentence = this.isNamed ? "Fix the rule, and check again." : "Read what happened, and name the wrong rule.";
     return { headline: "The change fails the check", sentence };
   }
 
@@ -102,7 +103,8 @@ export class ReviewScreen {
       onAnother();
     };
     const { ruleDrafts } = this.#host.state.jobs;
-    const copy = (/** @type {string} */ query, /** @type {string} */ told) => () => this.#copier.copy(frontPageUrl(query), told);
+    /** @param {string} query @param {string} confirmation */
+    const copy = (query, confirmation) => () => this.#copier.copy(frontPageUrl(query), confirmation);
     const puzzle = copy(exerciseQuery(puzzleOf(this.#exercise)), "URL copied, without your answer.");
     const solution = copy(exerciseQuery(this.#exercise, ruleDrafts), "URL copied, with your answer.");
     return html`<div class="review-links">

@@ -164,8 +164,7 @@ export class WriteRule extends Panel {
     const review = this.#review;
     if (!info || !parsed || (exercise.review !== undefined && !review)) return this.#placeholder();
     const current = checker.compile(this.#exercise)?.text === check?.text ? check : undefined;
-    const status = current ? checkStatus(current) : { headline: info.question, sentence: INVITATION };
-    const { headline, sentence } = review?.status(current) ?? (this.#isTogether ? togetherStatus(checker.catalog, current) : status);
+    const { headline, sentence } = this.#status(info, current);
     const input = html`<vsr-rule-input .info=${info} .text=${checker.draftOf(exercise)}
       .error=${parsed.kind === "error" ? parsed : null} @edit=${this.#edit} @check=${this.#check}></vsr-rule-input>`;
     const hasTabs = !this.exercise && !isEmbed && !this.#isTogether;
@@ -189,6 +188,13 @@ export class WriteRule extends Panel {
       </div>
       ${this.#footer(info, current)}
     </section>`;
+  }
+
+  /** @param {RuleInfo} info @param {RuleCheck | undefined} check of the current draft */
+  #status(info, check) {
+    if (this.#review) return this.#review.status(check);
+    if (this.#isTogether) return togetherStatus(this.#checker.catalog, check);
+    return check ? checkStatus(check) : { headline: info.question, sentence: INVITATION };
   }
 
   /** @param {unknown} input the field, which takes the place of the rule that is being edited */
@@ -237,8 +243,10 @@ export class WriteRule extends Panel {
   #placeholder() {
     const { catalog } = this.#checker;
     if (this.#loadError) return html`<p class="lazy" role="alert">${this.#loadError}</p>`;
-    if (this.#reviewError) return html`<p class="lazy" role="alert">${loadFailure(this.#reviewError, () => this.#loadReview())}</p>`;
-    if (catalog.length === 0 || this.#exercise.review !== undefined) return html`<p class="lazy" aria-busy="true">Loading the editor…</p>`;
+    const retry = () => this.#loadReview();
+    if (this.#reviewError) return html`<p class="lazy" role="alert">${loadFailure(this.#reviewError, retry)}</p>`;
+    const isLoading = catalog.length === 0 || this.#exercise.review !== undefined;
+    if (isLoading) return html`<p class="lazy" aria-busy="true">Loading the editor…</p>`;
     return html`<p class="lazy" role="alert">
       There is no rule named “${this.#exercise.rule}”. Choose one:
       ${catalog.map(({ name }) => html`<button @click=${() => this.#choose(name)}>${name}</button> `)}

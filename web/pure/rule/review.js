@@ -12,11 +12,7 @@ import { RULE_NAMES, writeExercise } from "./exercise.js";
 export const RIGHT_FORMS = {
   commit: ["acks > replicas - acks", "acks >= (replicas + 2) / 2", "acks >= replicas - (replicas - 1) / 2"],
   "new-request": ["request - last >= 1", "max(request, last) != last", "last - request < 0"],
-  log: [
-    "(log.view, log.last_op_view, log.length)",
-    "(max(log.view, log.last_op_view), log.length)",
-    "(log.view, log.length, log.commit)",
-  ],
+  log: ["(log.view, log.last_op_view, log.length)", "(max(log.view, log.last_op_view), log.length)", "(log.view, log.length, log.commit)"],
 };
 
 /** Each survives a failover of three replicas. @type {{ rule: RuleName, text: string }[]} */

@@ -60,7 +60,11 @@ test("each seed has one wrong rule, and no rule that a lesson gave", () => {
   }
   const shared = "acks >= replicas - (replicas - 1) / 2\nrequest - last == 1\n(max(log.view, log.last_op_view), log.length)";
   assert.equal(reviewedRules("31"), shared, "a shared URL keeps its rules");
-  assert.equal(drawSeed(() => 0, "12"), "1", "another review has another bug");
+  assert.equal(
+    drawSeed(() => 0, "12"),
+    "1",
+    "another review has another bug",
+  );
 });
 
 sweep("each wrong rule survives a failover, fails the check, and is the one that is blamed", async () => {
