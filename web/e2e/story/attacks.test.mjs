@@ -36,6 +36,9 @@ const ATTACKS = {
 /** @param {Person} person @param {string} name */
 const heading = ({ page }, name) => page.locator("article[aria-busy=false]").getByRole("heading", { name }).waitFor();
 
+/** @param {Person} person */
+const whatHappened = ({ page }) => page.locator("vsr-attack").getByRole("region", { name: "What happened" });
+
 /** @param {Person} person @param {string} steps @param {"click" | "tap" | "keyboard"} how */
 async function press(person, steps, how = "click") {
   for (const step of steps.split(", ")) {
@@ -73,6 +76,82 @@ for (const how of /** @type {const} */ (["tap", "keyboard"])) {
     await person.close();
   });
 }
+
+test("on a phone, the first attack follows its card, and the course page and Back both return to it", async () => {
+  const person = await Person.calm(site, PHONE);
+  const { page } = person;
+  await person.open("challenge=fix-commit");
+  await expect(page.locator("vsr-attack .terms p")).toHaveText([/\bop\b/, /\back\b/, /\bcommit\b/]);
+  await press(person, `Partition, Primary + your client, Send, ${SKIP}`, "tap");
+  await heading(person, "You broke it");
+  /** @param {RegExp} title */
+  const openLesson = async (title) => {
+    await person.button("Course").tap();
+    await person.button(title).last().tap();
+    await person.stands();
+  };
+  await openLesson(/A payment, retried/);
+  await press(person, `Show me, ${SKIP}`, "tap");
+  await openLesson(/When to commit/);
+  await page.getByText("“hello” was acknowledged, and is lost.").waitFor();
+  await page.goBack();
+  await person.button(/When to commit/).last().waitFor();
+  await page.goBack();
+  await page.locator("vsr-attack .met", { hasText: "The same request is executed again" }).waitFor();
+  await person.close();
+});
+
+test("on a phone, a wrong fix shows what happened, which stays while its steps are visited", async () => {
+  const person = await Person.calm(site, PHONE);
+  await person.open("challenge=fix-read");
+  await press(person, `Show me, ${SKIP}, Now fix it`, "tap");
+  await person.button(/steps down/).tap();
+  await press(person, SKIP, "tap");
+  const steps = whatHappened(person).getByRole("button", { name: /^Go to/ });
+  await expect(steps.nth(2)).toBeInViewport();
+  await isClean(person, "what happened on a wrong fix");
+  await steps.first().tap();
+  await heading(person, "Your attack, against your fix");
+  await expect(steps.first()).toHaveAttribute("aria-current", "step");
+  await person.close();
+});
+
+sweep("no step of a lesson hides its words or its buttons", async () => {
+  const sizes = [
+    [1280, 800],
+    [844, 390],
+    [1280, 720],
+    [390, 844],
+  ];
+  for (const [width, height] of sizes.slice(0, sized(2, undefined))) {
+    const person = await Person.calm(site, { viewport: { width, height } });
+    const { page } = person;
+    const isAllShown = async (/** @type {string} */ step) => {
+      const hidden = () => page.locator("vsr-card .stack").evaluate((it) => it.scrollHeight - it.clientHeight);
+      await poll(hidden, `${step} at ${width}×${height}`).toBeLessThanOrEqual(1);
+      for (const button of await page.locator("vsr-attack :is(.help, .choices) button").all()) {
+        await expect(button, `${step} at ${width}×${height}`).toBeInViewport({ ratio: 0.95 });
+      }
+    };
+    for (const id of sized(["fix-retry", "fix-read"], Object.keys(ATTACKS))) {
+      await person.visit(`challenge=${id}`);
+      await person.button("Show me").waitFor();
+      await isAllShown(`${id}'s task`);
+      if (width > 1000) {
+        await press(person, "R0");
+        await person.card.waitFor();
+        await person.button("Hint").click({ trial: true });
+      }
+      await press(person, `Show me, ${SKIP}`);
+      await heading(person, "You broke it");
+      await isAllShown(`${id}'s explanation`);
+      await press(person, "Now fix it");
+      await page.locator("vsr-attack .choices, vsr-write-rule").first().waitFor();
+      await isAllShown(`${id}'s fix`);
+    }
+    await person.close();
+  }
+});
 
 test("a reload at any step keeps the attack and a half-typed rule", async () => {
   const person = await Person.calm(site);
@@ -127,6 +206,7 @@ test("a teacher's own lesson plays in an embed, where a wrong fix fails, and its
   await person.button(/all three acks/).click();
   await press(person, SKIP);
   await heading(person, "Your attack still works");
+  await expect(whatHappened(person).getByRole("heading", { name: /“pear” was acknowledged/ })).toBeInViewport();
   await press(person, "Try another fix");
   await person.button(/waits for fsync/).click();
   await press(person, SKIP);

@@ -120,9 +120,9 @@ function wordOf({ replicas }, cell, op) {
  * @param {Card} card
  * @returns {Tile[]} what it truncated, or acked and no longer has
  */
-function struckIn({ data, counted, truncated }, { id, up, log, pinned, checkpoint }, card) {
-  // The frame omits acks that came after the commit, so this says what is true of every crashed replica without a copy.
-  const showsDisk = card.isOpenEnded && card.isAboutDisk && !up;
+function struckIn({ data, counted, truncated }, { id, log, pinned, checkpoint }, card) {
+  // The frame omits acks that came after the commit, so this says what is true of every replica without a copy.
+  const showsDisk = card.isOpenEnded && card.isAboutDisk;
   const entries = [...log, ...pinned];
   const dropped = truncated.flatMap(({ replica, entry }) => (replica === id ? entry : []));
   const lostWrites = data.writes.filter(({ state }) => state === "lost");

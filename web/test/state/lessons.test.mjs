@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { readCard } from "../../pure/focus/card.js";
+import { logsOf } from "../../pure/focus/logs.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
 import { nextSlice } from "../../sim/replay.js";
 import { dist } from "../../tools/server.mjs";
@@ -17,6 +18,7 @@ const { makeParts } = await import("../../state/parts.js");
 const { Lesson } = await import("../../state/challenge/lesson.js");
 const { lessonResult } = await import("../../state/challenge/lesson-result.js");
 
+const LESSONS = (await builtInChallenges(dist)).filter(({ lesson }) => lesson);
 const RIGHT_RULES = {
   commit: { "rule-commit": "acks.gt.replicas.div.2" },
   "new-request": { "rule-new-request": "request.gt.last" },
@@ -35,7 +37,7 @@ const isLost = (frame) => words(frame).some(({ state }) => state === "lost");
 const EVIDENCE = {
   "A write is acknowledged": (frame) => acked(frame).length > 0,
   "Acknowledged, but on one replica only": (frame) => acked(frame).some((write) => running(frame).filter((it) => has(it, write)).length < 2),
-  "A view change loses it": (frame) => isLost(frame) && frame.replicas.some(({ view }) => view > 0),
+  "A view change (a new primary) loses it": (frame) => isLost(frame) && frame.replicas.some(({ view }) => view > 0),
   "Your client sends a payment": (frame) => words(frame).length > 0,
   "It commits, but no reply arrives": (frame) => words(frame).some(({ state, entry }) => state === "pending" && entry),
   "The same request is executed again": ({ violations }) => violations.some(({ property }) => property === "I5"),
@@ -45,7 +47,7 @@ const EVIDENCE = {
   "Two replicas execute different writes as one op": ({ violations }) => violations.some(({ property }) => property === "I1"),
   "Acknowledged, but on no disk": (frame) => acked(frame).some((write) => running(frame).every((it) => !has(it, write) || it.writes_pending > 0)),
   "The cluster forgets it": isLost,
-  "R0 reaches view 2": ({ replicas }) => replicas[0].view >= 2,
+  "R0 reaches view 2 or later": ({ replicas }) => replicas[0].view >= 2,
   "The chosen log lacks “plum”": (frame) => words(frame).some(({ text, state }) => text === "plum" && state === "lost"),
 };
 
@@ -75,6 +77,20 @@ class Visit {
 
   wait(ticks) {
     return this.after(this.app.commands.seek({ tick: this.state.run.shown.tick + ticks, step: 0 }));
+  }
+
+  /** Opens a lesson's URL with other settings or actions. By default, these are the actions of Show me. */
+  async openWith(id, changes = {}) {
+    const { link, lesson } = LESSONS.find(({ name }) => name === id);
+    const url = `${mergeLink(link, { act: lesson.attack, ...changes })}&challenge=${id}`;
+    await this.after(this.app.commands.open(url, { isCalm: true, isGiven: true }));
+  }
+
+  /** What each replica's tiles say under their word, in the lesson's picture. */
+  get statuses() {
+    const { frame } = this.state.run;
+    const card = readCard({ story: this.lesson.story, card: 0 }, null, frame);
+    return logsOf(frame, [], card, card.ops).map(({ tiles }) => tiles.map(({ status }) => status).join());
   }
 
   async skipTo(phase) {
@@ -171,7 +187,107 @@ test("a lesson's Partition tool puts the second client with the majority", async
   assert.deepEqual(visit.state.selection.tool.draft.sides, [[], ["0", "1", "2", "c1"]]);
 });
 
-for (const story of (await builtInChallenges(dist)).filter(({ lesson }) => lesson)) {
+test("the picture marks every copy of a lost write", async () => {
+  const visit = new Visit(1);
+  await visit.openWith("fix-commit");
+  await visit.skipTo("broken");
+  assert.deepEqual(visit.statuses, ["left out", "empty", "empty"]);
+  await visit.openWith("fix-fsync");
+  await visit.skipTo("broken");
+  assert.deepEqual(visit.statuses, ["not on disk", "not on disk", "not on disk"]);
+});
+
+test("however “plum” is lost, the longest log is R0's, and its ops date from view 0", async () => {
+  const rejoin = "830.join.0c0c1-12c2";
+  for (const restarts of ["810.restart.1", "810.restart.2", "810.restart.1_820.restart.2"]) {
+    const visit = new Visit(1);
+    await visit.openWith("fix-log", { act: `${restarts}_${rejoin}` });
+    await visit.skipTo("broken");
+    const { op, view } = visit.state.run.frame.replicas[0].log.at(-1);
+    assert.deepEqual({ op, view }, { op: 8, view: 0 }, restarts);
+    await visit.checkFix();
+  }
+});
+
+test("the fixes to choose from are alike in length, and the right one changes its place", () => {
+  const quizzes = LESSONS.map(({ lesson }) => lesson.choices).filter((choices) => choices.length > 0);
+  for (const choices of quizzes) {
+    const lengths = choices.map(({ text }) => text.split(" ").length);
+    assert.ok(Math.max(...lengths) - Math.min(...lengths) <= 2, `${choices[0].text}: ${lengths}`);
+  }
+  const places = quizzes.map((choices) => choices.findIndex(({ is_right: isRight }) => isRight));
+  assert.deepEqual(places.sort(), [0, 1, 2]);
+});
+
+test("each wrong answer ends in what happened, without the name of the disabled rule", async () => {
+  const visit = new Visit(1);
+  for (const { name, lesson } of LESSONS) {
+    for (const { text, setup } of lesson.choices.filter(({ is_right: isRight }) => !isRight)) {
+      await visit.openWith(name);
+      await visit.after(visit.lesson.check(setup));
+      await visit.skipTo("still-broken");
+      assert.equal(visit.lesson.fix.choice, text);
+      const { is_harm: isHarm, setup: preface, steps } = await visit.lesson.whatHappened(() => true);
+      assert.ok(isHarm && steps.at(-1).sentences.some(({ kind }) => kind === "harm"), text);
+      assert.doesNotMatch([...preface, ...steps.map((step) => step.text)].join(" "), /\bM\d\d/, text);
+    }
+  }
+});
+
+test("settings that no answer has are a fix, which is never the right one", async () => {
+  const cases = [
+    // The first five were answers in earlier releases.
+    ["fix-read", { "heartbeat-wait": 200 }, "still-broken"],
+    ["fix-read", { heartbeat: 20 }, "still-broken"],
+    ["fix-fsync", { "heartbeat-wait": 200 }, "still-broken"],
+    ["seed-144", { heartbeat: 20 }, "still-broken"],
+    ["seed-144", { "repair-retry": 20 }, "still-broken"],
+    ["fix-read", { "rule-commit": "acks.eq.replicas" }, "unlisted"],
+    ["fix-commit", { mutations: null }, "unlisted"],
+    ["fix-commit", { mutations: null, ...RIGHT_RULES.commit, retry: 50 }, "unlisted"],
+  ];
+  const visit = new Visit(1);
+  for (const [id, changes, phase] of cases) {
+    await visit.openWith(id, changes);
+    await visit.skipTo(phase);
+    assert.deepEqual([visit.lesson.fix.kind, lessonResult(visit.state).isDone], ["other", false]);
+  }
+  const noFixes = [{ seed: 7 }, { replicas: 5 }, { clients: 3 }, { faults: "light" }, { do: "0.warm.1" }];
+  for (const changes of [...noFixes, { heartbeat: 20, act: "110.crash.1" }]) {
+    await visit.openWith("fix-read", changes);
+    assert.equal(visit.lesson.fix, null, JSON.stringify(changes));
+  }
+});
+
+test("a lesson keeps its attempt while others are open, until it is finished or started over", async () => {
+  const visit = new Visit(1);
+  const { app, lesson } = visit;
+  app.places.follow();
+  const leaveAndReturn = async () => {
+    await visit.after(app.course.open("fix-retry"));
+    assert.deepEqual([lesson.story.name, lesson.moves], ["fix-retry", []]);
+    await visit.after(app.course.open("fix-fsync"));
+    return [lesson.phase, lesson.moves.length];
+  };
+  await visit.after(app.course.open("fix-fsync"));
+  await visit.after(app.commands.act("send.c0.pear"));
+  await visit.wait(50);
+  assert.deepEqual(await leaveAndReturn(), ["attacking", 1]);
+  await visit.after(lesson.startOver());
+  assert.deepEqual(await leaveAndReturn(), ["attacking", 0]);
+  await visit.after(lesson.showMe());
+  await visit.skipTo("broken");
+  assert.deepEqual(await leaveAndReturn(), ["broken", 4]);
+  await visit.after(lesson.showStep(true));
+  assert.deepEqual(await leaveAndReturn(), ["fixing", 4]);
+  await visit.after(lesson.check(lesson.story.lesson.choices.find(({ is_right: isRight }) => !isRight).setup));
+  await visit.skipTo("still-broken");
+  assert.deepEqual(await leaveAndReturn(), ["still-broken", 4]);
+  await visit.checkFix();
+  assert.deepEqual(await leaveAndReturn(), ["attacking", 0]);
+});
+
+for (const story of LESSONS) {
   sweep(`${story.name}: the attack works after any waits, and fails on the fix`, async () => {
     for (let seed = 1; seed <= sized(1, 20); seed += 1) {
       const visit = new Visit(seed);
