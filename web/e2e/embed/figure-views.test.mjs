@@ -119,12 +119,13 @@ test("a side of a partition keeps its label through a view change", async () => 
   await close();
 });
 
-test("from the front page, eight actions and some sentences make a stepped figure of a clogged link, and it outlives the dialog", async () => {
+test("from the front page, nine actions and some sentences make a stepped figure of a clogged link, and it outlives the dialog", async () => {
   const person = await Person.calm(host.site, { permissions: ["clipboard-read", "clipboard-write"] });
   const { page } = person;
   await person.open("");
   const openTab = async () => {
-    await person.share("Figure");
+    const dialog = await person.share("Figure");
+    await dialog.getByRole("radio", { name: "This moment" }).check();
   };
   await person.button("Clog").click();
   await page.getByRole("button", { name: /^Link/ }).first().press("Enter");

@@ -4,6 +4,7 @@
  */
 
 import { css, html, nothing } from "lit";
+import { SITE_LINE } from "../../pure/help/site-line.js";
 import { openCard } from "../../state/store.js";
 import { isCardGiven } from "../../state/what-happened/arrivals.js";
 import { isShared } from "../../state/what-happened/shown.js";
@@ -193,7 +194,7 @@ export class Side {
   page() {
     const { app, state, size } = this.#screen;
     if (size === "wide" || !state.whatHappened.isOpen) return nothing;
-    const site = html`<p class="site">VSR Playground simulates a Viewstamped Replication cluster.</p>`;
+    const site = html`<p class="site">${SITE_LINE}</p>`;
     const close = () => app.store.whatHappened.setOpen(false);
     const leave = html`<div class="leave"><button class="main" @click=${close}>Show the controls</button></div>`;
     // After Watch the cluster stays, so that the touch which ends it does not land on a step.

@@ -3,6 +3,7 @@
 import { css, html, nothing } from "lit";
 import { copyText, copyWhenReady } from "../../browser/clipboard.js";
 import { save } from "../../browser/picture-files.js";
+import { puzzleUrl } from "../../browser/puzzle.js";
 import { shareUrl } from "../../browser/share-url.js";
 import { countText } from "../../pure/format.js";
 import { SCREENS } from "../../pure/routes.js";
@@ -15,6 +16,17 @@ import "../editor/authoring.js";
 import { Panel, shared } from "../panel.js";
 import { draftNote } from "./note-field.js";
 import "./public-address.js";
+
+/**
+ * @typedef {{ kind: "puzzle", puzzle: import("../../browser/puzzle.js").Puzzle } | { kind: "solution", url: string }
+ *   | { kind: "screen" }} Subject
+ */
+
+const PUZZLE_PURPOSES = {
+  challenge: "opens the task at its start, without your moves or your fix.",
+  story: "opens the lesson at its start.",
+  review: "opens the same three rules, and does not say which one is wrong.",
+};
 
 /** Chats cut longer links; longer still is better sent as a file. */
 const LONG = 1800;
@@ -41,6 +53,9 @@ function lengthWarning(length) {
 }
 
 export class ShareLink extends Panel {
+  /** @override */
+  static properties = { ...Panel.properties, subject: { attribute: false } };
+
   /** @override */
   static styles = [
     shared,
@@ -82,6 +97,18 @@ export class ShareLink extends Panel {
   /** The tick at which the URL opens; null for the one on screen. @type {number | null} */
   #start = null;
 
+  constructor() {
+    super();
+    /** @type {Subject} */
+    this.subject = { kind: "screen" };
+  }
+
+  get #plainUrl() {
+    const { subject } = this;
+    if (subject.kind === "puzzle") return puzzleUrl(subject.puzzle);
+    return subject.kind === "solution" ? subject.url : shareUrl(this.app, this.#start);
+  }
+
   get #hasRun() {
     return SCREENS[this.state.route.screen].hasRun;
   }
@@ -99,17 +126,18 @@ export class ShareLink extends Panel {
     const { route, run } = this.state;
     const note = this.#note;
     const isRefused = isNoteTooLong(note);
-    this.#url = isRefused ? "" : withNote(shareUrl(this.app, this.#start), note);
+    this.#url = isRefused ? "" : withNote(this.#plainUrl, note);
+    const isOfScreen = this.#hasRun && this.subject.kind === "screen";
     const noteField = html`<vsr-note-field .app=${this.app} @note=${() => this.#say("")}></vsr-note-field>`;
     const button = (/** @type {string} */ label, /** @type {() => unknown} */ onClick) =>
       html`<button ?disabled=${isRefused} @click=${onClick}>${label}</button>`;
-    return html`${this.#hasRun && run.shown.tick > 0 ? this.#startField() : nothing}
+    return html`${isOfScreen && run.shown.tick > 0 ? this.#startField() : nothing}
       ${this.#hasRun ? noteField : nothing}
       <p class="soft">This URL ${this.#purpose()}</p>
       <textarea readonly aria-label="URL" .value=${this.#url} @focus=${() => this.#field.select()}></textarea>
       <div class="row">
         <button class="main" ?disabled=${isRefused} @click=${this.#copy}>Copy URL</button>
-        ${this.#hasRun ? button("Copy as Markdown", this.#copyMarkdown) : nothing}
+        ${isOfScreen ? button("Copy as Markdown", this.#copyMarkdown) : nothing}
         ${"share" in navigator ? button("Send to an app…", this.#send) : nothing}
         ${route.screen === "library" ? nothing : button("Save as a file", this.#save)}
         <span class="soft num">${countText(this.#url.length)} characters</span>
@@ -131,6 +159,8 @@ export class ShareLink extends Panel {
 
   #purpose() {
     const { route, run, jobs } = this.state;
+    if (this.subject.kind === "puzzle") return PUZZLE_PURPOSES[this.subject.puzzle.kind];
+    if (this.subject.kind === "solution") return "gives the answer away. Hand it in: it has your moves, and any fix.";
     if (route.screen === "library") return "opens the course, without your progress.";
     if (route.screen === "bugs") {
       if (route.task === "experiment" && jobs.experiment) return "runs the same experiment, with the same results.";

@@ -2,6 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
+import { shownPuzzle } from "../../browser/puzzle.js";
 import { SCREENS } from "../../pure/routes.js";
 import { Dialog } from "../controls/dialog.js";
 import { tabList, tabStyles } from "../controls/tab-list.js";
@@ -57,6 +58,9 @@ export class ShareDialog extends Dialog {
     `,
   ];
 
+  /** Whether the visitor has chosen to share their answer, and not the puzzle. Each opening forgets it. */
+  #isOwn = false;
+
   /** @override */
   get dialogName() {
     return /** @type {const} */ ("share");
@@ -70,14 +74,24 @@ export class ShareDialog extends Dialog {
   /** @override */
   render() {
     const { dialog, screen, shareTab } = this.state.route;
-    const title = SCREENS[screen].hasRun ? "Share this run" : "Share";
-    if (dialog !== "share") return this.frame(title, nothing);
+    const title = SCREENS[screen].hasRun && !shownPuzzle(this.state) ? "Share this run" : "Share";
+    if (dialog !== "share") {
+      this.#isOwn = false;
+      return this.frame(title, nothing);
+    }
     const { route } = this.app.store;
     const { tab } = PARTS[shareTab];
     const tabs = tabList("Ways to share", TABS, tab, (next) => next !== tab && route.share(partsOf(next)[0][0]));
-    const body = html`<vsr-share-tab class=${shareTab === "figure" ? "figure" : ""} role="tabpanel" aria-label=${TABS[tab].label} .app=${this.app}></vsr-share-tab>`;
+    const body = html`<vsr-share-tab class=${shareTab === "figure" ? "figure" : ""} role="tabpanel" aria-label=${TABS[tab].label}
+      .app=${this.app} .isOwn=${this.#isOwn} @choose=${this.#choose}></vsr-share-tab>`;
     // A new body starts scrolled to its top.
     return this.frame(title, html`${tabs}${keyed(tab, body)}`);
+  }
+
+  /** @param {CustomEvent<boolean>} event */
+  #choose({ detail: isOwn }) {
+    this.#isOwn = isOwn;
+    this.requestUpdate();
   }
 
   /** @override */

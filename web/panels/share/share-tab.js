@@ -2,6 +2,8 @@
 
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
+import { shownPuzzle } from "../../browser/puzzle.js";
+import { solutionUrl } from "../../browser/solution-url.js";
 import { SCREENS } from "../../pure/routes.js";
 import { branchOf } from "../../state/store.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
@@ -11,7 +13,9 @@ import "./command.js";
 import "./link.js";
 import "./portrait.js";
 import "./post.js";
+import { puzzleChoice, puzzleStyles } from "./puzzle.js";
 
+/** @import { Puzzle } from "../../browser/puzzle.js" */
 /** @import { BugTask } from "../../pure/routes.js" */
 /** @import { App, State } from "../panel.js" */
 
@@ -30,6 +34,9 @@ const figure = lazy("the figure editor", () => import("./figure-maker.js"));
 const taskFigure = lazy("the figure editor", () => import("./task-figure.js"));
 
 const TASK_FIGURE_HINT = "What this tab shows, on your page’s background.";
+const CLIP_WARNING = html`<p role="note" class="small">
+  A clip plays your run, so it gives the answer away. Link and Embed share only the puzzle.
+</p>`;
 
 export const TABS = { link: { label: "Link" }, picture: { label: "Picture" }, embed: { label: "Embed" } };
 
@@ -85,11 +92,16 @@ function sharesTask({ route: { screen, task, shareTab }, jobs, run }) {
 /** @param {Part["tab"]} tab */
 export const partsOf = (tab) => /** @type {[PartName, Part][]} */ (Object.entries(PARTS)).filter(([, part]) => part.tab === tab);
 
+/** Fires `choose` when the visitor chooses between a puzzle and their own answer. */
 export class ShareTab extends Panel {
+  /** @override */
+  static properties = { ...Panel.properties, isOwn: { attribute: false } };
+
   /** @override */
   static styles = [
     shared,
     segmentStyles,
+    puzzleStyles,
     css`
       .parts {
         gap: 6px 12px;
@@ -107,20 +119,63 @@ export class ShareTab extends Panel {
     `,
   ];
 
+  constructor() {
+    super();
+    this.isOwn = false;
+  }
+
   /** @override @param {Readonly<State>} state */
   watched(state) {
-    return [state.route.shareTab, state.route.screen, branchOf(state)?.run];
+    return [state.route.shareTab, state.route.screen, branchOf(state)?.run, solutionUrl(state)];
   }
 
   /** @override */
   render() {
     const { shareTab } = this.state.route;
-    const { tab, hint, render } = PARTS[shareTab];
+    const { tab, hint } = PARTS[shareTab];
     const isTaskFigure = shareTab === "figure" && sharesTask(this.state);
     const parts = tabList(`Kind of ${tab}`, Object.fromEntries(partsOf(tab)), shareTab, (next) => this.app.store.route.share(next));
+    const [choice, part] = this.#choiceAndPart();
     // Each part reads its run when it opens, so another run gets a new one.
     return html`<div class="parts row">${parts}<span class="soft small">${isTaskFigure ? TASK_FIGURE_HINT : hint}</span></div>
-      ${this.#hiddenRunNote()} ${keyed(branchOf(this.state)?.run, render(this.app))}`;
+      ${choice} ${keyed(branchOf(this.state)?.run, part)}`;
+  }
+
+  #choiceAndPart() {
+    const { shareTab } = this.state.route;
+    const puzzle = shownPuzzle(this.state);
+    if (!puzzle) return [nothing, this.#ownPart(null)];
+    // A puzzle stands still, so it has no clip.
+    if (shareTab === "clip" && puzzle.kind !== "review") return [CLIP_WARNING, this.#ownPart(null)];
+    const solution = puzzle.kind === "challenge" ? solutionUrl(this.state) : null;
+    const choose = (/** @type {boolean} */ detail) => this.dispatchEvent(new CustomEvent("choose", { detail }));
+    const label = shareTab === "link" ? "My solution: the URL to hand in" : "My solution";
+    const choice = puzzleChoice(puzzle, { isOwn: this.isOwn, solution: solution && label }, choose);
+    return [choice, this.isOwn ? this.#ownPart(solution) : this.#puzzlePart(puzzle)];
+  }
+
+  /** @param {string | null} solution its URL */
+  #ownPart(solution) {
+    const { shareTab } = this.state.route;
+    if (solution && shareTab === "link") return this.#link({ kind: "solution", url: solution });
+    return html`${this.#hiddenRunNote()} ${PARTS[shareTab].render(this.app)}`;
+  }
+
+  /** @param {Puzzle} puzzle */
+  #puzzlePart(puzzle) {
+    const { shareTab } = this.state.route;
+    if (shareTab === "link") return this.#link({ kind: "puzzle", puzzle });
+    const { tasks, render } = PARTS[shareTab];
+    if (puzzle.kind === "review" && !tasks?.includes("rule")) {
+      return html`<p>The code review has no run of its own. Share its URL, or embed it.</p>`;
+    }
+    const part = html`<vsr-puzzle-part .app=${this.app} .puzzle=${puzzle} .renderPart=${render}></vsr-puzzle-part>`;
+    return keyed(shareTab, part);
+  }
+
+  /** @param {import("./link.js").Subject} subject */
+  #link(subject) {
+    return keyed(subject.kind, html`<vsr-share-link .app=${this.app} .subject=${subject}></vsr-share-link>`);
   }
 
   /** Focuses Copy URL, if it is shown. @override */

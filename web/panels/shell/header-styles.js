@@ -48,8 +48,12 @@ export const headerStyles = css`
     box-shadow: inset 0 -3px var(--ink);
   }
   /* The screen reports the same download. */
-  .lazy {
+  .lazy, vsr-welcome:not([shown]) {
     display: none;
+  }
+  vsr-welcome {
+    flex: 1;
+    text-align: center;
   }
   vsr-run-controls {
     min-width: 0;
@@ -160,6 +164,14 @@ export const headerStyles = css`
   @media (width < 600px) {
     header {
       position: relative;
+    }
+    header:has([shown]) {
+      flex-wrap: wrap;
+    }
+    vsr-welcome {
+      flex-basis: 100%;
+      order: 1;
+      margin-top: 3px;
     }
     vsr-run-controls {
       margin-left: auto;

@@ -4,7 +4,10 @@ export const KEY_PREFIX = "vsr-course-1:";
 
 /** @returns {boolean} whether a visitor with progress has just arrived at the bare address */
 export function isReturning() {
-  if (location.hash.length > 1 || location.search !== "" || history.state !== null) return false;
+  return location.hash.length <= 1 && location.search === "" && history.state === null && hasProgress();
+}
+
+export function hasProgress() {
   try {
     return Object.keys(localStorage).some((key) => key.startsWith(KEY_PREFIX));
   } catch {

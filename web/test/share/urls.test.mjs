@@ -3,9 +3,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isLocal, parseFolder, parseSiteAddress } from "../../pure/share/address.js";
-import { openPage } from "../state/node-page.mjs";
+import { DEEPER, LESSONS, SLOWER_START } from "../../pure/story/course.js";
+import { openPage, stories } from "../state/node-page.mjs";
 
 globalThis.location = new URL("https://example.org/vsr/index.html");
+const { puzzleUrl, shownPuzzle } = await import("../../browser/puzzle.js");
+const { showRoute } = await import("../../browser/view-query.js");
 const { shareUrl } = await import("../../browser/share-url.js");
 
 const HOW = { isCalm: true, isGiven: true };
@@ -24,6 +27,41 @@ test("Share uses a preview page until the run is changed", async () => {
     const isOpen = await app.commands.open(`v=1&${run}`, HOW);
     assert.deepEqual([isOpen, new URL(shareUrl(app)).pathname], [true, `/vsr/${page}`], run);
   }
+});
+
+test("in a story of the course, Share gives its start, whatever the reader has answered or done", async () => {
+  const app = await openPage("v=1");
+  const shared = () => puzzleUrl(shownPuzzle(app.store.state));
+  const ids = [...LESSONS, ...SLOWER_START, ...DEEPER];
+  for (const story of stories.filter(({ name }) => ids.includes(name))) {
+    const start = `https://example.org/vsr/story/${story.name}.html#${story.link}`;
+    const [{ answers, invites }] = story.cards;
+    const asksAtOnce = answers.length > 0 || invites.length > 1 || story.questions[0]?.card === 1;
+    assert.ok(!asksAtOnce, `the link preview of ${story.name} shows its second card, which would be an answer`);
+    await app.commands.open(story.link, HOW);
+    const [alternative] = story.alternatives ?? [];
+    if (alternative) await app.audience.decide(alternative.card, alternative.answer);
+    else await app.commands.open(`${story.link}&act=5.crash.2&at=10`, HOW);
+    assert.match(app.now.link(), /act=/);
+    app.audience.resume();
+    assert.equal(shared(), start);
+    if (!story.broken) continue;
+    await app.audience.breakIt();
+    assert.equal(shared(), start);
+  }
+  app.audience.openInFreePlay();
+  assert.equal(shownPuzzle(app.store.state), null, "free play shares its run");
+  await app.commands.open("v=1&story=a5", HOW);
+  assert.equal(shownPuzzle(app.store.state), null, "a story outside the course is no puzzle");
+});
+
+test("in the finale, Share gives the review's seed without the guess, the edits or the last run", async (t) => {
+  const app = await openPage("challenge=failover&act=60.crash.0&at=70");
+  globalThis.history = { state: null };
+  t.after(() => delete globalThis.history);
+  showRoute(app, new URLSearchParams({ rule: "all", review: "7", guess: "commit", expr: "acks > 1" }), true);
+  assert.match(shareUrl(app), /guess=commit&expr=acks/);
+  assert.equal(puzzleUrl(shownPuzzle(app.store.state)), "https://example.org/vsr/index.html?rule=all&review=7");
 });
 
 test("a link to a place inside a tick is verified there", async () => {

@@ -2,13 +2,29 @@
 
 import { openPage } from "./node-page.mjs";
 import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { tickOf } from "../../pure/link.js";
+import { mergeLink, tickOf } from "../../pure/link.js";
 import { exceededLimit, limitsAt } from "../../pure/story/challenge-limits.js";
 import { nextSlice } from "../../sim/replay.js";
+import { RuleChecker } from "../../state/analysis/rule-checker.js";
 import { Lesson } from "../../state/challenge/lesson.js";
+import { cardExercise } from "../../state/story/exercise.js";
+import { dist } from "../../tools/server.mjs";
+import { builtInChallenges } from "../../tools/story-files.mjs";
+import { useFakeWorkers } from "../analysis/fake-workers.mjs";
+import { builtCli } from "../tools/shell.mjs";
 
+globalThis.location = new URL("https://example.org/vsr/index.html");
+globalThis.document = { documentElement: { hasAttribute: () => false } };
+const { puzzleUrl, shownPuzzle } = await import("../../browser/puzzle.js");
+const { solutionUrl } = await import("../../browser/solution-url.js");
+const { pageUrl, viewQuery } = await import("../../browser/view-query.js");
+// The engine takes a document for a browser.
+delete globalThis.document;
+
+const CLI = process.env.WORKLOAD_FUZZ ?? builtCli("ci");
 const LESSON = readFileSync(new URL("../../../engine/challenges/fix-commit.md", import.meta.url), "utf8");
 
 class Student {
@@ -57,6 +73,24 @@ class Student {
     await this.skipTo("broken");
   }
 
+  /** Chooses the right fix, or writes it and has it checked. @returns its text, and what starts the replay */
+  async fix() {
+    const choice = this.lesson.story.lesson.choices.find(({ is_right: isRight }) => isRight);
+    if (choice) return { text: choice.text, replay: () => this.lesson.check(choice.setup) };
+    const [exercise, checker] = [cardExercise(this.state), this.app.jobs.get(RuleChecker)];
+    await checker.load(false);
+    checker.setDraft(exercise, checker.infoOf(exercise).answer);
+    checker.start(exercise);
+    while (checker.checkOf(exercise).isRunning) await nextSlice();
+    const { text, keys } = checker.compile(exercise);
+    const replay = () => this.app.commands.open(mergeLink(exercise.replay, keys), { isCalm: true, isGiven: true });
+    return { text, replay, isWritten: true };
+  }
+
+  get address() {
+    return pageUrl(this.app.now.link(), viewQuery(this.state));
+  }
+
   get limits() {
     return limitsAt(this.lesson.story, this.state.story.ruling, this.state.run.shown).map((limit) => limit.join(" "));
   }
@@ -64,6 +98,63 @@ class Student {
   get exceeded() {
     return exceededLimit(this.lesson.story, this.state.story.ruling, this.state.run.shown)?.title;
   }
+}
+
+/** @param {string} lesson its id @param {Record<string, string>} urls by name @returns the CLI's verdicts, by name */
+function grade(lesson, urls) {
+  const input = Object.entries(urls).map(([name, url]) => `${name} ${url}\n`);
+  const { stdout } = spawnSync(CLI, ["challenge", lesson, "--json", "-"], { input: input.join(""), encoding: "utf8" });
+  const verdicts = stdout.trim().split("\n");
+  return Object.fromEntries(verdicts.map((line) => JSON.parse(line)).map((verdict) => [verdict.name, verdict]));
+}
+
+const lessons = (await builtInChallenges(dist)).filter(({ lesson }) => lesson);
+assert.equal(lessons.length, 6);
+
+for (const { name } of lessons) {
+  test(`${name}: every URL of a finished attack is graded as solved, and Share gives none of it away`, async (t) => {
+    useFakeWorkers(t);
+    const student = await Student.open(`challenge=${name}`);
+    const { lesson } = student;
+    const puzzle = puzzleUrl(shownPuzzle(student.state));
+    assert.doesNotMatch(puzzle, /act=|rule-|step=/);
+    const urls = { puzzle };
+    const expected = { puzzle: ["no-actions", null, false] };
+    const handIn = (step, fix, fixInAddress = fix, isShowMe = false) => {
+      assert.equal(puzzleUrl(shownPuzzle(student.state)), puzzle, step);
+      urls[`copied-${step}`] = solutionUrl(student.state);
+      urls[`address-${step}`] = student.address;
+      expected[`copied-${step}`] = ["solved", fix, isShowMe];
+      expected[`address-${step}`] = ["solved", fixInAddress, isShowMe];
+    };
+
+    await student.attack(() => {
+      assert.equal(solutionUrl(student.state), null);
+      urls.unfinished = student.address;
+      expected.unfinished = [lesson.moves.length > 0 ? "not-reached" : "no-actions", null, false];
+    });
+    handIn("broken", null);
+    await student.after(lesson.showStep(true));
+    handIn("fixing", null);
+    const { text, replay, isWritten } = await student.fix();
+    const fix = { is_right: true, text };
+    if (isWritten) handIn("passed", fix, null);
+    await student.after(replay());
+    assert.equal(lesson.phase, "replaying");
+    handIn("replaying", fix);
+    await student.skipTo("done");
+    handIn("done", fix);
+    await student.after(lesson.showMe());
+    await student.skipTo("broken");
+    handIn("shown", null, null, true);
+
+    const verdicts = Object.entries(grade(name, urls));
+    const found = verdicts.map(([step, { outcome, fix, is_show_me: isShowMe }]) => [step, [outcome, fix, isShowMe]]);
+    assert.deepEqual(Object.fromEntries(found), expected);
+    const teacher = await Student.open(urls["copied-done"]);
+    await teacher.after();
+    assert.equal(teacher.lesson.phase, "done", "the URL opens at the conclusion");
+  });
 }
 
 /** @param {string} fields */
