@@ -65,7 +65,7 @@ test("an author's story has its slider in an embed and in the editor, also at a 
   const person = await Person.calm(site);
   const { page } = person;
   for (const query of ["embed.html", ""]) {
-    await page.goto(`${site.url}${query}#${link}&at=19&text=${await packStory(markdown)}`);
+    await page.goto(`${site.url}${query}#${link}&at=318&text=${await packStory(markdown)}`);
     if (query === "") {
       await person.stands();
       await person.menu("Edit this story");
@@ -88,9 +88,17 @@ test("an author's story has its slider in an embed and in the editor, also at a 
 test("the fuzzer finds a rare bug, shrinks it and retests it, within its lesson", async () => {
   const person = await Person.calm(site);
   const fuzzer = person.page.getByRole("region", { name: "Fuzzer" });
-  await person.open("v=1&story=fuzz-it&at=129");
+  // No seed runs until the workers have their code.
+  const workers = Promise.withResolvers();
+  await person.page.context().route(/worker/, (route) => workers.promise.then(() => route.continue()));
+  await person.open("v=1&story=fuzz-it&at=129", "?card=4");
+  await person.button("About 1%").click();
   await person.button("Fuzz 1,000 seeds").click();
-  await fuzzer.getByText(/^\s*\d+ of [\d\s]+ seeds failed/).waitFor(FUZZING);
+  await person.page.getByText("No failure yet.").waitFor();
+  await expect(person.button("Shrink a failure")).toBeDisabled();
+  workers.resolve();
+  // The quiz says about 1%.
+  await fuzzer.getByText(/^\s*([5-9]|1\d) of 1\s000 seeds failed\./).waitFor(FUZZING);
   await expect(person.button("Invariants hold")).toHaveCount(0);
   await person.button("Shrink a failure").click();
   await fuzzer.getByText(/Shrunk: \d faults are enough/).waitFor(FUZZING);

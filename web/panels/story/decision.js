@@ -4,6 +4,7 @@ import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { alternativesAt, chosenAnswer } from "../../pure/story/chosen-answer.js";
 import { bugOf, harmOf, rulesAt } from "../../pure/story/consequences.js";
+import { precedesInvariants } from "../../pure/story/course.js";
 import { languageOf } from "../../pure/story/language.js";
 import { decisionAt, markedAt } from "../../pure/story/playback.js";
 import { messageOf } from "../../state/errors.js";
@@ -159,13 +160,14 @@ export class Decision extends Panel {
     const harm = this.#harm;
     if (harm) return html`<p class="verdict harm">${harm}</p>`;
     const isSafe = isFinal && this.#facts && this.state.run.frame?.violations.length === 0;
-    if (isSafe) return html`<p class="verdict safe">No invariant was violated.</p>`;
+    const isEarly = precedesInvariants(branchOf(this.state)?.telling);
+    if (isSafe) return html`<p class="verdict safe">${isEarly ? "Nothing was lost." : "No invariant was violated."}</p>`;
     return html`<p class="verdict"></p>`;
   }
 
   /** @param {Telling} story @param {number} chosen @param {StoryAlternative | undefined} taken */
   #onward(story, chosen, taken) {
-    const bug = taken && !isEmbed && bugOf(taken);
+    const bug = taken && !isEmbed && !precedesInvariants(story) && bugOf(taken);
     const search = bug && (() => this.app.audience.plantBug({ bug, isFixed: false }));
     const { label, other } = offerAfter(story.cards[this.#card - 1].answers, chosen);
     return html`<div class="buttons onward">

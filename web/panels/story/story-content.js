@@ -31,7 +31,17 @@ export class StoryContent extends CardSource {
 
   /** @override */
   watched() {
-    return [this.state.run.beside, this.#awaitsRule];
+    return [this.state.run.beside, this.#awaitsRule, this.#failure];
+  }
+
+  /** @returns {"sought" | "none" | null} null unless the next card would shrink a failure that the search lacks */
+  get #failure() {
+    const { story, jobs } = this.state;
+    const number = story.caption?.told.number ?? 0;
+    const [own, next] = [number, number + 1].map((card) => markedAt(branchOf(this.state)?.telling, card).fuzz);
+    const isNeeded = own && ["shrink", "steps"].includes(next?.stage ?? "");
+    if (!isNeeded || jobs.plantedSweep?.found.length) return null;
+    return jobs.plantedSweep?.isRunning === false ? "none" : "sought";
   }
 
   /** Whether the card asks for a rule, and none has passed yet. Its editor then has the main button. */
@@ -49,7 +59,8 @@ export class StoryContent extends CardSource {
     const seen = story.name === OPENING_ID ? null : new Set();
     const buttons = this.#buttons(step, told);
     const choices = buttons.filter(({ kind }) => kind === "choice");
-    const awaitsAnswer = choices.length > 0 || buttons[0]?.isGuarded;
+    const isWaiting = choices.length > 0 || buttons[0]?.isGuarded;
+    const awaited = this.#failure ? "No failure yet." : "Choose an answer above.";
     const moving = cardInMotion(caption, story);
     const { title, text } = moving ?? caption;
     // A decision has its answers in its own panel.
@@ -68,7 +79,7 @@ export class StoryContent extends CardSource {
         ${predictions(choices)} ${this.#offers(caption)} ${this.#sources(caption)}`,
       spacers: guard([story], () => spacers(story)),
       buttons: choices.length > 0 ? [] : buttons,
-      note: awaitsAnswer ? html`<span class="soft">Choose an answer above.</span>` : verdict,
+      note: isWaiting ? html`<span class="soft">${awaited}</span>` : verdict,
     };
   }
 
@@ -190,10 +201,12 @@ export class StoryContent extends CardSource {
       if (ahead === "nothing") return withMain([...retry, ...back]);
     }
     const forward = { label: isPlaying ? "Skip ahead" : "Next", work: goOn, isMain: !isPlaying };
-    const { button } = markedAt(story, number);
+    // A search that ends without a failure must not trap the reader.
+    const button = this.#failure === "none" ? undefined : markedAt(story, number).button;
     // A button such as “Apply the fix” acts on the answer, so it waits for one.
-    const isGuarded = isQuizOpen && Boolean(button);
-    const onCard = { label: button ?? (isQuizOpen ? "Show me" : "Next"), work: goOn, isMain: !isQuizOpen, isGuarded };
+    const isGuarded = (isQuizOpen || this.#failure === "sought") && Boolean(button);
+    const label = button ?? (isQuizOpen ? "Show me" : "Next");
+    const onCard = { label, work: goOn, isMain: !isQuizOpen && !isGuarded, isGuarded };
     /** @type {Record<CaptionStep, CardButton[]>} */
     const buttons = {
       card: [onCard, ...back],

@@ -173,7 +173,11 @@ export function nameBundles(bundles, track, sheet) {
     if (equals.some((other) => other.sent === arrow.sent || Math.abs(other.x - x) < reach)) continue;
     const style = { size: sheet.fontSize, fill: colourOf(bundle, sheet), isBold: bundle.rank === RANK.selected };
     const texts = [...new Set([text, ...(isLost(arrow) || isLate(arrow) ? [outcome] : [name, arrow.kind])])];
-    bundle.name = labels.place(texts, style, besideLine(bundle.line, track), !isRoutine);
+    // On another message's arrow, a name would seem to be that message's.
+    const namesakes = isRoutine ? [] : bundles.filter(({ arrows }) => arrows[0].kind === arrow.kind);
+    const mayCross = (/** @type {Line} */ crossed) => namesakes.some(({ line }) => line === crossed);
+    bundle.name = labels.place(texts, style, besideLine(bundle.line, track), mayCross);
+    if (!isRoutine) bundle.name ??= labels.placeAlong(texts, style, bundle.line);
     if (bundle.name) named.push({ text, x, sent: arrow.sent });
   }
 }

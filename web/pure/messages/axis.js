@@ -124,6 +124,6 @@ export function divergencePiece(tick, { top, bottom }, sheet) {
     const places = rule ? [x + half.x, x - half.x, x + 2 * half.x, x + 3 * half.x] : [scale.right - half.x];
     return places.map((place) => ({ x: place, y: top + half.y + 2 }));
   };
-  const placed = labels.place([text], { size: SIZE, fill: colours.ink, isBold: true }, spots, true);
+  const placed = labels.place([text], { size: SIZE, fill: colours.ink, isBold: true }, spots, () => true);
   return { from: tick, draw: () => rule + (placed?.markup ?? "") };
 }

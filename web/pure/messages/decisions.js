@@ -61,13 +61,13 @@ export function labelDots(dots, { lanes, run }, { labels, colours, barHeight, fo
     const isBrief = width < NARROW.width && isMinor;
     const texts = decision.labels.slice(isBrief ? -1 : 0);
     if (!run.isEssential) {
-      dot.label = labels.place(texts, style, spots, said.length === 0);
+      dot.label = labels.place(texts, style, spots, () => said.length === 0);
       continue;
     }
     // Every arrow of a reduced run matters. If a label must cross one, it leaves the head visible.
     const lifted = (/** @type {Point} */ half) => spots(half, ARROWHEAD_CLEARANCE);
     dot.label = labels.place(texts, style, (half) => [...spots(half), ...lifted(half)]);
-    dot.label ??= labels.place(texts, style, (half) => [...lifted(half), ...spots(half)], true);
+    dot.label ??= labels.place(texts, style, (half) => [...lifted(half), ...spots(half)], () => true);
   }
 }
 

@@ -113,9 +113,19 @@ function arrange({ runs, range }, form) {
   return { sheet, tracks, axis: { y: bottom + AXIS_HEIGHT - 8, top: 0, bottom } };
 }
 
-/** Names a lane, and keeps labels off it. @param {Lane} lane @param {Sheet} sheet */
-function laneName({ name, nodes, y }, { labels, colours, barHeight, scale }) {
-  labels.taken.push({ left: 0, right: Infinity, top: y - barHeight / 2, bottom: y + barHeight / 2 });
+/** Whether a lane is only a backup's line. @param {string} node @param {Recording} run */
+function isBare(node, { waits, decisions, strip }) {
+  const roles = strip.roles.filter(({ replica }) => String(replica) === node);
+  const hasFault = strip.faults.some(({ replicas }) => replicas.includes(Number(node)));
+  const isMarked = hasFault || [...waits, ...decisions].some(({ lane }) => lane === node);
+  return !isMarked && roles.length > 0 && roles.every(({ role }) => role === "backup");
+}
+
+/** Names a lane, and keeps labels off it. @param {Lane} lane @param {Recording} run @param {Sheet} sheet */
+function laneName({ name, nodes, y }, run, { labels, colours, barHeight, scale }) {
+  const box = { left: 0, right: Infinity, top: y - barHeight / 2, bottom: y + barHeight / 2 };
+  labels.taken.push(box);
+  if (isBare(nodes[0], run)) labels.thin.add(box);
   return label(0, y, name, nodes.length > 1 && scale.left < 50 ? 11 : 13, colours.ink, BOLD);
 }
 
@@ -179,7 +189,7 @@ export function layOutMessages(messages, form) {
   const { sheet, tracks, axis } = arrange(messages, form);
   const fixed = tracks.flatMap((track, index) => [
     tracks.length > 1 ? runName(names[index] ?? "", track, sheet) : "",
-    ...track.lanes.map((lane) => laneName(lane, sheet)),
+    ...track.lanes.map((lane) => laneName(lane, track.run, sheet)),
   ]);
   const shared = axisPieces(axis, sheet);
   if (divergence !== null) shared.push(divergencePiece(divergence, axis, sheet));

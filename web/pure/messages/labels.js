@@ -1,7 +1,7 @@
 /** Places the labels that stand beside marks. Each takes the first free spot, so the most important must ask first. */
 
-import { bestSpot, overlap } from "../draw/place.js";
-import { BOLD, halo, textWidth } from "../draw/svg.js";
+import { bestSpot, boxAround, isFree, overlap } from "../draw/place.js";
+import { at, BOLD, halo, textWidth } from "../draw/svg.js";
 import { label } from "../strip/marks.js";
 
 /** @import { Point } from "../stage/geometry.js" */
@@ -17,6 +17,8 @@ import { label } from "../strip/marks.js";
 const SPACING = 6;
 /** Between two labels above each other. */
 const LEADING = 2.5;
+/** Where a name may stand along its arrow, as shares of the room that it leaves, best first. */
+const ALONG_SHARES = [0.5, 0.25, 0.75, 0, 1];
 
 /** @param {Line} line @returns {Box} */
 export const boundsOf = ({ a, b }) => ({
@@ -41,6 +43,8 @@ export class Labels {
   taken = [];
   /** The emphasised arrows, which labels avoid. @type {Line[]} */
   lines = [];
+  /** Those of `taken` that are only a thin line, which a name along an arrow may cross. @type {Set<Box>} */
+  thin = new Set();
   #paper;
   #bounds;
 
@@ -54,15 +58,15 @@ export class Labels {
    * @param {string[]} texts longest first
    * @param {Style} style
    * @param {(half: Point) => Point[]} spots the possible centres of a label of that extent, best first
-   * @param {boolean} mayCross whether it may lie on an arrow, if there is no better spot
+   * @param {(line: Line) => boolean} mayCross whether it may lie on an arrow, if there is no better spot
    * @returns {Label | null}
    */
-  place(texts, style, spots, mayCross = false) {
+  place(texts, style, spots, mayCross = () => false) {
     const { left, top, right: width, bottom: height } = this.#bounds;
-    const crossing = mayCross ? 1 : Number.POSITIVE_INFINITY;
     const penaltyOf = (/** @type {Box} */ box) => {
       if (box.left < left || box.top < top) return Number.POSITIVE_INFINITY;
-      return this.lines.some((line) => crosses(line, box)) ? crossing : 0;
+      const crossed = this.lines.filter((line) => crosses(line, box));
+      return crossed.every(mayCross) ? Math.sign(crossed.length) : Number.POSITIVE_INFINITY;
     };
     for (const text of texts) {
       const half = { x: (textWidth(text, style.size) * 0.97 + SPACING) / 2, y: style.size / 2 + 0.5 };
@@ -71,6 +75,49 @@ export class Labels {
       if (!box) continue;
       this.taken.push({ ...box, top: box.top - LEADING, bottom: box.bottom + LEADING });
       return { box, text, markup: this.write(text, style, box) };
+    }
+    return null;
+  }
+
+  /**
+   * Writes a name along its arrow, for arrows that are too close together for a level one.
+   * @param {string[]} texts longest first
+   * @param {Style} style
+   * @param {Line} line which does not point left
+   * @returns {Label | null}
+   */
+  placeAlong(texts, style, line) {
+    const { a, b } = line;
+    const length = Math.hypot(b.x - a.x, b.y - a.y);
+    const unit = { x: (b.x - a.x) / length, y: (b.y - a.y) / length };
+    /** @type {(along: number, across: number) => Box} */
+    const squareAt = (along, across) => {
+      const centre = { x: a.x + unit.x * along - unit.y * across, y: a.y + unit.y * along + unit.x * across };
+      return boxAround(centre, style.size, style.size);
+    };
+    const picture = { width: this.#bounds.right, height: this.#bounds.bottom };
+    const solid = this.taken.filter((box) => !this.thin.has(box));
+    const isClear = (/** @type {Box} */ box) => {
+      return isFree(picture, solid, box) && !this.lines.some((other) => other !== line && crosses(other, box));
+    };
+    const offset = style.size / 2 + LEADING;
+    for (const text of texts) {
+      const width = textWidth(text, style.size);
+      if (width > length) continue;
+      const count = Math.ceil(width / style.size) + 1;
+      const step = (width - style.size) / (count - 1);
+      const spots = ALONG_SHARES.flatMap((share) => [-offset, offset].map((across) => ({ share, across })));
+      for (const { share, across } of spots) {
+        const start = share * (length - width);
+        const squares = Array.from({ length: count }, (_, i) => squareAt(start + style.size / 2 + i * step, across));
+        if (!squares.every(isClear)) continue;
+        this.taken.push(...squares);
+        const box = squareAt(start + width / 2, across);
+        const centre = { x: (box.left + box.right) / 2, y: (box.top + box.bottom) / 2 };
+        const degrees = Math.round((Math.atan2(unit.y, unit.x) * 180) / Math.PI);
+        const level = this.write(text, style, boxAround({ x: 0, y: 0 }, 0, 0));
+        return { box, text, markup: at(centre, level, ` rotate(${degrees})`) };
+      }
     }
     return null;
   }

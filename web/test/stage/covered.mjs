@@ -9,7 +9,10 @@ import { initWasm, Resvg } from "@resvg/resvg-wasm";
 import { dist } from "../../tools/server.mjs";
 
 /** @typedef {{ left: number, top: number, right: number, bottom: number }} Box */
-/** @typedef {{ box: Box, text?: string, isRound?: boolean }} Shape a label, or something opaque */
+/**
+ * A label, or something opaque. A label along an arrow also has a box for each of its `parts`.
+ * @typedef {{ box: Box, text?: string, isRound?: boolean, parts?: Box[] }} Shape
+ */
 
 await initWasm(await readFile(createRequire(import.meta.url).resolve("@resvg/resvg-wasm/index_bg.wasm")));
 const fontBuffers = await Promise.all((await readdir(`${dist}fonts`)).filter((name) => /sans/.test(name)).map((name) => readFile(`${dist}fonts/${name}`)));
@@ -18,6 +21,8 @@ const fontBuffers = await Promise.all((await readdir(`${dist}fonts`)).filter((na
 const [ASCENT, DESCENT] = [0.7, 0.18];
 /** Markup is rounded to a tenth of a pixel. */
 const TOLERANCE = 0.5;
+/** The sine of the angle above which text runs along an arrow. */
+const TILT_MAX = 0.25;
 
 /** @type {Map<string, number>} */
 const widths = new Map();
@@ -53,7 +58,7 @@ function transformed(matrix, transform) {
 }
 
 /** @param {string} svg @returns {Shape[]} bottom first */
-function shapesOf(svg) {
+export function shapesOf(svg) {
   const matrices = [[1, 0, 0, 1, 0, 0]];
   /** @type {Shape[]} */
   const shapes = [];
@@ -77,7 +82,13 @@ function shapesOf(svg) {
       const width = number("textLength") || size * textWidth(text, own["font-weight"] ?? "400");
       const [above, below] = [size * ASCENT, /[gjpqy,]/.test(text) ? size * DESCENT : 0];
       const centre = number("x") + width * ({ middle: 0, end: -0.5 }[own["text-anchor"]] ?? 0.5);
-      shapes.push({ text, box: boxAt(centre, number("y") + (below - above) / 2, width, above + below) });
+      const [middle, height] = [number("y") + (below - above) / 2, above + below];
+      if (Math.abs(b) > TILT_MAX * Math.hypot(a, b)) {
+        const count = Math.ceil(width / height);
+        const places = Array.from({ length: count }, (_, index) => centre + ((index + 0.5) / count - 0.5) * width);
+        const parts = places.map((x) => boxAt(x, middle, height, height));
+        shapes.push({ text, box: boxAt(centre, middle, height, height), parts });
+      } else shapes.push({ text, box: boxAt(centre, middle, width, height) });
     } else if (name === "rect" && isOpaque) {
       shapes.push({ box: boxAt(number("x") + number("width") / 2, number("y") + number("height") / 2, number("width"), number("height")) });
     } else if (name === "circle" && isOpaque) {
@@ -88,7 +99,8 @@ function shapesOf(svg) {
 }
 
 /** @param {Box} label @param {Shape} shape */
-function covers(label, { box, isRound }) {
+function covers(label, { box, isRound, parts }) {
+  if (parts) return parts.some((part) => covers(label, { box: part }));
   const across = Math.min(label.right, box.right) - Math.max(label.left, box.left);
   const down = Math.min(label.bottom, box.bottom) - Math.max(label.top, box.top);
   if (across <= TOLERANCE || down <= TOLERANCE) return false;
@@ -103,10 +115,11 @@ function covers(label, { box, isRound }) {
  */
 export function inspect(svg, { width, height }) {
   const shapes = shapesOf(svg);
-  const faults = shapes.flatMap(({ text, box }, index) => {
+  const faults = shapes.flatMap(({ text, box, parts = [box] }, index) => {
     if (text === undefined) return [];
-    if (Math.min(box.left, box.top, width - box.right, height - box.bottom) < -TOLERANCE) return [`"${text}" is clipped`];
-    const cover = shapes.slice(index + 1).find((shape) => covers(box, shape));
+    const margins = parts.flatMap(({ left, top, right, bottom }) => [left, top, width - right, height - bottom]);
+    if (Math.min(...margins) < -TOLERANCE) return [`"${text}" is clipped`];
+    const cover = shapes.slice(index + 1).find((shape) => parts.some((part) => covers(part, shape)));
     return cover ? [`"${text}" at ${Math.round(box.left)}, ${Math.round(box.top)} is under ${cover.text ?? (cover.isRound ? "a disc" : "a box")}`] : [];
   });
   return { labels: shapes.flatMap(({ text }) => text ?? []), faults };

@@ -26,6 +26,7 @@ function factsOf(sim, picture) {
 }
 
 const loops = (ops) => ops.length >= 12 && Math.max(...ops) === 4;
+const hasSameHash = ({ picture }) => [/hash (\w+)\..* again: .*same hash \1/.test(picture)];
 /** For definitions, and for the fuzzer's cards, which the browser tests check. */
 const noClaim = () => [];
 
@@ -57,43 +58,60 @@ const CLAIMS = {
       first("StartView").sent - first("StartViewChange").sent < 40,
     ],
   },
+  "what-to-report": {
+    "“sage” reaches only one backup": ({ of, words, flies }) => [
+      of("commit_min") === "2 2 2",
+      words(3) === "sage - sage",
+      flies("PrepareOk", /2>0/),
+    ],
+    "1. Vote": ({ flies, of }) => [flies("StartViewChange", /2>1/), of("view") === "- 0 1"],
+    "2. Report: what do you send?": ({ of, first }) => [of("commit_max") === "- 2 2", !first("DoViewChange")],
+    "3. Start": ({ flies, of, words }) => [flies("StartView", /1>2/), of("head") === "- 3 3", words(3) === "sage - sage"],
+    "C0 reads both writes": ({ frame, repairs }) => [frame.data.read.texts.join() === "mint,sage", repairs(1).includes(3)],
+  },
   "restart-lesson": {
-    "Every replica has op 1 on disk": ({ of }) => [of("head") === "1 1 1", of("writes_pending") === "0 0 0"],
-    "R2 falls behind": ({ of }) => [/^[23] [23] -$/.test(of("commit_min"))],
-    "1. Read the disk": ({ replicas: [, , it] }) => [it.status === "recovering", it.head === 1, it.view === 0],
-    "2. RequestStartView: ask for the view": ({ flies }) => [/2>0/, /2>1/].map((it) => flies("RequestStartView", it)),
-    "StartView: the primary answers": ({ flies }) => [flies("StartView", /0>2/)],
-    "3. RequestPrepares: catch up": ({ flies, replicas }) => [flies("RequestPrepares", /2>0/), replicas[2].status === "normal"],
-    "RepairPrepare: R0 sends the missing ops": ({ flies }) => [flies("RepairPrepare", /0>2/)],
-    "R2 has caught up": ({ of }) => [/^(\d) \1 \1$/.test(of("commit_min")), of("head") === of("commit_min")],
-    "Read the disk, ask, catch up": ({ drawn }) => [drawn === "RequestStartView StartView RequestPrepares RepairPrepare"],
+    "R2 crashes, and falls behind": ({ of }) => [/^[23] [23] -$/.test(of("commit_min"))],
+    "R2 restarts. What next?": ({ replicas: [, , it], first }) => [
+      it.status === "recovering" && it.head === 1 && it.view === 0,
+      !first("RequestStartView"),
+    ],
+    "It asks for the view": ({ flies }) => [/2>0/, /2>1/].map((it) => flies("RequestStartView", it)),
+    "The primary answers": ({ flies }) => [flies("StartView", /0>2/)],
+    "Repair fills the gap": ({ flies, replicas }) => [flies("RepairPrepare", /0>2/), replicas[2].status === "normal"],
+    "Read the disk, ask, repair": ({ drawn, of }) => [
+      drawn === "RequestStartView StartView RequestPrepares RepairPrepare",
+      /^(\d) \1 \1$/.test(of("head")),
+    ],
   },
   "your-seed": {
     "Pick a number": noClaim,
     "The simulator takes over": noClaim,
     "Your seed made this run": ({ picture, frame }) => [picture.startsWith(`Seed ${frame.seed}:`), picture.includes(frame.hash.slice(0, 8))],
-    "The same seed, the same run": ({ picture }) => [/hash (\w+)\..* again: .*same hash \1/.test(picture)],
+    "The same seed, the same run": hasSameHash,
     "Another seed, another run": ({ picture, frame }) => [picture.includes("same hash") === (`${frame.seed}` === "2")],
     "Your seed broke no invariant": ({ frame }) => [frame.violations.length === 0],
   },
   "fuzz-it": {
     "This cluster looks healthy": ({ isDisabled, of }) => [isDisabled("M06"), of("head") === "2 2 2"],
-    "The test passes": ({ of, frame }) => [of("commit_min") === "- 2 2", frame.violations.length === 0],
+    "Would a rerun differ?": ({ of, frame }) => [of("commit_min") === "- 2 2", frame.violations.length === 0],
+    "The same seed, the same run": hasSameHash,
+    "How many runs will fail?": noClaim,
     "Fuzz: try seed after seed": noClaim,
     "Shrink: keep only what matters": noClaim,
     "The shrunk run, step by step": noClaim,
     "The same seeds, with the fix": ({ frame }) => [frame.mutations.every(({ on }) => !on)],
   },
   "rolling-bug": {
-    "Restart one replica at a time": ({ of }) => [of("commit_min") === "4 4 4"],
-    "R0 misses two writes": ({ of }) => [of("commit_min") === "- 6 6"],
-    "R0 restarts with nothing executed": ({ of }) => [of("commit_min") === "0 6 6", of("head") === "4 6 6"],
+    "R0 is killed, and restarts": ({ of }) => [of("commit_min") === "0 6 6", of("head") === "4 6 6"],
+    "R0 never catches up. Why?": ({ of, repairs }) => [of("head") === "6 6 6", loops(repairs(0))],
     "R0 fetches the same four ops forever": ({ of, repairs }) => [of("commit_min") === "0 6 6", loops(repairs(0))],
-    "Writes still commit": ({ of }) => [of("commit_min") === "0 - 8"],
     "R1 restarts into the same loop": ({ of, repairs }) => [of("commit_min") === "0 0 8", loops(repairs(1))],
-    "No running replica has executed an op": ({ of }) => [of("commit_min") === "0 0 -"],
     "C0 reads, and gets nothing": ({ replicas }) => [replicas[0].commit_min === 0, replicas[0].log_view === 3],
-    "How do you end the loop?": ({ replicas: [r0, , r2] }) => [r2.held === 8, r2.log_view === 3, r0.status !== "normal"],
+    // Both wrong answers would start above R0's gap.
+    "Where should repair start?": ({ replicas: [r0, , r2], words }) => [
+      r2.held === 8,
+      r0.held === 4 && r0.commit_max === 8 && words(8).startsWith("yuzu"),
+    ],
     "R0 and R1 catch up": ({ of }) => [of("commit_min") === "8 8 8"],
     "C0 reads all seven writes": ({ replicas }) => [replicas[0].commit_min === 8],
   },

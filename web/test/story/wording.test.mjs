@@ -70,6 +70,16 @@ test("a card that names the primary of a view agrees with the run", () => {
   assert.ok(count > 5);
 });
 
+test("a lesson tells its reader to use a tool only on a card that waits for it", () => {
+  const order = /(^|[.?:] )(Crash|Kill|Restart|Cut|Split|Partition|Clog|Hold|Heal|Send|Write|Press)\b[^.]*/;
+  const early = lessons.flatMap(({ name, hook, cards, questions }) => {
+    const passing = cards.filter((_, index) => questions.every(({ card }) => card !== index + 1));
+    const texts = [hook, ...passing.map(({ text }) => text)];
+    return texts.filter((text) => order.test(text)).map((text) => `${name}: ${text}`);
+  });
+  assert.deepEqual(early, []);
+});
+
 test("the library has one section on repair", () => {
   const titles = sections.map(({ title }) => title).filter((title) => /repair|state transfer/i.test(title));
   assert.deepEqual(titles, ["Repair and state transfer"]);

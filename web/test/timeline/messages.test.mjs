@@ -8,7 +8,7 @@ import { readMessages } from "../../pure/messages/read.js";
 import { fullCapacity, narrow, pageCapacity } from "../../pure/messages/scale.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { startRun } from "../../sim/replay.js";
-import { inspect } from "../stage/covered.mjs";
+import { inspect, shapesOf } from "../stage/covered.mjs";
 import { randomOf } from "../truth/generate.mjs";
 import { sized, sweep, test } from "../soak.mjs";
 
@@ -116,6 +116,32 @@ test("two runs share an axis, and a picture fits its box however busy its range"
     }
   }
 });
+
+test("on a phone, each message of a restart is named, and no name lies on another's arrow", async () => {
+  const kinds = ["RequestStartView", "StartView", "RequestPrepares", "RepairPrepare"];
+  const link = "load=0&delay-min=3&delay-mean=3&ordered=yes&act=20.crash.2_30.send.c0.hi_320.restart.2";
+  const { runs, range } = await messagesOf(link, 300, 352);
+  const run = { ...runs[0], arrows: runs[0].arrows.filter(({ kind }) => kinds.includes(kind)) };
+  for (const width of [340, 370, 410]) {
+    const { markup, targets, faults } = drawn({ runs: [run], range }, { width, height: 380 });
+    assert.deepEqual(faults, []);
+    const arrows = targets.filter(({ line, text }) => line && !text.includes("to R1"));
+    for (const kind of kinds) {
+      const isOfKind = ({ text }) => text?.match(/^\w+/)?.[0] === kind;
+      const names = shapesOf(markup).filter(isOfKind);
+      assert.ok(names.length > 0, `${kind} is named at ${width} px`);
+      const boxes = names.flatMap(({ box, parts = [box] }) => parts);
+      const crossed = arrows.filter((arrow) => !isOfKind(arrow) && boxes.some((box) => passesThrough(arrow.line, box)));
+      assert.deepEqual(crossed, [], `${kind} at ${width} px`);
+    }
+  }
+});
+
+function passesThrough({ a, b }, { left, right, top, bottom }) {
+  const shares = Array.from({ length: 101 }, (_, index) => index / 100);
+  const points = shares.map((share) => [a.x + (b.x - a.x) * share, a.y + (b.y - a.y) * share]);
+  return points.some(([x, y]) => x > left && x < right && y > top && y < bottom);
+}
 
 /** @returns {Map<number, object[]>} the tasks that are left waiting at the end of each tick */
 function traceTasks(sim, ticks) {
