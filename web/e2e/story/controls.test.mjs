@@ -88,15 +88,20 @@ test("an author's story has its slider in an embed and in the editor, also at a 
 test("the fuzzer finds a rare bug, shrinks it and retests it, within its lesson", async () => {
   const person = await Person.calm(site);
   const fuzzer = person.page.getByRole("region", { name: "Fuzzer" });
-  // No seed runs until the workers have their code.
-  const workers = Promise.withResolvers();
-  await person.page.context().route(/worker/, (route) => workers.promise.then(() => route.continue()));
+  await person.page.addInitScript(() => {
+    const { postMessage } = Worker.prototype;
+    const released = new Promise((resolve) => addEventListener("release-seeds", resolve));
+    Worker.prototype.postMessage = async function (order) {
+      if (order?.kind === "sweep") await released;
+      postMessage.call(this, order);
+    };
+  });
   await person.open("v=1&story=fuzz-it&at=129", "?card=4");
   await person.button("About 1%").click();
   await person.button("Fuzz 1,000 seeds").click();
   await person.page.getByText("No failure yet.").waitFor();
   await expect(person.button("Shrink a failure")).toBeDisabled();
-  workers.resolve();
+  await person.page.evaluate(() => dispatchEvent(new Event("release-seeds")));
   // The quiz says about 1%.
   await fuzzer.getByText(/^\s*([5-9]|1\d) of 1\s000 seeds failed\./).waitFor(FUZZING);
   await expect(person.button("Invariants hold")).toHaveCount(0);

@@ -82,6 +82,10 @@ function messagesPlan(story, query, { link, card, tick }) {
       const range = { from, to: Math.min(to, last + MESSAGE_MARGIN_TICKS) };
       const isOnTopic = (/** @type {{ topic: string }} */ mark) => arrows.some(({ topic }) => topic === mark.topic);
       const run = { ...all, arrows, waits: all.waits.filter(isOnTopic), decisions: all.decisions.filter(isOnTopic) };
+      // An empty lane would take room from the arrows and their names.
+      const lanes = [...run.waits, ...run.decisions].map(({ lane }) => lane);
+      const nodes = [...lanes, ...arrows.flatMap((arrow) => [arrow.from, arrow.to])];
+      if (!nodes.some((node) => node.startsWith("c"))) run.clients = 0;
       const firsts = arrows.filter((arrow) => arrows.find(({ kind }) => kind === arrow.kind) === arrow);
       return {
         draw: (form) => messagesPicture({ runs: [run], range }, { ...form, now: tick, isFiltered: kinds.length > 0 }),

@@ -67,6 +67,9 @@ export class StorySearch {
     // MiniSearch multiplies a score by the number of terms that matched, which would favour a story that mentions everything.
     for (const hit of hits) hit.score /= hit.queryTerms.length;
     hits.sort((a, b) => b.score - a.score || byLevel(this.#stories[a.id], this.#stories[b.id]));
+    // A whole title outranks another story's id that has the same words.
+    const titled = hits.findIndex(({ id }) => keyOf(wordsOf(this.#stories[id].title)) === keyOf(words));
+    if (titled > 0) hits.unshift(...hits.splice(titled, 1));
     return { stories: this.#listed(hits.map(({ id }) => this.#stories[id])), isPartial: hits.length > complete.length };
   }
 
