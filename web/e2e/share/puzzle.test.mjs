@@ -64,6 +64,7 @@ test("a teacher hands out a lesson, and a student's solution is graded with its 
   };
 
   const person = await Person.calm(site, CLIPBOARD);
+  const gradeCopied = async () => grade(await copySolution(person));
   const { page } = person;
   const card = page.locator("vsr-card");
   await person.open(`${(await storyParser(dist)).read(text).link}&text=${await packStory(text)}`);
@@ -71,7 +72,7 @@ test("a teacher hands out a lesson, and a student's solution is graded with its 
   await expect(card.getByText("at most 2 actions, 0 used")).toBeVisible();
   await expect(page.getByText("It can be done in"), "the par is not the budget").toHaveCount(0);
   await press(person, "Show me", "Skip the wait");
-  assert.deepEqual(grade(await copySolution(person)), ["solved", null, true]);
+  await poll(gradeCopied).toEqual(["solved", null, true]);
   await person.share();
   await expect(urlField(person)).toHaveValue(/^(?!.*&act=).*&text=/);
   const handedOut = await urlField(person).inputValue();
@@ -84,16 +85,16 @@ test("a teacher hands out a lesson, and a student's solution is graded with its 
   await card.getByRole("heading", { name: "Over budget" }).waitFor();
   await expect(card.getByText("You used 3 actions, and the limit is 2. Undo your last move")).toBeVisible();
   await press(person, "Undo", "Skip the wait", "Now fix it");
-  assert.deepEqual(grade(await copySolution(person)), ["solved", null, false]);
+  await poll(gradeCopied).toEqual(["solved", null, false]);
   const fix = { is_right: true, text: "acks > replicas / 2" };
   await editorIn(page).check(fix.text);
   await person.button("Replay your attack").waitFor(CHECK);
-  assert.deepEqual(grade(await copySolution(person)), ["solved", fix, false]);
+  await poll(gradeCopied).toEqual(["solved", fix, false]);
   await press(person, "Replay your attack", "Skip the wait");
   await page.getByText("Your attack no longer works.").waitFor();
   const solution = await copySolution(person);
   assert.deepEqual(grade(solution), ["solved", fix, false]);
-  assert.deepEqual(grade(page.url()), ["solved", fix, false]);
+  await poll(() => grade(page.url())).toEqual(["solved", fix, false]);
 
   const dialog = await person.share();
   await expect(urlField(person)).toHaveValue(handedOut);
@@ -102,7 +103,7 @@ test("a teacher hands out a lesson, and a student's solution is graded with its 
   const code = dialog.getByLabel("Code", { exact: true });
   for (const part of ["Playground", "Figure"]) {
     await person.share(part);
-    await expect(code).toHaveValue(/^(?![^]*(act=|rule-commit|hello))[^]*mutations=M01/);
+    await expect(code).toHaveValue(/^(?!.*(act=|rule-commit|hello)).*mutations=M01/s);
   }
   await person.share("Command line");
   await expect(dialog.getByLabel("Command", { exact: true })).toHaveValue(/^(?!.*cut)workload-fuzz/);
@@ -110,7 +111,8 @@ test("a teacher hands out a lesson, and a student's solution is graded with its 
   await dialog.getByText("so it gives the answer away").waitFor();
   await person.share("Image");
   const [download] = await Promise.all([page.waitForEvent("download"), person.button("Save as SVG").click()]);
-  assert.doesNotMatch(await readFile(await download.path(), "utf8"), /hello|replicas \/ 2/);
+  const image = await readFile(await download.path(), "utf8");
+  assert.doesNotMatch(image, /hello|replicas \/ 2/);
   await dialog.getByRole("radio", { name: "My solution" }).check();
   await person.share("Playground");
   await expect(code).toHaveValue(/rule-commit/);
@@ -123,7 +125,7 @@ test("a teacher hands out a lesson, and a student's solution is graded with its 
 
   await page.goto(`${site.url}embed.html${new URL(solution).hash}`);
   await person.button(/Play/).click();
-  assert.equal(await copySolution(person), solution);
+  await poll(() => copySolution(person)).toBe(solution);
   await expect(page.getByText(SITE_LINE)).toHaveCount(0);
   await person.close();
 });
@@ -138,7 +140,7 @@ test("the finale is shared without its answer, and its recipient is shown the wa
   await expect(urlField(person)).toHaveValue(`${site.url}?rule=all&review=7`);
   for (const part of ["Playground", "Figure"]) {
     await person.share(part);
-    await expect(dialog.getByLabel("Code", { exact: true })).toHaveValue(/^(?![^]*(guess|expr))[^]*review="?7/);
+    await expect(dialog.getByLabel("Code", { exact: true })).toHaveValue(/^(?!.*(guess|expr)).*review="?7/s);
   }
   await person.share();
   await dialog.getByRole("radio", { name: "My solution" }).check();

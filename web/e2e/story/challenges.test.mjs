@@ -78,7 +78,7 @@ sweep(`${sized("the first three", "all")} built-in challenges are solved in orde
   for (const [id, steps] of Object.entries(SOLUTIONS).slice(0, sized(3, undefined))) {
     if (id in REPLACED_BY) await person.visit(`challenge=${id}`);
     else if (id !== "failover") await press(person, "Next challenge");
-    await shows(person, /^0 of \d/);
+    await shows(person, /^at most \d+ \w+, 0 used$/);
     await poll(() => person.place()).toMatchObject({ link: expect.stringMatching(`&challenge=${id}$`) });
     await press(person, steps);
     await skipToSolution(person);

@@ -82,8 +82,8 @@ export class ShareDialog extends Dialog {
     const { route } = this.app.store;
     const { tab } = PARTS[shareTab];
     const tabs = tabList("Ways to share", TABS, tab, (next) => next !== tab && route.share(partsOf(next)[0][0]));
-    const body = html`<vsr-share-tab class=${shareTab === "figure" ? "figure" : ""} role="tabpanel" aria-label=${TABS[tab].label}
-      .app=${this.app} .isOwn=${this.#isOwn} @choose=${this.#choose}></vsr-share-tab>`;
+    const body = html`<vsr-share-tab class=${shareTab === "figure" ? "figure" : ""} role="tabpanel"
+      aria-label=${TABS[tab].label} .app=${this.app} .isOwn=${this.#isOwn} @choose=${this.#choose}></vsr-share-tab>`;
     // A new body starts scrolled to its top.
     return this.frame(title, html`${tabs}${keyed(tab, body)}`);
   }
