@@ -153,6 +153,17 @@ sweep("no step of a lesson hides its words or its buttons", async () => {
   }
 });
 
+test("the editor does not cover an instruction whose code takes another line", async () => {
+  const original = await readFile(new URL("../../../engine/challenges/fix-retry.md", import.meta.url), "utf8");
+  const text = original.replace(/^In your rule.*/m, "`till it fills` ".repeat(9));
+  const { link, lesson } = (await storyParser(dist)).read(text);
+  const person = await Person.calm(site, { viewport: { width: 1280, height: 800 } });
+  await person.open(`${link}&act=${lesson.attack}&text=${await packStory(text)}`, "?step=fix");
+  await editorIn(person.page).field.waitFor();
+  await expect(person.page.locator("vsr-card code").last()).toBeInViewport({ ratio: 0.95 });
+  await person.close();
+});
+
 test("a reload at any step keeps the attack and a half-typed rule", async () => {
   const person = await Person.calm(site);
   const { page } = person;

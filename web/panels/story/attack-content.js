@@ -87,7 +87,8 @@ export class AttackContent extends CardSource {
     const showsHint = phase === "attacking" && hint && this.#showsHints;
     const text = showsHint ? `${setback}\nHint: ${hint}`.trim() : setback || words[phase].text;
     const hinted = this.#showsHints ? hints.map((each) => ({ ...words.attacking, text: `Hint: ${each}` })) : [];
-    const reserved = phase === "fixing" ? [words.fixing] : [words.attacking, words.broken, words.done, ...hinted];
+    // The fix has a screen of its own, so its words can set their own height.
+    const reserved = phase === "fixing" ? [] : [words.attacking, words.broken, words.done, ...hinted];
     const name = isLesson(story) ? kicker(story, { number: 1, prediction: "" }) : html`<span>${story.title}</span>`;
     const limitsRoom = termsRoom(phase === "fixing" ? [] : limitsAt(story, null, { tick: 0, step: 0 }));
     return {

@@ -119,7 +119,7 @@ export class AttackPanel extends Panel {
 
   #goal() {
     const { phase, fix, parts, story, hint } = this.#lesson;
-    const next = fix ? -1 : parts.findIndex(({ isMet }) => !isMet);
+    const next = fix || phase === "broken" ? -1 : parts.findIndex(({ isMet }) => !isMet);
     const items = parts.map(({ label, isMet }, index) => {
       const text = fix ? story.lesson.parts[index] : label;
       return html`<li class="${isMet ? "met" : ""} ${index === next ? "next" : ""}">

@@ -140,6 +140,9 @@ const challenge = css`
     display: flex;
     flex-direction: column;
   }
+  .fixed .words:only-child {
+    contain: none;
+  }
   .fixed b {
     color: var(--ink);
     font-weight: 600;

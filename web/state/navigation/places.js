@@ -152,8 +152,13 @@ export class Places {
     const isOwn = state.run.hasActed || (old?.run === run && old.isOwn);
     const view = { card: pausedCard(state), level: timelineView(state.route), isFixing: state.story.isFixing };
     const bookmark = { link: withSource(link, story), run, title: story?.title ?? "", ...view, isOwn };
+    const stored = JSON.stringify(this.#bookmarks);
     if (story?.lesson && story.name) this.#bookmarks[story.name] = isFinished(state) ? undefined : bookmark;
     this.#bookmarks[place] = bookmark;
+    if (JSON.stringify(this.#bookmarks) !== stored) this.#save();
+  }
+
+  #save() {
     try {
       sessionStorage.setItem(STORAGE_KEY, JSON.stringify(this.#bookmarks));
     } catch {
