@@ -13,7 +13,7 @@ export const CASES = [
   ["view=messages", STORY, ["vsr-timeline", "Reply 9"], CARD],
   ["view=messages&range=690-730", RUN, ["vsr-timeline", "2 of 2 logs"]],
   ["view=fuzz", RUN, tab("Fuzz this run")],
-  ["view=stories&progress=1.rescue.1", RUN, ["vsr-course", "1 of 15 done"]],
+  ["view=stories&progress=1.rescue.1", RUN, ["vsr-course", "1 of 11 done"]],
   ["view=challenges", RUN, ["vsr-library li", "Trigger a failover"]],
   ["view=topics", RUN, ["vsr-library h3", "View changes"]],
   ["view=bug", RUN, tab("Plant a bug")],

@@ -24,7 +24,7 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
     await person.open("");
     await person.library();
     const shelf = page.locator("vsr-library");
-    await shelf.getByRole("heading", { name: "Try to break it" }).waitFor();
+    await shelf.getByRole("heading", { name: "Writes and reads" }).waitFor();
     await expect(shelf.getByRole("listitem")).toHaveCount(15);
     await person.picture(`shelf-${form}`);
     await page.getByRole("searchbox").focus();
