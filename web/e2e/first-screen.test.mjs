@@ -197,7 +197,7 @@ test("on a phone, a replica's card closes after an action, and the library opens
   await person.replica(0, "crashed").waitFor();
   await expect(page.getByRole("toolbar", { name: "Actions" })).toHaveCount(0);
   await person.library();
-  await page.getByRole("heading", { name: "How it works" }).waitFor();
+  await page.getByRole("heading", { name: "Writes and reads" }).waitFor();
   await person.idle();
   await expect(page.locator("input:focus")).toHaveCount(0);
   await person.close();

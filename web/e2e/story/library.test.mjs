@@ -25,7 +25,7 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
     await person.library();
     const shelf = page.locator("vsr-library");
     await shelf.getByRole("heading", { name: "Writes and reads" }).waitFor();
-    await expect(shelf.getByRole("listitem")).toHaveCount(15);
+    await expect(shelf.getByRole("listitem")).toHaveCount(11);
     await person.picture(`shelf-${form}`);
     await page.getByRole("searchbox").focus();
     await page.keyboard.type("unclean leader election");

@@ -53,22 +53,19 @@ export function lessonExits({ course, audience }, story) {
   ];
 }
 
+/** It fits into the room of the first lesson's predictions, so it reserves none. @param {App} app */
+export function slowerStartOffer({ course }) {
+  const start = () => course.moveOn(SLOWER_START[0]);
+  return html`<p class="offer">New to consensus? <button class="link" @click=${start}>Take the slower start</button></p>`;
+}
+
 /**
- * What a lesson's end offers under its text. “Clog it” has taught the last fault tool, so it leads out of the course.
+ * “Clog it” has taught the last fault tool, so its end also leads out of the course.
  * @param {Telling} story
  * @param {App} [app] without it, the buttons only reserve their room
  */
-export function sideExits(story, app) {
-  if (isEmbed) return nothing;
-  if (lessonNumber(story) === 1) {
-    // It fits into the room of the lesson's predictions.
-    if (!app) return nothing;
-    const start = () => app.course.moveOn(SLOWER_START[0]);
-    return html`<p class="offer">
-      New to consensus? <button class="link" @click=${start}>Take the slower start</button>
-    </p>`;
-  }
-  if (story.name !== "clog-it") return nothing;
+export function placeButtons(story, app) {
+  if (isEmbed || story.name !== "clog-it") return nothing;
   const buttons = OTHER_PLACES.map((place) => {
     const { label } = PLACES[place];
     if (!app) return html`<button data-text=${label}></button>`;

@@ -15,7 +15,7 @@ import { cardExercise } from "../../state/story/exercise.js";
 import { explain } from "../controls/term.js";
 import { InputControl, inputRoom } from "./card-input.js";
 import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
-import { isLesson, kicker, lessonExits, sideExits } from "./lesson.js";
+import { isLesson, kicker, lessonExits, placeButtons, slowerStartOffer } from "./lesson.js";
 import { proseOf } from "./prose.js";
 import { hasUnseenEnding } from "./seen-endings.js";
 import { sourceLinks } from "./sources.js";
@@ -42,6 +42,13 @@ export class StoryContent extends CardSource {
     const isNeeded = own && ["shrink", "steps"].includes(next?.stage ?? "");
     if (!isNeeded || jobs.plantedSweep?.found.length) return null;
     return jobs.plantedSweep?.isRunning === false ? "none" : "sought";
+  }
+
+  /** The first lesson's card has room for three controls, so the offer takes the place of Try again. */
+  get #offersSlowerStart() {
+    const { caption } = this.state.story;
+    const isOpening = !isEmbed && branchOf(this.state)?.telling?.name === OPENING_ID;
+    return isOpening && caption !== null && caption.told.hasSurvived && isAtEnd(caption);
   }
 
   /** Whether the card asks for a rule, and none has passed yet. Its editor then has the main button. */
@@ -72,7 +79,8 @@ export class StoryContent extends CardSource {
       isInMotion: Boolean(moving),
       language: isStoryText(caption) ? languageOf(`${title} ${text}`, story.language) : undefined,
       text: step === "broke" ? html`<p>${explain(text, new Set())}</p>` : paragraphs(text, formatted, seen),
-      body: html`${isAtEnd(caption) ? sideExits(story, this.app) : nothing}
+      body: html`${isAtEnd(caption) ? placeButtons(story, this.app) : nothing}
+        ${this.#offersSlowerStart ? slowerStartOffer(this.app) : nothing}
         ${this.#input.render(story, ["card", "end"].includes(step) ? told.number : -1)}
         ${told.out.map(({ rule, instead }) => html`<p><del>${rule}</del> ${instead}</p> `)}
         ${answersOf(isQuiz ? told.answers : [], formatted, told.chosen, (answer) => this.app.audience.answer(answer))}
@@ -194,7 +202,7 @@ export class StoryContent extends CardSource {
     const ending = clip ? [...clip, ...(isLesson(story) ? exits.slice(0, 1) : [])] : [...breakIt, ...exits];
     const onward = number < count ? [...(clip ?? []), { label: "Next", work: () => audience.showCard(number + 1) }] : ending;
     const tryAgain = { label: "Try again", work: () => audience.comeBack() };
-    const retry = choices.length > 0 ? [] : [tryAgain];
+    const retry = choices.length > 0 || this.#offersSlowerStart ? [] : [tryAgain];
     if (step === "outcome" && !isFinished && story && isWalkthrough(questionAt(story, number))) {
       if (choices.length > 0) return withMain(outcome?.pauses ? [...choices, ...back] : [tryAgain, ...choices]);
       if (isHeld) return withMain([{ label: "Next", work: goOn }, ...back]);
@@ -249,7 +257,7 @@ function spacers(story) {
     const arePredictions = index < cards.length && isPrediction(invites);
     const buttons = [decisionAt(story, index) === index ? [] : answers, isInRow && !arePredictions ? [] : invites].filter(({ length }) => length > 0);
     const body = html`
-      ${isLast || (index >= cards.length && invites.length === 0) ? sideExits(story) : nothing}
+      ${isLast || (index >= cards.length && invites.length === 0) ? placeButtons(story) : nothing}
       ${inputRoom(story, index)}
       ${buttons.map((each) => html`<div class="answers ${isInRow && arePredictions ? "choices" : ""}">${each.map(({ text }) => html`<button data-text=${text}></button>`)}</div>`)}
       ${story.sources.length > 0 && (isLast || (index === 0 && !isEmbed && !isLesson(story))) ? html`<p class="sources" data-text=${sources}></p>` : nothing}`;

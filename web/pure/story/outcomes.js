@@ -136,6 +136,9 @@ export function isLoss(question, chosen) {
   return termsOf(question, chosen).includes("lost-write");
 }
 
+/** Whether that outcome requires a write that survived a view change. @type {typeof isLoss} */
+export const isSurvival = (question, chosen) => termsOf(question, chosen).includes("surviving-write");
+
 /**
  * @param {import("../types.js").StoryCard["invites"]} buttons of a card that waits for the reader
  * @returns {boolean} whether they all perform the same action, so that choosing one is a prediction of its outcome

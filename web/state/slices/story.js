@@ -23,6 +23,7 @@ import { Slice } from "./slice.js";
  * @property {boolean} isHeld playback waits at an outcome that says `Pause: yes`
  * @property {boolean} isFinished the outcome is the last word on its card
  * @property {boolean} isLost the outcome is about a lost write
+ * @property {boolean} hasSurvived the outcome is about a write that survived a view change
  * @property {string} prediction the label of the button with which the reader predicted this outcome; empty if none
  * @property {"nothing" | "sought" | "known"} ahead whether a violation, with rules disabled, or another outcome is still to come
  * @property {import("../../pure/types.js").StoryAnswer[]} answers

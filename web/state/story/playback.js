@@ -6,7 +6,7 @@
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { speedIn } from "../../pure/speed.js";
 import { violationMentions } from "../../pure/stage/status-subject.js";
-import { isLoss, isWalkthrough, questionAt, shownOutcome, stagesOf } from "../../pure/story/outcomes.js";
+import { isLoss, isSurvival, isWalkthrough, questionAt, shownOutcome, stagesOf } from "../../pure/story/outcomes.js";
 import { cardsAt, cardsOf, decisionAt, isWithoutRules, markedAt, paceBetween, playbackSetting, playsThrough, readingMs } from "../../pure/story/playback.js";
 import { tableCues } from "../../pure/table/choice.js";
 import { violatedProperties } from "../../pure/violations.js";
@@ -525,7 +525,8 @@ export class StoryPlayback {
     // Once the reader has acted, the card's own text no longer describes the run.
     const { title, text } = outcome ?? (isWaiting ? cards[card] : UNANSWERED);
     const prediction = this.#prediction.acts === this.#acts.join() ? this.#prediction.label : "";
-    const told = { ...this.#cardState(card), outcome, isWaiting, prediction, isLost: Boolean(chosen && isLoss(question, chosen)) };
+    const [isLost, hasSurvived] = [isLoss, isSurvival].map((holds) => Boolean(chosen && holds(question, chosen)));
+    const told = { ...this.#cardState(card), outcome, isWaiting, prediction, isLost, hasSurvived };
     if (isWaiting) {
       this.#outcomes = NO_OUTCOMES;
       return { step: outcome ? "outcome" : "way", title, text, told };
@@ -620,6 +621,7 @@ export class StoryPlayback {
       isHeld: false,
       isFinished: false,
       isLost: false,
+      hasSurvived: false,
       prediction: "",
       ahead: "nothing",
       answers: [],
