@@ -95,7 +95,7 @@ const CLAIMS = {
     "This cluster looks healthy": ({ isDisabled, of }) => [isDisabled("M06"), of("head") === "2 2 2"],
     "Would a rerun differ?": ({ of, frame }) => [of("commit_min") === "- 2 2", frame.violations.length === 0],
     "The same seed, the same run": hasSameHash,
-    "How many runs will fail?": noClaim,
+    "How many runs will fail?": ({ frame }) => [frame.violations.length === 0],
     "Fuzz: try seed after seed": noClaim,
     "Shrink: keep only what matters": noClaim,
     "The shrunk run, step by step": noClaim,
