@@ -67,7 +67,8 @@ export function labelDots(dots, { lanes, run }, { labels, colours, barHeight, fo
     // Every arrow of a reduced run matters. If a label must cross one, it leaves the head visible.
     const lifted = (/** @type {Point} */ half) => spots(half, ARROWHEAD_CLEARANCE);
     dot.label = labels.place(texts, style, (half) => [...spots(half), ...lifted(half)]);
-    dot.label ??= labels.place(texts, style, (half) => [...lifted(half), ...spots(half)], () => true);
+    const crossesAny = () => true;
+    dot.label ??= labels.place(texts, style, (half) => [...lifted(half), ...spots(half)], crossesAny);
   }
 }
 

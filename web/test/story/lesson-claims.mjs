@@ -59,11 +59,7 @@ const CLAIMS = {
     ],
   },
   "what-to-report": {
-    "“sage” reaches only one backup": ({ of, words, flies }) => [
-      of("commit_min") === "2 2 2",
-      words(3) === "sage - sage",
-      flies("PrepareOk", /2>0/),
-    ],
+    "“sage” reaches only one backup": ({ of, words, flies }) => [of("commit_min") === "2 2 2", words(3) === "sage - sage", flies("PrepareOk", /2>0/)],
     "1. Vote": ({ flies, of }) => [flies("StartViewChange", /2>1/), of("view") === "- 0 1"],
     "2. Report: what do you send?": ({ of, first }) => [of("commit_max") === "- 2 2", !first("DoViewChange")],
     "3. Start": ({ flies, of, words }) => [flies("StartView", /1>2/), of("head") === "- 3 3", words(3) === "sage - sage"],
@@ -71,17 +67,11 @@ const CLAIMS = {
   },
   "restart-lesson": {
     "R2 crashes, and falls behind": ({ of }) => [/^[23] [23] -$/.test(of("commit_min"))],
-    "R2 restarts. What next?": ({ replicas: [, , it], first }) => [
-      it.status === "recovering" && it.head === 1 && it.view === 0,
-      !first("RequestStartView"),
-    ],
+    "R2 restarts. What next?": ({ replicas: [, , it], first }) => [it.status === "recovering", it.head === 1, it.view === 0, !first("RequestStartView")],
     "It asks for the view": ({ flies }) => [/2>0/, /2>1/].map((it) => flies("RequestStartView", it)),
     "The primary answers": ({ flies }) => [flies("StartView", /0>2/)],
     "Repair fills the gap": ({ flies, replicas }) => [flies("RepairPrepare", /0>2/), replicas[2].status === "normal"],
-    "Read the disk, ask, repair": ({ drawn, of }) => [
-      drawn === "RequestStartView StartView RequestPrepares RepairPrepare",
-      /^(\d) \1 \1$/.test(of("head")),
-    ],
+    "Read the disk, ask, repair": ({ drawn, of }) => [drawn === "RequestStartView StartView RequestPrepares RepairPrepare", /^(\d) \1 \1$/.test(of("head"))],
   },
   "your-seed": {
     "Pick a number": noClaim,
@@ -108,10 +98,7 @@ const CLAIMS = {
     "R1 restarts into the same loop": ({ of, repairs }) => [of("commit_min") === "0 0 8", loops(repairs(1))],
     "C0 reads, and gets nothing": ({ replicas }) => [replicas[0].commit_min === 0, replicas[0].log_view === 3],
     // Both wrong answers would start above R0's gap.
-    "Where should repair start?": ({ replicas: [r0, , r2], words }) => [
-      r2.held === 8,
-      r0.held === 4 && r0.commit_max === 8 && words(8).startsWith("yuzu"),
-    ],
+    "Where should repair start?": ({ replicas: [r0, , r2], words }) => [r2.held === 8, r0.held === 4, r0.commit_max === 8, words(8).startsWith("yuzu")],
     "R0 and R1 catch up": ({ of }) => [of("commit_min") === "8 8 8"],
     "C0 reads all seven writes": ({ replicas }) => [replicas[0].commit_min === 8],
   },
