@@ -95,7 +95,7 @@ test("on a phone, the first attack follows its card, and the course page and Bac
   await openLesson(/When to commit/);
   await page.getByText("“hello” was acknowledged, and is lost.").waitFor();
   await page.goBack();
-  await person.button(/When to commit/).last().waitFor();
+  await page.locator("vsr-course").waitFor();
   await page.goBack();
   await page.locator("vsr-attack .met", { hasText: "The same request is executed again" }).waitFor();
   await person.close();

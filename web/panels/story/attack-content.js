@@ -74,7 +74,7 @@ export class AttackContent extends CardSource {
       replaying: { title: "Your attack, against your fix", text: "The same moves, at the same times." },
       "still-broken": { title: "Your attack still works", text: "That change does not prevent the harm." },
       lucky: { title: "The bug is still there", text: "That change stops your attack, but not the one under Show me." },
-      unlisted: { title: "These settings stop your attack", text: "The lesson does not offer them, so they do not count." },
+      unlisted: { title: "These settings stop your attack", text: "They are not one of the lesson's fixes." },
       done,
     };
   }

@@ -72,7 +72,7 @@ export class AttackPanel extends Panel {
   /** @param {Fix} fix */
   #change({ kind, choice }) {
     if (kind !== "written") return choice ?? "Other settings";
-    return html`<code translate="no">${this.state.run.frame?.written_rules[0]?.text}</code>`;
+    return html`<code translate="no">${this.state.run.frame?.written_rules?.[0]?.text}</code>`;
   }
 
   /** @param {Phase} phase */

@@ -17,8 +17,9 @@ import { hasSurvived } from "./lesson-result.js";
 /** @import { Controls } from "../run/commands.js" */
 
 /**
- * @typedef {"attacking" | "refused" | "broken" | "fixing" | "replaying" | "still-broken" | "lucky" | "unlisted" | "done"
- *   } Phase refused: the attempt broke the challenge's terms; lucky: a wrong answer stopped this attack;
+ * @typedef {"attacking" | "refused" | "broken" | "fixing"
+ *   | "replaying" | "still-broken" | "lucky" | "unlisted" | "done"} Phase
+ *   refused: the attempt broke the challenge's terms; lucky: a wrong answer stopped this attack;
  *   unlisted: settings that the lesson does not offer stopped it
  */
 
