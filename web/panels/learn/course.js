@@ -2,16 +2,7 @@
 
 import { html, nothing } from "lit";
 import { counted } from "../../pure/format.js";
-import {
-  CHALLENGES,
-  DEEPER,
-  FINALE_ID,
-  FORMER_LESSONS,
-  LESSONS,
-  lessonTitle,
-  SLOWER_START,
-  UNITS,
-} from "../../pure/story/course.js";
+import { CHALLENGES, DEEPER, FINALE_ID, FORMER_LESSONS, LESSONS, lessonTitle, SLOWER_START, UNITS } from "../../pure/story/course.js";
 import { isDone, lessonToContinue } from "../../pure/story/progress.js";
 import { requestPersistence } from "../../state/course/persist.js";
 import { savedProgress } from "../../state/course/saved-progress.js";

@@ -48,7 +48,7 @@ export class StoryContent extends CardSource {
   get #offersSlowerStart() {
     const { caption } = this.state.story;
     const isOpening = !isEmbed && branchOf(this.state)?.telling?.name === OPENING_ID;
-    return isOpening && caption !== null && caption.told.hasSurvived && isAtEnd(caption);
+    return Boolean(isOpening && caption?.told.hasSurvived && isAtEnd(caption));
   }
 
   /** Whether the card asks for a rule, and none has passed yet. Its editor then has the main button. */

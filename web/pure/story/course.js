@@ -14,16 +14,7 @@ export const FINALE_ID = "finale";
 /** The optional lessons between the first and the second. */
 export const SLOWER_START = ["split-it", "clog-it", "one-write"];
 /** The optional lessons of “Go deeper”. */
-export const DEEPER = [
-  "view-change-lesson",
-  "late-prepare",
-  "pull-the-plug",
-  "unreadable-entry",
-  "m13",
-  "mid-await",
-  "sleeping-shard",
-  "endless-view-change",
-];
+export const DEEPER = ["view-change-lesson", "late-prepare", "pull-the-plug", "unreadable-entry", "m13", "mid-await", "sleeping-shard", "endless-view-change"];
 /** Stories that were lessons. The course page lists one only for those who have finished it. */
 export const FORMER_LESSONS = ["your-seed"];
 /** Those whose best score the course page shows. */
@@ -45,15 +36,7 @@ export const SUCCESSORS = {
   "rolling-restart": "rolling-bug",
 };
 const REPLACED = /* @__PURE__ */ Object.keys(SUCCESSORS);
-export const COURSE_IDS = /* @__PURE__ */ [
-  LESSONS,
-  FINALE_ID,
-  SLOWER_START,
-  DEEPER,
-  FORMER_LESSONS,
-  CHALLENGES,
-  REPLACED,
-].flat();
+export const COURSE_IDS = /* @__PURE__ */ [LESSONS, FINALE_ID, SLOWER_START, DEEPER, FORMER_LESSONS, CHALLENGES, REPLACED].flat();
 
 /** @param {{ name: string | null } | null | undefined} story @returns {boolean} whether it is any kind of lesson */
 export const isInCourse = (story) => [...LESSONS, ...SLOWER_START, ...DEEPER].includes(story?.name ?? "");

@@ -2,15 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import {
-  CHALLENGES,
-  COURSE_IDS,
-  DEEPER,
-  FINALE_ID,
-  FORMER_LESSONS,
-  LESSONS,
-  SLOWER_START,
-} from "../../pure/story/course.js";
+import { CHALLENGES, COURSE_IDS, DEEPER, FINALE_ID, FORMER_LESSONS, LESSONS, SLOWER_START } from "../../pure/story/course.js";
 import { decodeProgress, encodeProgress, isDone, lessonToContinue } from "../../pure/story/progress.js";
 import { SavedProgress } from "../../state/course/saved-progress.js";
 import { ALL_OF_15, ALL_OF_18, FIRST_7_OF_15, FIRST_8_OF_18 } from "./released-progress.mjs";
@@ -118,7 +110,10 @@ test("every released result shows on the course page, as itself or as its succes
 test("half-way through an earlier order, Continue skips nothing that the visitor has not done", () => {
   assert.equal(lessonToContinue(decodeProgress(FIRST_7_OF_15.code), "rescue"), "fix-retry");
   assert.equal(lessonToContinue(decodeProgress(FIRST_8_OF_18.code), "rescue"), "fix-read");
-  for (const [{ code }, lessonCount] of [[ALL_OF_15, 15], [ALL_OF_18, 18]]) {
+  for (const [{ code }, lessonCount] of [
+    [ALL_OF_15, 15],
+    [ALL_OF_18, 18],
+  ]) {
     const order = [...decodeProgress(code).keys()];
     for (let count = 0; count <= lessonCount; count += 1) {
       const progress = done(order.slice(0, count));

@@ -21,9 +21,7 @@ export const ALL_OF_18 = {
 
 /** The same release, after its first eight lessons. */
 export const FIRST_8_OF_18 = {
-  code: [
-    "1.rescue.split-it.clog-it.when-to-reply.what-to-report.two-logs.late-prepare.retried-payment.8",
-  ].join("."),
+  code: ["1.rescue.split-it.clog-it.when-to-reply.what-to-report.two-logs.late-prepare.retried-payment.8"].join("."),
   storage: JSON.parse(`{
     "vsr-course-1:rescue":"0","vsr-course-1:split-it":"0","vsr-course-1:clog-it":"0",
     "vsr-course-1:when-to-reply":"0","vsr-course-1:what-to-report":"0","vsr-course-1:two-logs":"0",
@@ -60,9 +58,7 @@ export const ALL_OF_15 = {
 
 /** The same release, after its first seven lessons, with three rules. */
 export const FIRST_7_OF_15 = {
-  code: [
-    "1.rescue.split-it.clog-it.one-write.view-change-lesson.restart-lesson.fix-commit.7",
-  ].join("."),
+  code: ["1.rescue.split-it.clog-it.one-write.view-change-lesson.restart-lesson.fix-commit.7"].join("."),
   storage: JSON.parse(`{
     "vsr-course-1:rescue":"0","vsr-course-1:split-it":"0","vsr-course-1:clog-it":"0","vsr-course-1:one-write":"0",
     "vsr-course-1:view-change-lesson":"0","vsr-course-1:restart-lesson":"0","vsr-course-1:fix-commit":"0",
