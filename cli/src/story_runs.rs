@@ -36,6 +36,8 @@ pub(crate) struct AsWritten {
     pub(crate) end: End,
     /// The tick at which each story card appeared, in order.
     pub(crate) cards: Vec<Tick>,
+    /// The highest op in any log at any of those cards.
+    pub(crate) highest_op: u64,
     /// The same for the cards that narrate the run with the story's rules disabled.
     pub(crate) broken_cards: Vec<Tick>,
     /// Whether every card of both runs appeared.
@@ -76,7 +78,14 @@ impl AsWritten {
             deadline: deadline(&story.run),
             needs_script: true,
         };
-        let (cards, _) = own.play(story.run.clone())?;
+        let mut highest_op = 0;
+        let (cards, _) = own.observe(story.run.clone(), |sim| {
+            let replicas = sim
+                .groups()
+                .iter()
+                .flat_map(|&group| sim.replicas_in(group));
+            highest_op = replicas.map(|it| it.head.0).fold(highest_op, u64::max);
+        })?;
         let has_own_cards = cards.len() == story.cards.len();
         let mut has_all_cards = has_own_cards;
         let mut broken_cards = Vec::new();
@@ -108,6 +117,7 @@ impl AsWritten {
             answers,
             overrun: budget.overrun.take(),
             cards,
+            highest_op,
             broken_cards,
             has_all_cards,
             is_violation_expected,
@@ -236,6 +246,14 @@ impl<'a> CardSearch<'a> {
 
     /// Returns the ticks of the cards that appear, and the run at the last card or where the search gave up.
     pub(crate) fn play(&self, run: Run) -> Result<(Vec<Tick>, Simulation), InputError> {
+        self.observe(run, |_| {})
+    }
+
+    fn observe(
+        &self,
+        run: Run,
+        mut at_card: impl FnMut(&Simulation),
+    ) -> Result<(Vec<Tick>, Simulation), InputError> {
         let mut sim = Simulation::new(run, Recorder::default())?.monitored(MONITOR);
         let mut ticks = Vec::new();
         // The parser has already reported stops that do not fit the cluster.
@@ -243,7 +261,11 @@ impl<'a> CardSearch<'a> {
             return Ok((ticks, sim));
         };
         while !(sim.has_failed() || self.needs_script && sim.story_stuck().is_some()) {
-            ticks.resize(sim.cards_reached(&mut stops), sim.now());
+            let reached = sim.cards_reached(&mut stops);
+            if reached > ticks.len() {
+                at_card(&sim);
+            }
+            ticks.resize(reached, sim.now());
             if ticks.len() >= self.count || sim.now() >= self.deadline {
                 break;
             }

@@ -1307,16 +1307,26 @@ export type LatencyPhase = {
   text: string,
 };
 
+/** The error if one of the lesson's own terms stops its attack, by the judge's outcome. */
+export type LessonLimits = {
+  "over-budget": StoryProblem,
+  "forbidden-tool": StoryProblem,
+  "out-of-time": StoryProblem,
+};
+
 /** What a lesson adds to its challenge. */
 export type LessonPlan = {
   /** The labels of the goal's parts. */
   parts: Array<string>,
+  /** For each part, the warning if it never holds in the first trial. */
+  part_warnings: Array<StoryProblem>,
   /** The actions of `Show me:`, as in a URL. */
   attack: string,
   /** Empty if the reader writes a rule instead. */
   choices: Array<FixChoice>,
   /** What must come of that attack for the lesson to be valid. */
   trials: Array<LessonTrial>,
+  limits: LessonLimits,
 };
 
 export type LessonTrial = {

@@ -104,10 +104,7 @@ fn print_report(name: &str, (story, staging): &StagedStory) -> Result<u8, InputE
     for problem in &story.problems {
         print_problem(name, problem);
     }
-    for mut warning in story.warnings().into_iter().chain(staging.warnings()) {
-        warning.found.insert_str(0, "warning: ");
-        print_problem(name, &warning);
-    }
+    print_warnings(name, story.warnings().into_iter().chain(staging.warnings()));
     if !story.challenge_fields.is_empty() {
         challenge::print_goal_and_limits(&challenge::validate(name, story)?);
         return Ok(0);
@@ -132,6 +129,9 @@ fn print_report(name: &str, (story, staging): &StagedStory) -> Result<u8, InputE
     out::line(format_args!("link           {link}"));
     for (alternative, answered) in staging.alternatives.iter().zip(&played.answers) {
         print_answer(alternative, answered);
+    }
+    if played.has_all_cards {
+        print_warnings(name, staging.unwritten_ops(story, played.highest_op));
     }
     let card_problems = card_problems(story, &played);
     for problem in &card_problems {
@@ -205,6 +205,13 @@ fn print_metadata(story: &ParsedStory) {
     }
     if !fields.is_empty() {
         out::line("");
+    }
+}
+
+fn print_warnings(name: &str, warnings: impl IntoIterator<Item = StoryProblem>) {
+    for mut warning in warnings {
+        warning.found.insert_str(0, "warning: ");
+        print_problem(name, &warning);
     }
 }
 

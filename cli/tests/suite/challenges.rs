@@ -9,8 +9,18 @@ use crate::harness::{TempFile, assert_refused, command, run_cli, stdout};
 const SOLUTION: &str = "https://example.org/#v=1&replicas=5&load=0&act=100.cut.01-234";
 
 fn docs_example(language: &str) -> &'static str {
+    let heading = if language == "markdown" {
+        "# Challenges"
+    } else {
+        "## Verifying solutions"
+    };
+    example_below(heading, language)
+}
+
+pub(crate) fn example_below(heading: &str, language: &str) -> &'static str {
     let manual = include_str!("../../../docs/challenges.md");
-    let (_, rest) = manual.split_once(&format!("```{language}\n")).unwrap();
+    let (_, section) = manual.split_once(heading).unwrap();
+    let (_, rest) = section.split_once(&format!("```{language}\n")).unwrap();
     rest.split_once("```").unwrap().0
 }
 

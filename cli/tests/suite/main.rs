@@ -12,6 +12,7 @@ mod executor;
 mod grading;
 mod harness;
 mod history;
+mod homework;
 mod iggy;
 mod installing;
 mod links;

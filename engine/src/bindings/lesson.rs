@@ -1,11 +1,15 @@
-//! Lessons, for the page and the CLI: the built-in ones, the progress of an attack, and the check of a file.
+//! Lessons, for the page and the CLI: the built-in ones, the progress of an attack, the check of a file, and homework.
 
 use serde::Serialize;
 
 use crate::error::InputError;
 use crate::judge::{Judge, Outcome, PartSpan};
-use crate::scenario::challenge::lesson::{GOAL_PART, GoalPart};
-use crate::scenario::{Cluster, LessonPlan, ParsedStory, decode, parse_acts};
+use crate::scenario::challenge::lesson::{GOAL_PART, GoalPart, SHOW_ME};
+use crate::scenario::{
+    Cluster, LessonPlan, ParsedStory, Run, Staging, StoryProblem, decode, encode, parse_acts,
+};
+use crate::vsr::mutation::Mutations;
+use crate::vsr::written::RuleName;
 
 /// The id and Markdown of each built-in lesson.
 pub const LESSONS: &[(&str, &str)] = crate::scenario::challenge::LESSONS;
@@ -37,40 +41,154 @@ pub fn follow_parts<'a>(
         .collect();
 }
 
-/// Plays a lesson's own attack on the bug and on each fix. Any other story passes.
+/// Plays a lesson's own attack on the bug and on each fix, and returns its warnings. Any other story passes.
 ///
 /// # Errors
 /// The first result that contradicts the lesson, at its line of the file `name`.
-pub fn check_lesson(name: &str, story: &ParsedStory) -> Result<(), InputError> {
+pub fn check_lesson(name: &str, story: &ParsedStory) -> Result<Vec<StoryProblem>, InputError> {
     let Some(plan) = LessonPlan::of(story) else {
-        return Ok(());
+        return Ok(Vec::new());
     };
-    for trial in plan.trials {
+    let error = |line, found: &str, expected: &str| {
+        InputError::new(format!("{name}:{line}"), found, expected)
+    };
+    let mut spans_on_bug = None;
+    for trial in &plan.trials {
         let setup = decode(&trial.setup)?;
         let mut attempt = setup.clone();
         attempt.acts = parse_acts(name, &plan.attack)?;
-        let ruling = Judge::new(story.challenge()?, &setup, &attempt)?.finish();
-        let place = format!("{name}:{}", trial.problem.line);
-        if matches!(
-            ruling.outcome,
-            Outcome::ChangedSetup | Outcome::InvalidChallenge
-        ) {
-            let expected = "a setup that ends at a fixed tick, with the bug and with each fix";
-            return Err(InputError::new(
-                place,
-                ruling.reason.trim_end_matches('.'),
-                expected,
+        let mut judge = Judge::new(story.challenge()?, &setup, &attempt)?;
+        let fields = story.challenge_fields.iter();
+        follow_parts(
+            &mut judge,
+            fields.map(|it| (&*it.name, &*it.value)),
+            setup.cluster,
+        );
+        judge.advance(u32::MAX);
+        let is_on_bug = spans_on_bug.is_none();
+        spans_on_bug.get_or_insert_with(|| judge.parts.spans.clone());
+        let ruling = judge.finish();
+        let reason = ruling.reason.trim_end_matches('.');
+        let limit = match ruling.outcome {
+            Outcome::ChangedSetup | Outcome::InvalidChallenge => {
+                let expected = "a setup that ends at a fixed tick, with the bug and with each fix";
+                return Err(error(trial.problem.line, reason, expected));
+            }
+            Outcome::OverBudget => Some(&plan.limits.over_budget),
+            Outcome::ForbiddenTool => Some(&plan.limits.forbidden_tool),
+            Outcome::OutOfTime => Some(&plan.limits.out_of_time),
+            Outcome::Solved | Outcome::NoActions | Outcome::NotReached => None,
+        };
+        if let Some(limit) = limit.filter(|_| is_on_bug) {
+            return Err(error(
+                limit.line,
+                &format!("{} ({reason})", limit.found),
+                &limit.expected,
             ));
         }
         if (ruling.outcome == Outcome::Solved) != trial.reaches_goal {
-            return Err(InputError::new(
-                place,
-                trial.problem.found,
-                trial.problem.expected,
+            return Err(error(
+                trial.problem.line,
+                &trial.problem.found,
+                &trial.problem.expected,
             ));
         }
     }
-    Ok(())
+    let spans = spans_on_bug.unwrap_or_default();
+    let warnings = plan.part_warnings.into_iter().enumerate();
+    let unmet = warnings.filter(|(part, _)| spans.iter().all(|span| span.part != *part));
+    Ok(unmet.map(|(_, warning)| warning).collect())
+}
+
+/// The change with which a student tried to stop their attack.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Fix {
+    /// One of the lesson's answers.
+    Chosen { text: String, is_right: bool },
+    /// The rule that the lesson asks for, in a run that has nothing else. Only its check can say whether it is right.
+    Written { text: String, rules: Box<Run> },
+    /// Settings or rules that the lesson does not offer.
+    Other,
+}
+
+/// Takes apart what a student hands in. The URL of a finished lesson has the attack together with its fix.
+pub struct Homework {
+    setup: Run,
+    plan: LessonPlan,
+    rule: Option<RuleName>,
+}
+
+impl Homework {
+    /// `None` if the story is not a lesson.
+    #[must_use]
+    pub fn of(story: &ParsedStory, staging: &Staging) -> Option<Self> {
+        Some(Self {
+            setup: story.run.clone(),
+            plan: LessonPlan::of(story)?,
+            rule: LessonPlan::rule(story, staging),
+        })
+    }
+
+    /// Returns the attempt with the lesson's own rules and settings, and the fix that they replace.
+    /// Another seed, cluster, fault profile or script is no fix, and stays for the judge to refuse.
+    #[must_use]
+    pub fn split(&self, attempt: &Run) -> (Run, Option<Fix>) {
+        let is_comparable = attempt.cluster == self.setup.cluster
+            && attempt.faults.profile == self.setup.faults.profile;
+        if !is_comparable || self.has_settings(attempt, &self.setup) {
+            return (attempt.clone(), None);
+        }
+        let attack = Run {
+            values: self.setup.values.clone(),
+            ..attempt.clone()
+        };
+        let fix = self
+            .chosen_fix(attempt)
+            .or_else(|| self.written_fix(attempt));
+        (attack, Some(fix.unwrap_or(Fix::Other)))
+    }
+
+    /// Whether the actions include all those of `Show me:` up to `tick`, at the same ticks.
+    #[must_use]
+    pub fn is_show_me(&self, attempt: &Run, tick: u64) -> bool {
+        let shown = parse_acts(SHOW_ME, &self.plan.attack).unwrap_or_default();
+        let mut needed = shown.iter().filter(|it| it.tick.0 <= tick).peekable();
+        needed.peek().is_some() && needed.all(|it| attempt.acts.contains(it))
+    }
+
+    /// Compares them as URLs do, since equal settings can differ in how they were given.
+    fn has_settings(&self, attempt: &Run, other: &Run) -> bool {
+        let link = |run: &Run| {
+            encode(&Run {
+                values: run.values.clone(),
+                ..self.setup.clone()
+            })
+        };
+        link(attempt) == link(other)
+    }
+
+    fn chosen_fix(&self, attempt: &Run) -> Option<Fix> {
+        let mut choices = self.plan.choices.iter();
+        let choice = choices
+            .find(|it| decode(&it.setup).is_ok_and(|setup| self.has_settings(attempt, &setup)))?;
+        Some(Fix::Chosen {
+            text: choice.text.clone(),
+            is_right: choice.is_right,
+        })
+    }
+
+    fn written_fix(&self, attempt: &Run) -> Option<Fix> {
+        let expression = *attempt.mutations.written.get(self.rule?)?;
+        let mut fixed = self.setup.clone();
+        fixed.set_mutations(Mutations::default());
+        fixed.mutations.written.set(expression);
+        let mut rules = Box::<Run>::default();
+        rules.mutations.written.set(expression);
+        self.has_settings(attempt, &fixed).then(|| Fix::Written {
+            text: expression.text(),
+            rules,
+        })
+    }
 }
 
 #[cfg(test)]
@@ -89,11 +207,14 @@ mod tests {
     #[test]
     fn built_in_lessons_are_valid() {
         for (id, text) in LESSONS {
-            assert_eq!(first_error(text), None, "{id}");
-            assert!(
-                LessonPlan::of(&ParsedStory::read(text).unwrap()).is_some(),
+            let (story, staging) = ParsedStory::read_staged(text).unwrap();
+            assert_eq!(
+                (&story.problems[..], staging.warnings()),
+                (&[][..], vec![]),
                 "{id}"
             );
+            assert_eq!(check_lesson(id, &story), Ok(vec![]));
+            assert!(LessonPlan::of(&story).is_some(), "{id}");
         }
     }
 
@@ -102,7 +223,19 @@ mod tests {
         for (from, to, error) in [
             ("`lone-write`", "`lone-writ`", "lone-write"),
             ("Write: commit", "", "without one fix"),
-            ("110.cut.0c0-12", "110.crash.2", "does not solve"),
+            ("110.cut.0c0-12", "110.crash.2", "does not reach the goal"),
+            (
+                "Tools: ",
+                "Budget: 1 action\n\nTools: ",
+                "too small for Show me (Over budget at tick 130",
+            ),
+            (
+                "Tools: ",
+                "Time limit: 1 s\n\nTools: ",
+                "within the time limit",
+            ),
+            ("crash, partition,", "crash,", "a tool that is not allowed"),
+            ("&mutations=M01", "", "without a bug"),
             ("110.cut.0c0-12", "10.cut.0c0-12", "before the setup"),
             ("Goal: `lost-write`", "Goal: `new-view`", "without the bug"),
             (
@@ -114,5 +247,26 @@ mod tests {
             let found = first_error(&LESSONS[0].1.replace(from, to)).unwrap_or_default();
             assert!(found.contains(error), "{to}: {found}");
         }
+    }
+
+    #[test]
+    fn a_rule_or_goal_part_that_does_not_fit_gets_a_warning() {
+        let warnings = |from, to| {
+            let (story, staging) =
+                ParsedStory::read_staged(&LESSONS[0].1.replace(from, to)).unwrap();
+            let all = staging
+                .warnings()
+                .into_iter()
+                .chain(check_lesson("file", &story).unwrap());
+            Vec::from_iter(all.map(|it| format!("{}; {}", it.found, it.expected)))
+        };
+        assert_eq!(
+            warnings("Write: commit", "Write: log"),
+            ["the log rule does not replace this lesson's bug, M01; \"Write: commit\""]
+        );
+        let [warning] = &warnings("`lone-write`", "`r2-down`")[..] else {
+            panic!("one warning");
+        };
+        assert!(warning.contains("never holds during Show me"), "{warning}");
     }
 }

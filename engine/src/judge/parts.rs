@@ -14,7 +14,7 @@ use crate::sim::requests::{RequestState, TrackedRequest};
 #[derive(Clone, Copy, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub(crate) struct PartSpan {
-    part: usize,
+    pub(crate) part: usize,
     from: u64,
     to: u64,
 }

@@ -208,7 +208,7 @@ test("a teacher's own lesson plays in an embed, where a wrong fix fails, and its
   const person = await Person.calm(site);
   await person.open(`${link}&text=${await packStory(text.replace(" 190.crash.0", ""))}`);
   await person.page
-    .getByText(/^Line \d+: an attack that does not solve/)
+    .getByText(/^Line \d+: an attack that does not reach the goal/)
     .first()
     .waitFor();
   await person.page.goto(`${site.url}embed.html#${link}&text=${await packStory(text)}`);

@@ -1,4 +1,4 @@
-/** What the judge must find out before a lesson opens: whether its file is valid, and whether its run has a fix. */
+/** Finds out, before a lesson opens, whether its run has a fix. */
 
 import { mergeLink, pairsOf, runOf, valueIn } from "../../pure/link.js";
 import { writtenKeys } from "../../pure/rule/written.js";
@@ -51,15 +51,4 @@ export async function findFix(story, link) {
   if (ruling?.outcome !== "solved") return null;
   const setup = mergeLink(link, { act: null, at: null, hash: null });
   return { setup, ...describeFix(story, setup), harmTick: ruling.tick, until: ruling.tick + AFTERMATH_TICKS };
-}
-
-/** Runs the same trials as the CLI. @param {Telling} story @returns {Promise<string | null>} the first error */
-export async function lessonError(story) {
-  for (const { setup, reaches_goal: reachesGoal, problem } of story.lesson?.trials ?? []) {
-    const { outcome, reason } = (await rulingOn(story, setup, story.lesson?.attack ?? null)) ?? {};
-    const { line, found, expected } = problem;
-    if (outcome === "changed-setup" || outcome === "invalid-challenge") return `Line ${line}: ${reason}`;
-    if ((outcome === "solved") !== reachesGoal) return `Line ${line}: ${found}; expected ${expected}.`;
-  }
-  return null;
 }

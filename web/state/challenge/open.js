@@ -3,7 +3,8 @@
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
 import { isListed } from "../../pure/story/topics.js";
 import { builtInChallenges } from "../../sim/stories.js";
-import { findFix, lessonError } from "./lesson-setup.js";
+import { lessonError } from "./lesson-check.js";
+import { findFix } from "./lesson-setup.js";
 import { judge, Referee } from "./referee.js";
 
 // For `loadAnswers`.

@@ -7,6 +7,7 @@ import { brokenLink } from "../../pure/story/playback.js";
 import { STORY_TICKS_MAX } from "../../pure/story/limits.js";
 import { eachTick, replayTo, startRun } from "../../sim/replay.js";
 import { parseStory, StoryLoadError, storyErrorLine } from "../../sim/stories.js";
+import { unmetGoalParts } from "../challenge/lesson-check.js";
 import { messageOf } from "../errors.js";
 import { END_STORY } from "../story/exit.js";
 import { playAhead, storyDeadline } from "../story/lookahead.js";
@@ -27,6 +28,7 @@ import { actionsSince, EVENTS_MAX } from "./record.js";
  * @property {{ action: number, message: string } | null} failure
  * @property {import("../../pure/editor/stale-captions.js").Observation[][]} observed for each group: at tick 0, then at each card
  * @property {import("../../pure/engine-types.js").WriteFrame[]} writes
+ * @property {number} highestOp in any log at any card
  */
 /**
  * @typedef {object} Result
@@ -87,7 +89,8 @@ export class StoryChecker {
       const { answers, problems: ofAnswers } = await this.#answers.check({ story, ticks }, budget, isWanted);
       if (budget.overrun) ofAnswers.push(budget.overrun);
       if (ofAnswers.length > 0) return refuse(ofAnswers);
-      warnings.push(...overlappingCards(story, ticks));
+      warnings.push(...overlappingCards(story, ticks), ...unwrittenOps(story, trial.highestOp));
+      warnings.push(...(await unmetGoalParts(story, isWanted)).map((problem) => ({ ...problem, isWarning: true })));
       const { stale, refreshed } = await this.#captions.check(story, trial, isWanted);
       const playable = { story, ticks, answers };
       return { problems: [...warnings, ...stale.map(staleWarning)].sort((a, b) => a.line - b.line), playable, story, refreshed };
@@ -179,6 +182,18 @@ function overlappingCards({ cards }, ticks) {
   });
 }
 
+/** @param {Telling} story @param {number} highestOp @returns {Problem[]} for the cards that mark a later op */
+function unwrittenOps({ cards, marked, challenge_fields: fields }, highestOp) {
+  // A challenge's ops come from its player.
+  if (fields?.length) return [];
+  return marked.flatMap(({ card, marks }) => {
+    const op = marks?.ops?.find((marked) => marked > highestOp);
+    if (op === undefined) return [];
+    const message = `the marked op ${op} is in no log at any card: expected at most op ${highestOp}`;
+    return [{ line: cards[card - 1]?.line ?? 1, message, isWarning: true }];
+  });
+}
+
 /** @param {StaleCaption} caption @returns {Problem} */
 function staleWarning({ line, title, sentences }) {
   return { line, message: `stale caption, which does not match this run: ${title || sentences[0]}`, isWarning: true };
@@ -201,6 +216,7 @@ async function runScript({ link, stops, cards }, isWanted) {
   const observed = groups.map(() => []);
   /** A frame has only the latest writes. @type {Map<number, Trial["writes"][number]>} */
   const writes = new Map();
+  let highestOp = 0;
   const observeCards = () => {
     for (const reached = sim.cardsReached(); ticks.length <= reached; ) ticks.push(sim.tick());
     const count = ticks.length - observed[0].length;
@@ -210,6 +226,7 @@ async function runScript({ link, stops, cards }, isWanted) {
     groups.forEach((group, index) => {
       sim.selectGroup(group);
       previous = sim.frame();
+      highestOp = Math.max(highestOp, ...previous.replicas.map(({ head }) => head));
       for (const write of previous.data.writes) writes.set(write.id, write);
       const observation = { facts: factsAt(previous), actions: previous.next_event - since > EVENTS_MAX ? null : actions };
       observed[index].push(...Array(count).fill(observation));
@@ -222,7 +239,7 @@ async function runScript({ link, stops, cards }, isWanted) {
   };
   await eachTick(0, Math.min(storyDeadline(link), CHECK_TICKS_MAX), step, isWanted);
   const { done, stuck } = sim.frame().story;
-  const seen = { ticks, observed, writes: [...writes.values()] };
+  const seen = { ticks, observed, highestOp, writes: [...writes.values()] };
   if (stuck) return { ...seen, failure: { action: sim.storyFailedAction() ?? done, message: stuck } };
   return {
     ...seen,

@@ -93,6 +93,28 @@ for (const [name, markdown, wrongLine] of CASES) {
   });
 }
 
+const LESSON = readFileSync(new URL("../../../engine/challenges/fix-commit.md", import.meta.url), "utf8");
+
+/** A name, a story, and the start of the line that gets a warning. */
+const WARNINGS = [
+  ["a button without quotation marks", `${START}Button: Crash R0\n`, "Button:"],
+  ["a marked write that is never sent", `${START}Marks: “mlik”\n`, "Marks:"],
+  ["a marked op that is never written", `${START}Marks: op 99\n`, "## Start"],
+  ["a rule that does not replace the bug", LESSON.replace("Write: commit", "Write: log"), "Write:"],
+  ["a goal part that never holds", LESSON.replace("`lone-write`", "`r2-down`"), "Goal part: `r2-down`"],
+];
+
+for (const [name, markdown, start] of WARNINGS) {
+  test(`both checkers warn of ${name}`, async () => {
+    const expected = markdown.split("\n").findIndex((line) => line.startsWith(start)) + 1;
+    const { problems } = await new StoryChecker().check(markdown, () => true);
+    const found = problems.map(({ line, isWarning }) => [line, isWarning]);
+    assert.deepEqual(found, [[expected, true]], JSON.stringify(problems));
+    const { isPassed, report } = checkWithCli(markdown);
+    assert.deepEqual([isPassed, report.match(/^stdin:\d+: warning/gm)], [true, [`stdin:${expected}: warning`]], report);
+  });
+}
+
 test("the editor reports its progress, and plays no further answer once the text has changed", async () => {
   const seen = [];
   const isWanted = () => seen.length < 2;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use engine::bindings::lesson::Homework;
 use engine::error::InputError;
 use engine::judge::{Judge, Outcome, Ruling, first_idle_success_monitored};
 use engine::scenario::challenge::Challenge;
@@ -9,12 +10,15 @@ use engine::scenario::{EPOCH, Run, commit_of_epoch, encode};
 use rayon::prelude::*;
 use serde_json::json;
 
+use super::fixes::{self, GradedFix};
 use super::input::Submission;
 use crate::runner;
 use crate::watchdog::MONITOR;
 
 /// Builds of earlier epochs have no `challenge` command.
 const FIRST_EPOCH_WITH_CHALLENGES: u32 = 3;
+
+const PUZZLE_ADVICE: &str = "Share gives only the puzzle: ask for the URL from Copy solution URL.";
 
 pub(super) struct Grade {
     /// `None` if the submission is unreadable.
@@ -26,6 +30,10 @@ pub(super) struct Grade {
     pub(super) resubmission: Option<(usize, usize)>,
     /// Submissions by different students share this number if their actions are identical.
     pub(super) identical_group: Option<usize>,
+    /// In a lesson: the fix that came with the attack.
+    pub(super) fix: Option<GradedFix>,
+    /// In a lesson: the attack is solved, with the actions of `Show me:`.
+    pub(super) is_show_me: bool,
 }
 
 impl Grade {
@@ -52,12 +60,17 @@ pub(super) fn grade(
     name: &str,
     challenge: &Challenge,
     setup: &Run,
+    homework: Option<&Homework>,
     submissions: &[Submission],
 ) -> Vec<Grade> {
-    let attempts: Vec<Result<(String, Run), String>> = submissions
-        .par_iter()
-        .map(|submission| catch_errors(|| submission.run()).map(|run| (dedup_key(&run), run)))
-        .collect();
+    let read = |submission: &Submission| match catch_errors(|| submission.run()) {
+        Ok(run) => {
+            let (run, fix) = homework.map_or_else(|| (run.clone(), None), |it| it.split(&run));
+            (Ok((dedup_key(&run), run)), fix)
+        }
+        Err(error) => (Err(error), None),
+    };
+    let (attempts, fixes): (Vec<_>, Vec<_>) = submissions.par_iter().map(read).unzip();
     let distinct = attempts
         .iter()
         .flatten()
@@ -78,14 +91,33 @@ pub(super) fn grade(
                     Ok((run, ruling)) if is_other_epoch => {
                         format!("{} {}", ruling.reason, epoch_advice(name, run))
                     }
+                    Ok((_, ruling))
+                        if homework.is_some() && ruling.outcome == Outcome::NoActions =>
+                    {
+                        format!("{} {PUZZLE_ADVICE}", ruling.reason)
+                    }
                     Ok((_, ruling)) => ruling.reason.clone(),
                     Err(error) => error.clone(),
                 },
                 resubmission: None,
                 identical_group: None,
+                fix: None,
+                is_show_me: judged.is_ok_and(|(run, ruling)| {
+                    ruling.outcome == Outcome::Solved
+                        && homework.is_some_and(|it| it.is_show_me(run, ruling.tick))
+                }),
             }
         })
         .collect();
+    // A fix says nothing about an attack that never worked.
+    let fixes = fixes
+        .iter()
+        .zip(&grades)
+        .map(|(fix, grade)| fix.as_ref().filter(|_| grade.is_solved()));
+    let fixes = fixes::grade(&fixes.collect::<Vec<_>>());
+    for (grade, fix) in grades.iter_mut().zip(fixes) {
+        grade.fix = fix;
+    }
     let students = submissions
         .iter()
         .map(|submission| submission.student.as_str());
@@ -173,7 +205,7 @@ fn judge_all<'a>(
     rulings
 }
 
-fn catch_errors<T>(work: impl FnOnce() -> Result<T, InputError>) -> Result<T, String> {
+pub(super) fn catch_errors<T>(work: impl FnOnce() -> Result<T, InputError>) -> Result<T, String> {
     match runner::catch_panic(work) {
         Ok(result) => result.map_err(|error| error.to_string()),
         Err(panic) => Err(format!("engine fault: {panic}")),

@@ -15,6 +15,8 @@ const CELL_BYTES_MAX: usize = 32_000;
 /// Extensions under which a CSV file would not open.
 const WORKBOOKS: [&str; 7] = ["xlsx", "xlsm", "xlsb", "xls", "ods", "fods", "numbers"];
 
+const LESSON_TITLES: [&str; 3] = ["show me", "fix", "fix is right"];
+
 /// Refuses a path that is not a file, or that is one of the inputs.
 pub(super) fn check_path(path: &str, inputs: &[&str]) -> Result<(), InputError> {
     let refused = |found| InputError::new("--gradebook", found, "the name of a new .csv file");
@@ -36,6 +38,7 @@ pub(super) fn check_path(path: &str, inputs: &[&str]) -> Result<(), InputError> 
 pub(super) fn write(
     path: &str,
     unit: Unit,
+    is_lesson: bool,
     submissions: &[Submission],
     grades: &[Grade],
 ) -> Result<(), InputError> {
@@ -81,7 +84,12 @@ pub(super) fn write(
         "resubmission",
         "identical solution",
     ];
-    let header = titles.iter().map(String::as_str).chain(added);
+    let lesson_columns = if is_lesson { LESSON_TITLES.len() } else { 0 };
+    let header = titles
+        .iter()
+        .map(String::as_str)
+        .chain(added)
+        .chain(LESSON_TITLES.into_iter().take(lesson_columns));
     writer
         .write_record(header.map(escape_cell))
         .map_err(|error| failed(&error))?;
@@ -105,12 +113,27 @@ pub(super) fn write(
                 .map(|number| format!("group {number}")),
         ];
         cells.extend(added.iter().map(|cell| cell.as_deref().unwrap_or_default()));
+        cells.extend(&lesson_cells(grade)[..lesson_columns]);
         writer
             .write_record(cells.into_iter().map(escape_cell))
             .map_err(|error| failed(&error))?;
     }
     let bytes = writer.into_inner().map_err(|error| failed(&error))?;
     std::fs::write(path, bytes).map_err(|error| failed(&error))
+}
+
+fn lesson_cells(grade: &Grade) -> [&str; LESSON_TITLES.len()] {
+    let yes_or_no = |is_true| if is_true { "yes" } else { "no" };
+    let fix = grade.fix.as_ref();
+    [
+        if grade.is_solved() {
+            yes_or_no(grade.is_show_me)
+        } else {
+            ""
+        },
+        fix.map_or("", |it| &it.text),
+        fix.map_or("", |it| yes_or_no(it.is_right)),
+    ]
 }
 
 /// Puts an apostrophe wherever a spreadsheet would start a formula. A file that is opened with

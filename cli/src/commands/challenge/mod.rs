@@ -1,5 +1,6 @@
 //! `challenge`: lists the built-in challenges, validates a challenge file, grades solutions, or finds one.
 
+mod fixes;
 mod grade;
 mod gradebook;
 mod input;
@@ -8,15 +9,16 @@ mod solve;
 
 use std::path::Path;
 
-use engine::bindings::lesson::{LESSONS, check_lesson};
+use engine::bindings::lesson::{Homework, LESSONS, check_lesson};
 use engine::error::InputError;
 use engine::judge::{Judge, Outcome, goal_text};
 use engine::scenario::challenge::{CHALLENGES, Challenge};
-use engine::scenario::{ParsedStory, Run, encode};
+use engine::scenario::{ParsedStory, Run, StoryProblem, encode};
 use serde_json::{Value, json};
 
 use crate::args::challenge::ChallengeArgs;
 use crate::output::out;
+use crate::story_input::StagedStory;
 use crate::watchdog::MONITOR;
 
 const NOT_SOLVED: u8 = 1;
@@ -29,18 +31,20 @@ pub(crate) fn run(arguments: &ChallengeArgs) -> Result<u8, InputError> {
         return list(arguments.json);
     };
     let name = built_in_id(name).unwrap_or(name);
-    let story = open(name)?;
+    let (story, staging) = open(name)?;
     let label = crate::story_input::label(name);
+    // A mistyped line may be the cause of an error, so these come first.
+    print_warnings(
+        label,
+        story.warnings().into_iter().chain(staging.warnings()),
+    );
     let challenge = validate(label, &story)?;
-    for warning in story.warnings() {
-        let (line, found, expected) = (warning.line, warning.found, warning.expected);
-        out::note!("{label}:{line}: warning: {found}; expected {expected}");
-    }
     if arguments.solve {
         return solve::run(arguments, name, &challenge, &story.run);
     }
     if !arguments.solutions.is_empty() || !arguments.link.is_empty() {
-        return verify(arguments, name, &challenge, &story.run);
+        let homework = Homework::of(&story, &staging);
+        return verify(arguments, name, &challenge, &story.run, homework.as_ref());
     }
     if arguments.gradebook.is_some() {
         let expected = "a list or folder after the challenge";
@@ -60,6 +64,7 @@ fn verify(
     name: &str,
     challenge: &Challenge,
     setup: &Run,
+    homework: Option<&Homework>,
 ) -> Result<u8, InputError> {
     let given = arguments.solutions.iter().chain(&arguments.link);
     let given: Vec<&str> = given.map(String::as_str).collect();
@@ -77,14 +82,20 @@ fn verify(
     // Suggested commands run older releases, which do not accept a challenge as a URL.
     let is_url = crate::story_input::label(name) == "URL";
     let file = if is_url { "CHALLENGE.md" } else { name };
-    let grades = grade::grade(file, challenge, setup, &submissions);
+    let grades = grade::grade(file, challenge, setup, homework, &submissions);
     if let Some(path) = gradebook {
-        gradebook::write(path, challenge.budget.unit, &submissions, &grades)?;
+        gradebook::write(
+            path,
+            challenge.budget.unit,
+            homework.is_some(),
+            &submissions,
+            &grades,
+        )?;
     }
     if arguments.json {
         report::print_json(&submissions, &grades);
     } else {
-        report::print_text(&submissions, &grades);
+        report::print_text(&submissions, &grades, homework.is_some());
     }
     Ok(if grades.iter().all(grade::Grade::is_solved) {
         0
@@ -121,19 +132,19 @@ fn built_in_id(url: &str) -> Option<&'static str> {
 }
 
 /// Loads a challenge. A built-in id wins over a file of that name, which may be a solution list.
-fn open(name: &str) -> Result<ParsedStory, InputError> {
+fn open(name: &str) -> Result<StagedStory, InputError> {
     if let Some((_, text)) = CHALLENGES.iter().chain(LESSONS).find(|(id, _)| *id == name) {
-        return ParsedStory::read(text);
+        return ParsedStory::read_staged(text);
     }
     if crate::story_input::label(name) == "URL" {
-        return Ok(crate::story_input::open(name)?.0);
+        return crate::story_input::open(name);
     }
     if !Path::new(name).is_file() {
         let ids: Vec<&str> = CHALLENGES.iter().map(|(id, _)| *id).collect();
         let expected = format!("a challenge file or URL, or one of {}", ids.join(", "));
         return Err(InputError::new(name, "no such file", expected));
     }
-    Ok(crate::story_input::read_file(name)?.0)
+    crate::story_input::read_file(name)
 }
 
 /// Returns the story's challenge. Fails if the story has errors or an empty attempt solves it.
@@ -156,8 +167,19 @@ pub(super) fn validate(name: &str, story: &ParsedStory) -> Result<Challenge, Inp
             expected,
         ));
     }
-    check_lesson(name, story)?;
+    print_warnings(name, check_lesson(name, story)?);
     Ok(challenge)
+}
+
+fn print_warnings(name: &str, warnings: impl IntoIterator<Item = StoryProblem>) {
+    for StoryProblem {
+        line,
+        found,
+        expected,
+    } in warnings
+    {
+        out::note!("{name}:{line}: warning: {found}; expected {expected}");
+    }
 }
 
 fn describe(story: &ParsedStory, challenge: &Challenge) {

@@ -23,11 +23,13 @@ pub(super) fn print_json(submissions: &[Submission], grades: &[Grade]) {
             "tick": ruling.map(|ruling| ruling.tick),
             "resubmission": grade.resubmission.map(|(number, of)| json!({ "number": number, "of": of })),
             "identical_group": grade.identical_group,
+            "fix": grade.fix.as_ref().map(|fix| json!({ "text": fix.text, "is_right": fix.is_right })),
+            "is_show_me": grade.is_show_me,
         }));
     }
 }
 
-pub(super) fn print_text(submissions: &[Submission], grades: &[Grade]) {
+pub(super) fn print_text(submissions: &[Submission], grades: &[Grade], is_lesson: bool) {
     let mut sources = submissions
         .iter()
         .filter_map(|row| row.source.label.as_ref());
@@ -49,7 +51,9 @@ pub(super) fn print_text(submissions: &[Submission], grades: &[Grade]) {
             Some(_) if grade.is_other_epoch => "unverified",
             Some(_) => "not solved",
         };
-        let reason = grade.reason.replace(char::is_control, " ");
+        let lesson = (is_lesson && grade.is_solved()).then(|| lesson_notes(grade));
+        let reason =
+            (grade.reason.clone() + &lesson.unwrap_or_default()).replace(char::is_control, " ");
         let note = grade
             .resubmission
             .map(|(number, of)| format!(" (submission {number} of {of})"));
@@ -62,5 +66,18 @@ pub(super) fn print_text(submissions: &[Submission], grades: &[Grade]) {
     if grades.len() > 1 {
         let solved = grades.iter().filter(|grade| grade.is_solved()).count();
         out::line(format_args!("\n{solved} of {} solved", grades.len()));
+    }
+}
+
+fn lesson_notes(grade: &Grade) -> String {
+    let source = if grade.is_show_me {
+        " Same attack as Show me."
+    } else {
+        ""
+    };
+    match &grade.fix {
+        Some(fix) if fix.is_right => format!("{source} Right fix: {}", fix.text),
+        Some(fix) => format!("{source} Wrong fix: {}", fix.text),
+        None => format!("{source} No fix."),
     }
 }

@@ -176,6 +176,11 @@ pub(super) fn is_valid_field(name: &'static str, value: &str) -> bool {
     !Name::Challenge(name).is_spoiler() && Challenge::default().set(name, value, largest).is_ok()
 }
 
+/// Whether `name` is a field of lessons, and `value` is valid for it.
+pub(super) fn is_valid_lesson_field(name: &'static str, value: &str) -> bool {
+    [GOAL_PART, SHOW_ME].contains(&name) && is_valid_field(name, value)
+}
+
 /// An unparsed `Name: value` field of a story. A list gives one value per item.
 #[derive(Clone)]
 pub(super) struct RawField {

@@ -4,13 +4,17 @@
 use serde::Serialize;
 
 use super::card::Answer;
+use super::playback::PlaybackLine;
 use super::problems::StoryProblem;
+use super::staging::CardLine;
 use super::values::is_url_key;
 use super::{ParsedStory, Staging};
 use crate::error::InputError;
 use crate::scenario::challenge::lesson::{GOAL_PART, GoalPart, SHOW_ME, parse_attack};
 use crate::scenario::pasted::{Within, respell_rules};
-use crate::scenario::{decode, encode, write_acts};
+use crate::scenario::problem::excerpt_for_error;
+use crate::scenario::{TimedAction, decode, encode, write_acts};
+use crate::vsr::written::RuleName;
 
 /// What a lesson adds to its challenge.
 #[derive(Debug, Serialize)]
@@ -18,21 +22,34 @@ use crate::scenario::{decode, encode, write_acts};
 pub(crate) struct LessonPlan {
     /// The labels of the goal's parts.
     parts: Vec<String>,
+    /// For each part, the warning if it never holds in the first trial.
+    pub(crate) part_warnings: Vec<StoryProblem>,
     /// The actions of `Show me:`, as in a URL.
     pub(crate) attack: String,
     /// Empty if the reader writes a rule instead.
-    choices: Vec<FixChoice>,
+    pub(crate) choices: Vec<FixChoice>,
     /// What must come of that attack for the lesson to be valid.
     pub(crate) trials: Vec<LessonTrial>,
+    pub(crate) limits: LessonLimits,
+}
+
+/// The error if one of the lesson's own terms stops its attack, by the judge's outcome.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "kebab-case")]
+pub(crate) struct LessonLimits {
+    pub(crate) over_budget: StoryProblem,
+    pub(crate) forbidden_tool: StoryProblem,
+    pub(crate) out_of_time: StoryProblem,
 }
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-struct FixChoice {
-    text: String,
-    is_right: bool,
+pub(crate) struct FixChoice {
+    pub(crate) text: String,
+    pub(crate) is_right: bool,
     /// The link of the setup with this fix.
-    setup: String,
+    pub(crate) setup: String,
 }
 
 #[derive(Debug, Serialize)]
@@ -57,10 +74,7 @@ impl LessonPlan {
             Err(problem) => return Some(problem),
         };
         let number = story.cards.len() - 1;
-        let has_rule = staging
-            .marked
-            .iter()
-            .any(|it| it.card == number && it.write.is_some());
+        let has_rule = Self::rule(story, staging).is_some();
         (has_rule != plan.choices.is_empty()).then(|| {
             let expected = "either a Write: line or a quiz in the last card but one";
             problem(
@@ -69,6 +83,36 @@ impl LessonPlan {
                 expected,
             )
         })
+    }
+
+    /// The rule that the reader writes as the fix.
+    pub(crate) fn rule(story: &ParsedStory, staging: &Staging) -> Option<RuleName> {
+        let card = staging
+            .marked
+            .iter()
+            .find(|it| it.card + 1 == story.cards.len())?;
+        Some(card.write.as_ref()?.rule)
+    }
+
+    /// Warns of a `Write:` line whose rule has nothing to do with the bug, since any right rule would then “fix” it.
+    pub(super) fn unrelated_rule(story: &ParsedStory, lines: &[CardLine]) -> Option<StoryProblem> {
+        let disabled = story.run.mutations;
+        shown_attack(story).filter(|_| !disabled.is_empty())?;
+        let replaces_bug = |rule: RuleName| rule.bugs().iter().any(|&bug| disabled.contains(bug));
+        let (line, rule) = lines.iter().find_map(|it| match &it.content {
+            PlaybackLine::Write(step) if !replaces_bug(step.rule) => Some((it.line, step.rule)),
+            _ => None,
+        })?;
+        let bugs = Vec::from_iter(disabled.iter().map(|it| it.name())).join(" and ");
+        let found = format!(
+            "the {} rule does not replace this lesson's bug, {bugs}",
+            rule.name()
+        );
+        let expected = match RuleName::ALL.into_iter().find(|&it| replaces_bug(it)) {
+            Some(rule) => format!("\"Write: {}\"", rule.name()),
+            None => "a quiz, since no written rule replaces it".to_owned(),
+        };
+        Some(problem(line, &found, &expected))
     }
 
     fn read(story: &ParsedStory) -> Result<Option<Self>, StoryProblem> {
@@ -89,7 +133,7 @@ impl LessonPlan {
                 None => Ok(None),
             };
         };
-        let Ok(attack) = parse_attack(&shown.value, cluster) else {
+        let Some(attack) = shown_attack(story) else {
             return Ok(None);
         };
         let [_, .., fix, _] = &story.cards[..] else {
@@ -103,25 +147,26 @@ impl LessonPlan {
             reaches_goal,
             problem,
         };
+        let has_bug = !story.run.mutations.is_empty();
+        let of_attack = |found, expected| match has_bug {
+            true => problem(shown.line, found, expected),
+            false => problem(
+                shown.line,
+                "a lesson without a bug",
+                "a disabled rule in Settings:, such as mutations=M01",
+            ),
+        };
+        let fails = of_attack(
+            "an attack that does not reach the goal",
+            "actions, after the setup, that exploit the bug in Settings:",
+        );
+        let needs_no_bug = of_attack(
+            "an attack that also works without the bug",
+            "a goal that only the disabled rule makes possible",
+        );
         let mut trials = vec![
-            trial(
-                &broken,
-                true,
-                problem(
-                    shown.line,
-                    "an attack that does not solve the challenge",
-                    "allowed actions, after the setup, that reach the goal",
-                ),
-            ),
-            trial(
-                &fixed,
-                false,
-                problem(
-                    shown.line,
-                    "an attack that also works without the bug",
-                    "a goal that needs a rule disabled in Settings:, such as mutations=M01",
-                ),
-            ),
+            trial(&broken, true, fails),
+            trial(&fixed, false, needs_no_bug),
         ];
         let mut choices = Vec::new();
         for answer in &fix.answers {
@@ -139,9 +184,43 @@ impl LessonPlan {
             ));
             choices.push(choice);
         }
-        let parts = fields(GOAL_PART).filter_map(|it| GoalPart::parse(&it.value, cluster).ok());
+        let parts = fields(GOAL_PART)
+            .filter_map(|it| Some((it.line, GoalPart::parse(&it.value, cluster).ok()?.label)));
+        let part_warnings = parts.clone().map(|(line, label)| {
+            let found = format!(
+                "the goal part {} never holds during Show me",
+                excerpt_for_error(&label)
+            );
+            problem(
+                line,
+                &found,
+                "a condition that holds on the way to the goal, since later parts stay hidden",
+            )
+        });
+        let limit = |name, found, expected| {
+            problem(fields(name).next().unwrap_or(shown).line, found, expected)
+        };
+        let limits = LessonLimits {
+            over_budget: limit(
+                "budget",
+                "a budget that is too small for Show me",
+                "a larger Budget:, or a shorter attack",
+            ),
+            forbidden_tool: limit(
+                "tools",
+                "Show me uses a tool that is not allowed",
+                "that tool in Tools:, or another attack",
+            ),
+            out_of_time: limit(
+                "time limit",
+                "Show me does not reach the goal within the time limit",
+                "a longer Time limit:, or another attack",
+            ),
+        };
         Ok(Some(Self {
-            parts: parts.map(|part| part.label).collect(),
+            part_warnings: part_warnings.collect(),
+            parts: parts.map(|(_, label)| label).collect(),
+            limits,
             attack: write_acts(&attack),
             choices,
             trials,
@@ -167,6 +246,15 @@ impl FixChoice {
             setup: encode(&decode(&setup)?),
         })
     }
+}
+
+/// The actions of a valid `Show me:`.
+pub(super) fn shown_attack(story: &ParsedStory) -> Option<Vec<TimedAction>> {
+    let shown = story
+        .challenge_fields
+        .iter()
+        .find(|it| it.name == SHOW_ME)?;
+    parse_attack(&shown.value, story.run.cluster).ok()
 }
 
 fn key_of(pair: &str) -> &str {

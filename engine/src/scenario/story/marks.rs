@@ -300,6 +300,25 @@ impl Marks {
         let mut nodes = self.nodes.iter();
         nodes.try_for_each(|&node| check_node(node, cluster))
     }
+
+    /// Checks that the named writes are among those that the story sends.
+    pub(super) fn check_writes(&self, sent: &[&str]) -> Result<(), Problem> {
+        let Some(write) = self.writes.iter().find(|it| !sent.contains(&it.as_str())) else {
+            return Ok(());
+        };
+        let close = sent.iter().find(|it| strsim::osa_distance(it, write) == 1);
+        let expected = close.map_or(
+            "a write that an action or a button sends".to_owned(),
+            |it| format!("“{it}”"),
+        );
+        Err(Problem::new(
+            format!(
+                "the marked write {} is never sent",
+                excerpt_for_error(write)
+            ),
+            expected,
+        ))
+    }
 }
 
 pub(super) fn check_node(node: Process, cluster: Cluster) -> Result<(), Problem> {
@@ -463,7 +482,13 @@ mod tests {
     fn marked(lines: &str) -> Value {
         let (story, staging) = read(lines);
         assert_eq!(story, read("").0, "{lines}");
-        assert_eq!(staging.warnings(), [], "{lines}");
+        let warnings = staging.warnings();
+        assert!(
+            warnings
+                .iter()
+                .all(|it| it.found.ends_with("is never sent")),
+            "{lines}: {warnings:?}"
+        );
         serde_json::to_value(&staging.marked[0]).unwrap()
     }
 
@@ -566,8 +591,7 @@ mod tests {
             ("Marks:", None),
             ("Marks: ten for each right answer", None),
             ("Marks: “unclosed", None),
-            ("Decider: the primary", None),
-            ("Terms: majority", None),
+            ("Decider: the primary", Some("a line such as")),
             ("Marks: akcs", Some("acks in place of akcs")),
             ("Marks: R0, soap", Some("a mark in place of soap")),
             ("Marks: ops 5 to 3", Some("a line such as")),

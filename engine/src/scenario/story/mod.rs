@@ -21,6 +21,7 @@ mod lesson;
 mod markdown;
 mod marks;
 mod misspelled;
+mod mistyped;
 mod outline;
 mod picture;
 mod playback;
@@ -171,10 +172,14 @@ impl ParsedStory {
             terms,
             ..Staging::extract(&mut story, cues, &lines, questions)
         };
-        staging.advice.extend(advice);
+        staging.advice.extend(advice.0);
+        staging.check_marked_writes(&story, &lines);
         if story.problems.is_empty() {
             let problem = LessonPlan::problem(&story, &staging);
             story.problems.extend(problem);
+            staging
+                .advice
+                .extend(LessonPlan::unrelated_rule(&story, &lines));
         }
         if !is_challenge {
             staging.check_language(&story);

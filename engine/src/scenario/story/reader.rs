@@ -11,9 +11,10 @@ use super::inline::{Inline, InlineBuf};
 use super::markdown::{Block, Kind};
 use super::marks::MarkedCard;
 use super::misspelled::Misspelled;
+use super::mistyped;
 use super::outline::heading_level;
 use super::playback::{PlaybackLine, PlaybackSetting};
-use super::problems::{Problems, StoryProblem};
+use super::problems::Problems;
 use super::question::{Outcome, Question, Role};
 use super::staging::CardLine;
 use super::values::{is_url_key, starts_with_setting};
@@ -37,7 +38,7 @@ pub(super) struct Reader {
     pub(super) playback: Vec<CardLine>,
     pub(super) questions: Vec<Question>,
     /// Warnings, which unlike `problems` leave the story valid.
-    pub(super) advice: Vec<StoryProblem>,
+    pub(super) advice: Problems,
     pub(super) actions: Vec<(u32, StoryAction)>,
     pub(super) buttons: Vec<(u32, Action)>,
     pub(super) problems: Problems,
@@ -108,11 +109,7 @@ impl Reader {
     pub(super) fn writes(&self) -> Vec<String> {
         let script = self.actions.iter().map(|(_, step)| step.action);
         let actions = script.chain(self.buttons.iter().map(|&(_, action)| action));
-        let texts = actions.filter_map(|action| match action.verb {
-            Verb::Send(_, text) => Some(text.as_str().to_owned()),
-            _ => None,
-        });
-        let mut texts: Vec<String> = texts.collect();
+        let mut texts: Vec<String> = actions.filter_map(sent_text).collect();
         texts.sort_unstable();
         texts.dedup();
         texts
@@ -130,6 +127,16 @@ impl Reader {
             let lines = text.lines().filter(|line| line.style().del == 0);
             self.misspelled
                 .extend(lines.filter_map(|line| Misspelled::find(line.line(), line.text)));
+        }
+    }
+
+    fn find_mistyped(&mut self, paragraph: Inline<'_>, scope: Scope) {
+        for (index, line) in paragraph.lines().enumerate() {
+            let is_wrapped = index > 0 && line.text.starts_with(char::is_lowercase);
+            if !is_wrapped && let Some(problem) = mistyped::find(line, scope) {
+                self.advice
+                    .add(line.line(), problem.found, problem.expected);
+            }
         }
     }
 
@@ -270,6 +277,7 @@ impl Reader {
     fn read_paragraph(&mut self, block: &Block, next: Option<&Block>, scope: Scope) {
         let content = block.content.trimmed();
         self.find_misspelled(content);
+        self.find_mistyped(content, scope);
         if let (Some(name), Some(next)) = (Name::parse(content.text), next) {
             let value = strip_definition_colon(next.content.trimmed());
             let is_table = name == Name::Settings && matches!(next.kind, Kind::Table(_));
@@ -448,6 +456,13 @@ impl Reader {
             self.formatted.push(Formatted { card, spans });
         }
         text.to_single_line()
+    }
+}
+
+pub(super) fn sent_text(action: Action) -> Option<String> {
+    match action.verb {
+        Verb::Send(_, text) => Some(text.as_str().to_owned()),
+        _ => None,
     }
 }
 

@@ -11,10 +11,12 @@ use super::card::{Card, Formatted};
 use super::control;
 use super::cue::Cue;
 use super::language::Language;
+use super::lesson;
 use super::marks::{MarkedCard, StoryTerm, check_node};
 use super::playback::{PlaybackLine, PlaybackSetting};
 use super::problems::{Problems, StoryProblem};
 use super::question::Question;
+use super::reader::sent_text;
 use crate::ids::ReplicaId;
 
 /// The heading that starts the narration of the broken run.
@@ -94,6 +96,43 @@ impl Staging {
         let cards = cards.chain(self.alternatives.iter().flat_map(|it| &it.cards));
         let too_long = cards.filter_map(Card::length_warning);
         too_long.chain(self.advice.iter().cloned()).collect()
+    }
+
+    /// Warns of each of the story's own cards that marks an op above `highest`, which only a run can tell. Unstable.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn unwritten_ops(&self, story: &ParsedStory, highest: u64) -> Vec<StoryProblem> {
+        let warning = |marked: &MarkedCard| {
+            let op = marked
+                .marks
+                .as_ref()?
+                .ops
+                .iter()
+                .find(|&&op| u64::from(op) > highest)?;
+            Some(StoryProblem {
+                line: marked
+                    .card
+                    .checked_sub(1)
+                    .map_or(1, |index| story.cards[index].line),
+                found: format!("the marked op {op} is in no log at any card"),
+                expected: format!("at most op {highest}"),
+            })
+        };
+        self.marked.iter().filter_map(warning).collect()
+    }
+
+    /// Warns of each marked write that nothing sends. In a lesson, `Show me:` sends too.
+    pub(super) fn check_marked_writes(&mut self, story: &ParsedStory, lines: &[CardLine]) {
+        let shown = lesson::shown_attack(story).into_iter().flatten();
+        let shown = Vec::from_iter(shown.filter_map(|timed| sent_text(timed.action)));
+        let sent = Vec::from_iter(self.writes.iter().chain(&shown).map(String::as_str));
+        let mut advice = Problems::default();
+        for line in lines {
+            if let PlaybackLine::Marks(marks) = &line.content {
+                advice.check(line.line, marks.check_writes(&sent));
+            }
+        }
+        self.advice.extend(advice.0);
     }
 
     /// Guesses the language if the story states none, and warns if its pictures would depend on
@@ -402,7 +441,7 @@ mod tests {
             "Speed: 100 writes per second",
             "Wait: think before commit",
             "Subject: R1 and its log",
-            "Pause: and think",
+            "Pause: and think it over",
             "Group: discuss in pairs",
         ] {
             let (story, staging) = read(line);

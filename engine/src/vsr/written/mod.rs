@@ -10,6 +10,7 @@ use serde::Serialize;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::Rejection;
+use crate::vsr::mutation::Mutation;
 pub(crate) use decide::{Asked, log_values};
 use expression::Expression;
 
@@ -63,6 +64,15 @@ impl RuleName {
             Self::Commit => "acks >= 1",
             Self::NewRequest => "true",
             Self::Log => "log.length",
+        }
+    }
+
+    /// The planted bugs whose place the rule takes.
+    pub(crate) fn bugs(self) -> &'static [Mutation] {
+        match self {
+            Self::Commit => &[Mutation::CommitWithoutQuorum],
+            Self::NewRequest => &[Mutation::ExecuteDuplicates],
+            Self::Log => &[Mutation::LongestLogWins, Mutation::LastEntryWins],
         }
     }
 

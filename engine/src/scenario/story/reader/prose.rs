@@ -12,7 +12,7 @@ use crate::scenario::story::fields::{Name, misspelled_field, split_field_name};
 use crate::scenario::story::inline::{Inline, InlineBuf, Mark};
 use crate::scenario::story::marks;
 use crate::scenario::story::playback;
-use crate::scenario::story::problems::StoryProblem;
+
 use crate::scenario::story::question::{self, Role};
 use crate::scenario::story::staging::CardLine;
 
@@ -96,11 +96,10 @@ impl Reader {
             (Role::Question, _) if question::is_reader_wait(line.text) => {}
             _ => {
                 let missing = question::missing_half(line.text).filter(|_| !self.is_challenge);
-                self.advice.extend(missing.map(|expected| StoryProblem {
-                    line: line.line(),
-                    found: format!("{} is read as narration", excerpt_for_error(line.text)),
-                    expected: expected.to_owned(),
-                }));
+                if let Some(expected) = missing {
+                    let found = format!("{} is read as narration", excerpt_for_error(line.text));
+                    self.advice.add(line.line(), found, expected);
+                }
                 return false;
             }
         }
@@ -173,11 +172,8 @@ impl Reader {
 
     fn check_near_misses(&mut self, line: Inline<'_>, stands_alone: bool) {
         if let Some(problem) = marks::near_miss(line.text) {
-            self.advice.push(StoryProblem {
-                line: line.line(),
-                found: problem.found,
-                expected: problem.expected,
-            });
+            self.advice
+                .add(line.line(), problem.found, problem.expected);
         }
         let style = line.style();
         let takes_settings = self.cards.is_empty() || self.is_challenge;

@@ -1,0 +1,165 @@
+//! Tests of lessons as homework: the author's warnings, and the grades of attacks that come with a fix.
+
+use serde_json::{Value, json};
+
+use crate::challenges::example_below;
+use crate::harness::{TempFile, command, json_lines, run_cli, stderr, stdout};
+
+const HEADING: &str = "## Break it, fix it, check it";
+const SHOW_ME: &str = "110.cut.0c0-12_130.send.c0.pear";
+const BY_HAND: &str = "117.cut.0c0-12_160.send.c0.fig";
+
+/// A URL of `fix-commit`, with `rules` in place of its bug.
+fn url(rules: &str, act: &str) -> String {
+    let listed = json_lines(&stdout(&run_cli("challenge fix-commit --json")));
+    let setup = listed[0]["link"].as_str().unwrap();
+    assert!(setup.contains("&mutations=M01"), "{setup}");
+    format!("{}&act={act}", setup.replace("&mutations=M01", rules))
+}
+
+#[test]
+fn the_lesson_in_the_docs_is_graded_as_shown() {
+    let file = TempFile::with_content("lesson.md", example_below(HEADING, "markdown"));
+    let (typed, printed) = example_below(HEADING, "console").split_once('\n').unwrap();
+    let url = typed.split('\'').nth(1).unwrap();
+    let output = run_cli(&format!("challenge {} {url}", file.path()));
+    assert_eq!(
+        (stdout(&output), stderr(&output)),
+        (printed.to_owned(), String::new())
+    );
+    assert_eq!(output.status.code(), Some(0));
+}
+
+#[test]
+fn the_attack_is_graded_on_the_bug_and_the_fix_is_reported() {
+    let bug = "&mutations=M01";
+    let right = "&rule-commit=2.times.acks.gt.replicas";
+    let fix = |text: &str, is_right: bool| json!({ "text": text, "is_right": is_right });
+    let other = fix("settings that the lesson does not offer", false);
+    let cases = [
+        (url(bug, BY_HAND), "solved", false, Value::Null),
+        (url(bug, SHOW_ME), "solved", true, Value::Null),
+        (
+            url(bug, &format!("{SHOW_ME}_150.send.c0.fig")),
+            "solved",
+            true,
+            Value::Null,
+        ),
+        (
+            url(right, BY_HAND),
+            "solved",
+            false,
+            fix("2 * acks > replicas", true),
+        ),
+        (
+            url("&rule-commit=acks.ge.2", SHOW_ME),
+            "solved",
+            true,
+            fix("acks >= 2", false),
+        ),
+        (url("", BY_HAND), "solved", false, other.clone()),
+        (
+            url("&rule-log=view.then.length", BY_HAND),
+            "solved",
+            false,
+            other,
+        ),
+        (
+            url(right, "117.cut.0c0-12"),
+            "not-reached",
+            false,
+            Value::Null,
+        ),
+        // This loses a write only with the second bug.
+        (
+            url("&mutations=M01-M17", "110.send.c0.fig_150.crash.0"),
+            "not-reached",
+            false,
+            Value::Null,
+        ),
+        (
+            url(right, BY_HAND).replace("seed=211", "seed=5"),
+            "changed-setup",
+            false,
+            Value::Null,
+        ),
+        (
+            url(&format!("{right}&replicas=5"), BY_HAND),
+            "changed-setup",
+            false,
+            Value::Null,
+        ),
+    ];
+    let mut grade = command("challenge fix-commit --json");
+    let output = grade
+        .args(cases.iter().map(|case| &case.0))
+        .output()
+        .unwrap();
+    let rows = json_lines(&stdout(&output));
+    assert_eq!(rows.len(), cases.len(), "{output:?}");
+    for (row, (url, outcome, is_show_me, fix)) in rows.iter().zip(cases) {
+        let found = json!([row["outcome"], row["is_show_me"], row["fix"]]);
+        assert_eq!(found, json!([outcome, is_show_me, fix]), "{url}");
+    }
+}
+
+#[test]
+fn the_gradebook_of_a_lesson_has_its_columns_and_groups_equal_attacks() {
+    let rows = [
+        format!("ann,{}", url("&mutations=M01", SHOW_ME)),
+        format!("bob,{}", url("&rule-commit=acks.ge.1", SHOW_ME)),
+        format!("cy,{}", url("&mutations=M01", "").trim_end_matches("&act=")),
+    ];
+    let class = TempFile::with_content("class.csv", format!("name,url\n{}\n", rows.join("\n")));
+    let grades = TempFile::with_content("grades.csv", "");
+    run_cli(&format!(
+        "challenge fix-commit {} --gradebook {}",
+        class.path(),
+        grades.path()
+    ));
+    let text = std::fs::read_to_string(grades.path().to_string())
+        .unwrap()
+        .replace('"', "");
+    let endings = [
+        "identical solution,show me,fix,fix is right",
+        "group 1,yes,,",
+        "group 1,yes,acks >= 1,no",
+        "ask for the URL from Copy solution URL.,,,,,",
+    ];
+    assert_eq!(text.lines().count(), endings.len(), "{text}");
+    for (line, ending) in text.lines().zip(endings) {
+        assert!(line.ends_with(ending), "{line}");
+    }
+}
+
+#[test]
+fn both_commands_print_the_warnings_of_a_lesson() {
+    let lesson = example_below(HEADING, "markdown");
+    let text = lesson
+        .replace("`acked-write`", "`r4-down`")
+        .replace("Goal part: `goal`", "Goal prat: `goal`");
+    let file = TempFile::with_content("lesson.md", text);
+    for name in ["challenge", "story"] {
+        let output = run_cli(&format!("{name} {}", file.path()));
+        let report = stdout(&output) + &stderr(&output);
+        assert_eq!(output.status.code(), Some(0), "{report}");
+        assert!(report.contains(":9: warning: the goal part"), "{report}");
+        assert!(report.contains(":11: warning: Goal prat"), "{report}");
+    }
+}
+
+#[test]
+fn a_marked_op_that_is_never_written_gets_a_warning() {
+    for (op, count) in [(2, 0), (9, 1)] {
+        let text = format!(
+            "# T\n\nSettings: `load=0`\n\n## One\n\n    0.send.c0.fig expect-executed-c0-1\n\nMarks: op {op}\n"
+        );
+        let file = TempFile::with_content("story.md", text);
+        let report = stdout(&run_cli(&format!("story {}", file.path())));
+        assert_eq!(
+            report.matches(":5: warning: the marked op").count(),
+            count,
+            "{report}"
+        );
+    }
+}
