@@ -90,10 +90,10 @@ const NEW_REQUEST: Exercise = Exercise {
 
 const LOG: Exercise = Exercise {
     question: "Which log does a new primary take?",
-    note: "In (a, b), b breaks ties.",
+    note: "In (a, b), a decides, and b breaks ties.",
     meanings: &[
         "how many ops it has",
-        "the last view whose log it installed",
+        "the last view in which it was primary or backup",
         "its last op’s view: Raft’s lastLogTerm",
         "its commit number; a restart can lower it",
     ],

@@ -138,8 +138,9 @@ impl Findings<'_> {
                 acks_clause(commit)
             };
             let written = &self.survey.sim.run().mutations.written;
+            // Of several written rules, the one that made this decision may well be right.
             let under = |rule| {
-                if written.has(rule) {
+                if written.has(rule) && written.iter().count() == 1 {
                     "by the written rule, "
                 } else {
                     ""

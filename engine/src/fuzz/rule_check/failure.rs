@@ -162,7 +162,7 @@ fn harm(
                 capitalised(format!("{}.", it.text)),
             )
         }) {
-            Some((false, text)) => (RuleHarm::Unsafe, "Your rule breaks an invariant", text),
+            Some((false, text)) => (RuleHarm::Unsafe, "Your rule is unsafe", text),
             Some((true, text)) => stall(text),
             None => stall(unanswered_text(sim)),
         },
