@@ -169,7 +169,7 @@ test("at 200% zoom, a failure has two thirds of the window in Find bugs, the fin
   const { result } = editorIn(person.page);
   const screens = [
     ["", "?rule=commit", "Check my rule"],
-    ["", "?rule=all&review=0", "Blame the commit rule"],
+    ["", "?rule=all&review=5", "Blame the log rule"],
     ["challenge=fix-commit", "", "Show me", "Now fix it", "Check my rule"],
   ];
   for (const [fragment, query, ...buttons] of screens) {

@@ -228,7 +228,18 @@ export class WriteRule extends Panel {
     this.requestUpdate();
     await this.updateComplete;
     await this.#input.updateComplete;
+    this.#revealInput();
     this.#input.focus();
+  }
+
+  /** Of three rules, the last can be below the fold. Which box scrolls depends on the layout. */
+  #revealInput() {
+    if (!this.#isTogether || !this.#input) return;
+    for (const selector of [".editor", ".cards"]) {
+      const box = /** @type {HTMLElement} */ (this.renderRoot.querySelector(selector));
+      const [inner, outer] = [this.#input.getBoundingClientRect(), box.getBoundingClientRect()];
+      if (inner.bottom > outer.bottom) box.scrollBy(0, Math.min(inner.top - outer.top, inner.bottom - outer.bottom));
+    }
   }
 
   /** @param {string} text the rules that passed together */
@@ -387,6 +398,7 @@ export class WriteRule extends Panel {
     const card = /** @type {HTMLElement} */ (this.renderRoot.querySelector(selector));
     (card.querySelector(".body") ?? card).scrollTo(0, 0);
     card.parentElement?.scrollTo(0, card.offsetTop);
+    if (selector === ".editor") this.#revealInput();
   }
 }
 
