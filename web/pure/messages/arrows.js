@@ -180,6 +180,13 @@ export function nameBundles(bundles, track, sheet) {
     if (!isRoutine) bundle.name ??= labels.placeAlong(texts, style, bundle.line);
     if (bundle.name) named.push({ text, x, sent: arrow.sent });
   }
+  // Each type of emphasised message is named at least once, however crowded its arrows are.
+  for (const bundle of bundles.filter(isStrong)) {
+    const [{ kind }] = bundle.arrows;
+    if (bundles.some(({ arrows, name }) => name && arrows[0].kind === kind)) continue;
+    const style = { size: sheet.fontSize, fill: colourOf(bundle, sheet) };
+    bundle.name = labels.placeAway(kind, style, pointOn(bundle.line, 0.5));
+  }
 }
 
 /** @param {Bundle} bundle @param {Sheet} sheet @param {number} now @returns {Line} as far as it has come */

@@ -1,7 +1,9 @@
 /** Places the labels that stand beside marks. Each takes the first free spot, so the most important must ask first. */
 
-import { bestSpot, boxAround, isFree, overlap } from "../draw/place.js";
-import { at, BOLD, halo, textWidth } from "../draw/svg.js";
+import { bestSpot, boxAround, isFree, overlap, spotsAround } from "../draw/place.js";
+import { at, BOLD, halo, line as stroke, textWidth } from "../draw/svg.js";
+import { clamp } from "../stage/areas.js";
+import { round } from "../stage/geometry.js";
 import { label } from "../strip/marks.js";
 
 /** @import { Point } from "../stage/geometry.js" */
@@ -120,6 +122,27 @@ export class Labels {
       }
     }
     return null;
+  }
+
+  /**
+   * Writes a name wherever there is room, with a dotted line to what it names.
+   * @param {string} text
+   * @param {Style} style
+   * @param {Point} anchor
+   * @returns {Label | null}
+   */
+  placeAway(text, style, anchor) {
+    const picture = { width: this.#bounds.right, height: this.#bounds.bottom };
+    const spots = (/** @type {Point} */ half) => {
+      const size = { width: 2 * half.x, height: 2 * half.y };
+      return [...spotsAround(picture, { ...anchor, width: 0, height: 0 }, size, 4)];
+    };
+    const placed = this.place([text], style, spots);
+    if (!placed) return null;
+    const { left, right, top, bottom } = placed.box;
+    const [x, y] = [clamp(anchor.x, left, right), clamp(anchor.y, top, bottom)];
+    const path = `M${round(anchor.x)} ${round(anchor.y)}L${round(x)} ${round(y)}`;
+    return { ...placed, markup: stroke(path, style.fill, 1.2, { "stroke-dasharray": "0 3" }) + placed.markup };
   }
 
   /** Text in the middle of a box. @param {string} text @param {Style} style @param {Box} box */

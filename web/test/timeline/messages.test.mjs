@@ -20,6 +20,12 @@ const SIZES = [
   [700, 200],
   [360, 170],
 ];
+const PHONE_SIZES = [
+  [340, 200],
+  [370, 260],
+  [370, 380],
+  [410, 380],
+];
 const QUICK = "heartbeat=10&heartbeat-wait=40&view-change-wait=60&vote-resend=10&retry=30";
 const TRACED_TICKS = 70;
 
@@ -122,8 +128,8 @@ test("on a phone, each message of a restart is named, and no name lies on anothe
   const link = "load=0&delay-min=3&delay-mean=3&ordered=yes&act=20.crash.2_30.send.c0.hi_320.restart.2";
   const { runs, range } = await messagesOf(link, 300, 352);
   const run = { ...runs[0], arrows: runs[0].arrows.filter(({ kind }) => kinds.includes(kind)) };
-  for (const width of [340, 370, 410]) {
-    const { markup, targets, faults } = drawn({ runs: [run], range }, { width, height: 380 });
+  for (const [width, height] of PHONE_SIZES) {
+    const { markup, targets, faults } = drawn({ runs: [run], range }, { width, height });
     assert.deepEqual(faults, []);
     const arrows = targets.filter(({ line, text }) => line && !text.includes("to R1"));
     for (const kind of kinds) {
