@@ -142,7 +142,7 @@ export class Labels {
     const { left, right, top, bottom } = placed.box;
     const [x, y] = [clamp(anchor.x, left, right), clamp(anchor.y, top, bottom)];
     const path = `M${round(anchor.x)} ${round(anchor.y)}L${round(x)} ${round(y)}`;
-    return { ...placed, markup: stroke(path, style.fill, 1.2, { "stroke-dasharray": "0 3" }) + placed.markup };
+    return { ...placed, markup: stroke(path, style.fill, 1.2, { "stroke-dasharray": "1 3" }) + placed.markup };
   }
 
   /** Text in the middle of a box. @param {string} text @param {Style} style @param {Box} box */
