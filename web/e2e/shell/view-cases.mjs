@@ -18,6 +18,7 @@ export const CASES = [
   ["view=topics", RUN, ["vsr-library h3", "View changes"]],
   ["view=bug", RUN, tab("Plant a bug")],
   [`rule=log&expr=veiw&attack=${btoa(RUN)}`, RUN, tab("Write a rule"), ["vsr-rule-input mark", "veiw"], ["li", "exposed the bug"]],
+  ["rule=all&review=1&guess=log", RUN, ["vsr-write-rule p", "names the log rule"], ["code", "request - last == 1"]],
   ["view=experiment", RUN, tab("Compare settings")],
   ["table=logs&ops=2-3&follow=3", RUN, ["vsr-logs", "C0 #2"], ["vsr-entry-card", "R0 prepared"]],
   ["table=view-change", RUN, ["vsr-logs", /new log/i]],

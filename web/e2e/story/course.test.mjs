@@ -61,7 +61,9 @@ for (const { name, isTouch, answer, sample } of STUDENTS) {
       await expect(mains, `${id} ends with one main button`).toHaveCount(1);
       await student.press(student.exit);
     }
-    await person.button(lessons.includes(LESSONS.at(-1)) ? "Run the check" : "Show me").waitFor();
+    const following = LESSONS.indexOf(lessons.at(-1)) + 2;
+    const opened = following > LESSONS.length ? "Finale: a code review" : `Lesson ${following} of`;
+    await page.getByText(opened).waitFor({ state: "attached" });
     await student.press(person.button("Course"));
     await hasDone(page, LESSONS.length);
 
