@@ -6,6 +6,7 @@
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { speedIn } from "../../pure/speed.js";
 import { violationMentions } from "../../pure/stage/status-subject.js";
+import { isInCourse } from "../../pure/story/course.js";
 import { isLoss, isSurvival, isWalkthrough, questionAt, shownOutcome, stagesOf } from "../../pure/story/outcomes.js";
 import { cardsAt, cardsOf, decisionAt, isWithoutRules, markedAt, paceBetween, playbackSetting, playsThrough, readingMs } from "../../pure/story/playback.js";
 import { tableCues } from "../../pure/table/choice.js";
@@ -301,7 +302,10 @@ export class StoryPlayback {
     const staysOpen = this.#waitsAt(card) ? this.nextAct === undefined : this.#isLast(card);
     const asksReader = this.#decidesAt(card) || Boolean(markedAt(this.#story?.telling, card).write);
     const { input, button, fuzz } = markedAt(this.#story?.telling, card);
-    const awaitsAnswer = figure ? asksReader && figure.decides : asksReader || Boolean(input ?? button ?? fuzz);
+    // A lesson that was shared as a puzzle plays by itself, and would reveal the answer.
+    const isLessonQuiz = content.answers.length > 0 && isInCourse(this.#story?.telling);
+    const hasControl = isLessonQuiz || Boolean(input ?? button ?? fuzz);
+    const awaitsAnswer = figure ? asksReader && figure.decides : asksReader || hasControl;
     this.#autoAdvanceMs = this.#waitsForPress || !isPlaying || staysOpen || awaitsAnswer ? null : readingMs(content);
     this.#store.playback.pause();
     this.#show(this.#pausedCaption(card, content));

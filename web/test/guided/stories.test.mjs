@@ -100,6 +100,14 @@ test("a card that waits for the reader does not advance by itself", async () => 
   assert.deepEqual([visitor.title, visitor.tick], ["Your turn", tick]);
 });
 
+test("a lesson that opens from a URL plays up to its quiz, and does not reveal the answer", async () => {
+  const visitor = await Visitor.open("v=1&story=rolling-bug", MOVING);
+  await visitor.waitUntil(() => visitor.caption.told.answers.length > 0);
+  await visitor.wait(60_000);
+  const { answers, chosen, restMs } = visitor.caption.told;
+  assert.deepEqual([answers.length > 0, chosen, restMs, visitor.isPlaying], [true, null, null, false]);
+});
+
 test("the URL of an answer that ends the script opens its cards", async () => {
   const acts = ["58.end-story", onAll("1059.crash"), onAll("1109.restart"), "1809.read-back.c0"];
   const visitor = await Visitor.open(`v=1&story=pull-the-plug&act=${acts.join("_")}&at=1059`);
