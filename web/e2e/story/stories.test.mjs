@@ -185,7 +185,7 @@ test("neither Disks nor a card's own button gives a quiz's answer away", async (
   await person.button("Apply the fix").click({ force: true });
   await person.idle();
   await expect(answers.locator(".right")).toHaveCount(0);
-  await person.button("After the last op that has no gap below it").click();
+  await person.button("At the first op that is missing from its disk").click();
   await person.button("Apply the fix").click();
   await page.getByRole("heading", { name: "R0 and R1 catch up" }).waitFor();
   await person.close();
