@@ -96,6 +96,20 @@ export class Places {
     await (attempt ? this.#open("learn", attempt) : this.#app.audience.openChallenge(id));
   }
 
+  /** Forgets where these lessons were left. @param {string[]} ids @returns {() => void} restores them */
+  forget(ids) {
+    const old = this.#bookmarks;
+    const keys = ids.includes(this.lastStory?.id ?? "") ? [...ids, "learn"] : ids;
+    const keep = (/** @type {typeof old} */ bookmarks) => {
+      this.#bookmarks = bookmarks;
+      this.#save();
+    };
+    // The last run would otherwise be remembered again.
+    this.#seen = null;
+    keep(Object.fromEntries(Object.entries(old).filter(([key]) => !keys.includes(key))));
+    return () => keep(old);
+  }
+
   /** @param {Place} place @param {UrlView} level */
   #show(place, level) {
     const { store, audience } = this.#app;

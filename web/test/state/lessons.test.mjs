@@ -287,6 +287,30 @@ test("a lesson keeps its attempt while others are open, until it is finished or 
   assert.deepEqual(await leaveAndReturn(), ["attacking", 0]);
 });
 
+test("forgotten attempts open at their start, unless they are restored", async () => {
+  const visit = new Visit(1);
+  const { app, lesson } = visit;
+  app.places.follow();
+  const movesAfter = async (change) => {
+    await visit.after(app.course.open("fix-fsync"));
+    await visit.after(app.commands.act("send.c0.pear"));
+    await visit.wait(50);
+    app.course.show();
+    change();
+    await visit.after(app.course.open("fix-retry"));
+    await visit.after(app.course.open("fix-fsync"));
+    return lesson.moves.length;
+  };
+  const forget = () => {
+    const restore = app.places.forget(["fix-fsync"]);
+    assert.equal(app.places.lastStory, null);
+    return restore;
+  };
+  assert.equal(await movesAfter(forget), 0);
+  assert.equal(await movesAfter(() => forget()()), 1);
+  assert.equal(await movesAfter(() => app.places.forget(["fix-read"])), 2);
+});
+
 for (const story of LESSONS) {
   sweep(`${story.name}: the attack works after any waits, and fails on the fix`, async () => {
     for (let seed = 1; seed <= sized(1, 20); seed += 1) {
