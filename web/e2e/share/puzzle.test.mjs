@@ -73,6 +73,7 @@ test("a teacher hands out a lesson, and a student's solution is graded with its 
   await expect(page.getByText("It can be done in"), "the par is not the budget").toHaveCount(0);
   await press(person, "Show me", "Skip the wait");
   await poll(gradeCopied).toEqual(["solved", null, true]);
+  await expect(page.getByText("It has your attack, but no fix.").first()).toBeVisible();
   await person.share();
   await expect(urlField(person)).toHaveValue(/^(?!.*&act=).*&text=/);
   const handedOut = await urlField(person).inputValue();

@@ -10,6 +10,7 @@ import { SCREENS } from "../../pure/routes.js";
 import { whatHappenedMarkdown } from "../../pure/share/markdown.js";
 import { isNoteTooLong, withNote } from "../../pure/share/note.js";
 import { startsBefore } from "../../pure/share/starts.js";
+import { lacksFix } from "../../state/challenge/solution.js";
 import { messageOf } from "../../state/errors.js";
 import { branchOf } from "../../state/store.js";
 import "../editor/authoring.js";
@@ -160,7 +161,10 @@ export class ShareLink extends Panel {
   #purpose() {
     const { route, run, jobs } = this.state;
     if (this.subject.kind === "puzzle") return PUZZLE_PURPOSES[this.subject.puzzle.kind];
-    if (this.subject.kind === "solution") return "gives the answer away. Hand it in: it has your moves, and any fix.";
+    if (this.subject.kind === "solution") {
+      const content = lacksFix(this.state) ? "It has your attack, but no fix." : "Hand it in as your solution.";
+      return `gives the answer away. ${content}`;
+    }
     if (route.screen === "library") return "opens the course, without your progress.";
     if (route.screen === "bugs") {
       if (route.task === "experiment" && jobs.experiment) return "runs the same experiment, with the same results.";

@@ -5,6 +5,7 @@ import { solutionUrl } from "../../browser/solution-url.js";
 import { exceededLimit, limitsAt } from "../../pure/story/challenge-limits.js";
 import { languageOf } from "../../pure/story/language.js";
 import { Lesson } from "../../state/challenge/lesson.js";
+import { lacksFix } from "../../state/challenge/solution.js";
 import "./attack-panel.js";
 import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
 import { valuesOf } from "./challenge-content.js";
@@ -114,7 +115,10 @@ export class AttackContent extends CardSource {
   /** It is in the head, because the editor of a rule takes the place of the buttons. */
   #copyButton() {
     if (!solutionUrl(this.state)) return nothing;
-    const copy = () => this.#copier.copy(solutionUrl(this.state) ?? "", "Solution URL copied.");
+    const copy = () => {
+      const caveat = lacksFix(this.state) ? " It has your attack, but no fix." : "";
+      return this.#copier.copy(solutionUrl(this.state) ?? "", `Solution URL copied.${caveat}`);
+    };
     return html`<button class="link" @click=${copy}>Copy solution URL</button>`;
   }
 

@@ -1,7 +1,8 @@
 /** Finds out, before a lesson opens, whether its run has a fix. */
 
 import { mergeLink, pairsOf, runOf, valueIn } from "../../pure/link.js";
-import { writtenKeys } from "../../pure/rule/written.js";
+import { ruleOfKey } from "../../pure/rule/written.js";
+import { markedAt } from "../../pure/story/playback.js";
 import { judge } from "./referee.js";
 
 /** @import { Fix } from "../../pure/story/attack.js" */
@@ -9,7 +10,7 @@ import { judge } from "./referee.js";
 
 /** The replay goes on for this long after the tick at which the bug did its harm. */
 const AFTERMATH_TICKS = 100;
-/** The seed, the cluster, the fault profile and the script. A link that changes one is another run, and not a fix. */
+/** The seed, the cluster, the fault profile and the script. Only a lesson's own answer may change one. */
 const SCENARIO_KEYS = ["seed", "replicas", "clients", "partitions", "faults", "story", "do"];
 
 /** @param {Telling} story @param {string} setup @param {string | null} act */
@@ -26,15 +27,16 @@ const setupKey = (link) =>
 /**
  * @param {Telling} story
  * @param {string} setup a link without actions
- * @returns {Pick<Fix, "kind" | "choice" | "isRight">}
+ * @returns {Pick<Fix, "kind" | "choice" | "isRight"> | null} null if it is another run
  */
 function describeFix(story, setup) {
-  const choices = story.lesson?.choices ?? [];
-  const listed = choices.find((choice) => setupKey(choice.setup) === setupKey(setup));
+  const listed = story.lesson?.choices.find((choice) => setupKey(choice.setup) === setupKey(setup));
   if (listed) return { kind: "listed", choice: listed.text, isRight: listed.is_right };
-  const rules = writtenKeys(setup);
-  const hasOnlyRules = setupKey(setup) === setupKey(mergeLink(story.link, { mutations: null, ...rules }));
-  const isWritten = choices.length === 0 && Object.keys(rules).length > 0 && hasOnlyRules;
+  if (SCENARIO_KEYS.some((key) => valueIn(setup, key) !== valueIn(story.link, key))) return null;
+  const { write } = markedAt(story, story.cards.length - 1);
+  const [key, text] = pairsOf(setup).find(([key]) => write && ruleOfKey(key) === write.rule) ?? [];
+  const withRule = key && mergeLink(story.link, { mutations: null, [key]: text ?? null });
+  const isWritten = Boolean(withRule && setupKey(setup) === setupKey(withRule));
   return { kind: isWritten ? "written" : "other", choice: null, isRight: isWritten };
 }
 
@@ -46,9 +48,10 @@ function describeFix(story, setup) {
  */
 export async function findFix(story, link) {
   if (!story.lesson || setupKey(link) === setupKey(story.link)) return null;
-  if (SCENARIO_KEYS.some((key) => valueIn(link, key) !== valueIn(story.link, key))) return null;
+  const setup = mergeLink(link, { act: null, at: null, hash: null });
+  const described = describeFix(story, setup);
+  if (!described) return null;
   const ruling = await rulingOn(story, story.link, valueIn(link, "act"));
   if (ruling?.outcome !== "solved") return null;
-  const setup = mergeLink(link, { act: null, at: null, hash: null });
-  return { setup, ...describeFix(story, setup), harmTick: ruling.tick, until: ruling.tick + AFTERMATH_TICKS };
+  return { setup, ...described, harmTick: ruling.tick, until: ruling.tick + AFTERMATH_TICKS };
 }

@@ -27,6 +27,12 @@ export function solutionLink(state) {
   return withSource(mergeLink(branch.cluster, { ...passedRule(state), ...attack }), story);
 }
 
+/** @param {Readonly<State>} state @returns {boolean} whether a lesson's solution has only the attack */
+export function lacksFix(state) {
+  const story = branchOf(state)?.telling;
+  return Boolean(story?.lesson) && !story?.challenge?.fix && Object.keys(passedRule(state)).length === 0;
+}
+
 /** A rule is the fix once its check has passed, also before the replay. @param {Readonly<State>} state */
 function passedRule(state) {
   if (!branchOf(state)?.telling?.lesson) return {};

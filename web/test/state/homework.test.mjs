@@ -10,6 +10,7 @@ import { exceededLimit, limitsAt } from "../../pure/story/challenge-limits.js";
 import { nextSlice } from "../../sim/replay.js";
 import { RuleChecker } from "../../state/analysis/rule-checker.js";
 import { Lesson } from "../../state/challenge/lesson.js";
+import { lacksFix } from "../../state/challenge/solution.js";
 import { cardExercise } from "../../state/story/exercise.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInChallenges } from "../../tools/story-files.mjs";
@@ -124,6 +125,7 @@ for (const { name } of lessons) {
       assert.equal(puzzleUrl(shownPuzzle(student.state)), puzzle, step);
       urls[`copied-${step}`] = solutionUrl(student.state);
       urls[`address-${step}`] = student.address;
+      assert.equal(lacksFix(student.state), fix === null, step);
       expected[`copied-${step}`] = ["solved", fix, isShowMe];
       expected[`address-${step}`] = ["solved", fixInAddress, isShowMe];
     };
@@ -199,4 +201,14 @@ test("the replay on a fix may outlast the time limit", async () => {
   await student.after(student.app.commands.seek({ tick: tick + 50, step: 0 }));
   assert.equal(student.lesson.phase, "replaying");
   await student.skipTo("done");
+});
+
+test("an answer may change the cluster", async () => {
+  const quiz = "- [ ] Add a client `clients=2`\n- [x] Wait for a majority";
+  const student = await Student.open(LESSON.replace(/^Write: .*/m, quiz));
+  const { lesson } = student;
+  await student.attack();
+  await student.after(lesson.check(lesson.story.lesson.choices[0].setup));
+  await student.skipTo("still-broken");
+  assert.equal(lesson.fix.choice, "Add a client");
 });

@@ -244,6 +244,8 @@ test("settings that no answer has are a fix, which is never the right one", asyn
     ["seed-144", { "repair-retry": 20 }, "still-broken"],
     ["fix-read", { "rule-commit": "acks.eq.replicas" }, "unlisted"],
     ["fix-commit", { mutations: null }, "unlisted"],
+    ["fix-commit", { mutations: null, ...RIGHT_RULES.log }, "unlisted"],
+    ["fix-commit", { mutations: null, ...RIGHT_RULES.commit, ...RIGHT_RULES.log }, "unlisted"],
     ["fix-commit", { mutations: null, ...RIGHT_RULES.commit, retry: 50 }, "unlisted"],
   ];
   const visit = new Visit(1);
