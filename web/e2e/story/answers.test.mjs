@@ -82,6 +82,23 @@ test("a wrong answer shows its harm and its code, and leads to the search for th
   await person.close();
 });
 
+test("a decision before the lesson on fuzzing mentions neither invariants nor fuzzing", async () => {
+  const person = await Person.calm(host.site);
+  const { page } = person;
+  const steps = page.getByRole("slider", { name: "Steps" });
+  await person.open("v=1&story=what-to-report", "?card=3");
+  await press(page, "Every op that I have stored on disk");
+  await panel(page).getByRole("paragraph").getByText("stored on disk").waitFor();
+  await steps.press("End");
+  await panel(page).getByText("Nothing was lost.").waitFor();
+  await press(page, "Now see it break");
+  await panel(page).getByRole("paragraph").getByText("I know is committed").waitFor();
+  await steps.press("End");
+  await panel(page).getByRole("button", { name: "Rewind, and choose again" }).waitFor();
+  await expect(panel(page).getByText(/invariant|fuzzing/i)).toHaveCount(0);
+  await person.close();
+});
+
 test("an embed runs the reader's answer", async () => {
   const { embed, close } = await host.post('<vsr-playground id="v" story="two-logs"></vsr-playground>');
   await pressPlay(embed);

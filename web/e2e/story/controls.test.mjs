@@ -114,3 +114,28 @@ test("the fuzzer finds a rare bug, shrinks it and retests it, within its lesson"
   await fuzzer.getByText(/\d{3} seeds passed/).waitFor(FUZZING);
   await person.close();
 });
+
+test("a card that waits for a failure lets the reader go on if the search ends without one", async () => {
+  const person = await Person.calm(site);
+  await person.page.addInitScript(() => {
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (order) {
+      if (order?.kind !== "sweep") return postMessage.call(this, order);
+      this.dispatchEvent(new MessageEvent("message", { data: { kind: "refused", text: "The search was refused." } }));
+    };
+  });
+  await person.open("v=1&story=fuzz-it&at=129", "?card=5");
+  await person.page.getByRole("region", { name: "Fuzzer" }).getByText("The search was refused.").waitFor();
+  await person.button("Next").click();
+  await heading(person, "Shrink: keep only what matters").waitFor();
+  await person.close();
+});
+
+test("a card does not wait for a search that its view does not show", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&story=fuzz-it&at=129", "?view=messages&card=5");
+  await heading(person, "Fuzz: try seed after seed").waitFor();
+  await person.button("Next").click();
+  await heading(person, "Shrink: keep only what matters").waitFor();
+  await person.close();
+});

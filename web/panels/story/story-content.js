@@ -10,7 +10,7 @@ import { OPENING_ID, plantedBugOf } from "../../pure/story/library.js";
 import { isPrediction, isWalkthrough, questionAt } from "../../pure/story/outcomes.js";
 import { cardInMotion, cardsOf, decisionAt, markedAt, narratingCard } from "../../pure/story/playback.js";
 import { parseSources } from "../../pure/story/sources.js";
-import { branchOf } from "../../state/store.js";
+import { branchOf, cardFuzz } from "../../state/store.js";
 import { cardExercise } from "../../state/story/exercise.js";
 import { explain } from "../controls/term.js";
 import { InputControl, inputRoom } from "./card-input.js";
@@ -41,7 +41,9 @@ export class StoryContent extends CardSource {
     const [own, next] = [number, number + 1].map((card) => markedAt(branchOf(this.state)?.telling, card).fuzz);
     const isNeeded = own && ["shrink", "steps"].includes(next?.stage ?? "");
     if (!isNeeded || jobs.plantedSweep?.found.length) return null;
-    return jobs.plantedSweep?.isRunning === false ? "none" : "sought";
+    // The search starts when it is shown, which another view, or an embed's choice of views, can prevent.
+    const isStarting = !isEmbed && Boolean(cardFuzz(this.state));
+    return (jobs.plantedSweep?.isRunning ?? isStarting) ? "sought" : "none";
   }
 
   /** The first lesson's card has room for three controls, so the offer takes the place of Try again. */
@@ -209,7 +211,7 @@ export class StoryContent extends CardSource {
       if (ahead === "nothing") return withMain([...retry, ...back]);
     }
     const forward = { label: isPlaying ? "Skip ahead" : "Next", work: goOn, isMain: !isPlaying };
-    // A search that ends without a failure must not trap the reader.
+    // A search that ends without a failure, or never starts, must not trap the reader.
     const button = this.#failure === "none" ? undefined : markedAt(story, number).button;
     // A button such as “Apply the fix” acts on the answer, so it waits for one.
     const isGuarded = (isQuizOpen || this.#failure === "sought") && Boolean(button);
