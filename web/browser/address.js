@@ -41,6 +41,12 @@ export function reloadPage() {
 /** For the history, the editor is a layer on its run's screen. @param {State} state */
 const screenOf = ({ route }) => (route.screen === "editor" ? route.runScreen : route.screen);
 
+/** “Review another” and the tabs stay on its screen. @param {State} previous @param {State} state */
+function leavesReview({ route, jobs: { exercise } }, state) {
+  const wasShown = route.screen === "bugs" && route.task === "rule" && Boolean(exercise.review);
+  return wasShown && exercise.review !== state.jobs.exercise.review;
+}
+
 const newVisit = () => ({ visit: Math.random().toString(36).slice(2), depth: 0, isFirst: true });
 
 export class Address {
@@ -119,7 +125,7 @@ export class Address {
     const depth = openLayers(state).length;
     if (state.run.isOpening || earlier) {
       if (this.#position.isFirst) this.#position.depth = depth;
-    } else if (screenOf(state) !== screenOf(previous)) {
+    } else if (screenOf(state) !== screenOf(previous) || leavesReview(previous, state)) {
       this.#push(previous, state, { ...newVisit(), depth });
     } else if (depth > this.#position.depth) {
       this.#push(previous, state, { ...this.#position, depth, isFirst: false });

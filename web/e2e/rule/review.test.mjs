@@ -64,6 +64,9 @@ for (const { name, ...device } of DEVICES) {
     await press("Review another");
     await expect(button("Blame the log rule")).toBeVisible();
     await expect(page).toHaveURL(/review=(?!2$)\d+$/);
+    await page.goBack();
+    await root.getByText("You named the commit rule.").waitFor();
+    await button(/highest log\.view$/).waitFor();
     await person.close();
   });
 }
@@ -76,6 +79,24 @@ test("a review without a seed draws one that stays", async () => {
   await person.open("", "?view=stories");
   await person.button("Open the finale").click();
   await expect(person.page).toHaveURL((url) => url.search === search);
+  await person.close();
+});
+
+test("Back returns to a review that a tab has left, Reset forgets it, and Undo restores it", async () => {
+  const person = await Person.calm(host.site);
+  const { page } = person;
+  await person.open("", REVIEW);
+  await person.button("Blame the log rule").click();
+  await page.getByRole("tab", { name: "Write a rule" }).click();
+  await expect(page).not.toHaveURL(/review=/);
+  await page.goBack();
+  await page.getByText("You named the log rule.").waitFor();
+  await person.open("", "?view=stories&progress=1.rescue.1");
+  for (const label of ["Reset", "Undo reset", "Open the finale"]) await person.button(label).click();
+  await page.getByText("You named the log rule.").waitFor();
+  await page.goBack();
+  for (const label of ["Reset", "Open the finale"]) await person.button(label).click();
+  await person.button("Blame the log rule").waitFor();
   await person.close();
 });
 

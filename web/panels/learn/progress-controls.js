@@ -5,6 +5,7 @@ import { publicUrl } from "../../browser/public-address.js";
 import { FRONT_PAGE } from "../../browser/site.js";
 import { RULE_NAMES } from "../../pure/rule/exercise.js";
 import { decodeProgress, encodeProgress } from "../../pure/story/progress.js";
+import { forgetReviews } from "../../state/course/review.js";
 import { savedProgress } from "../../state/course/saved-progress.js";
 import { messageOf } from "../../state/errors.js";
 import { UrlCopier } from "../story/url-copier.js";
@@ -21,7 +22,7 @@ const ruleKey = (name) => `progress-${name}`;
 export class ProgressControls {
   #host;
   #copier;
-  /** What Undo restores. @type {{ results: Progress, rules: Rules } | null} */
+  /** What Undo restores. @type {{ results: Progress, rules: Rules, restoreReviews: () => void } | null} */
   #removed = null;
   #importError = "";
   #render = () => this.#host.requestUpdate();
@@ -66,8 +67,14 @@ export class ProgressControls {
   }
 
   #resetOrUndo() {
-    if (this.#removed) savedProgress.merge(this.#removed.results, this.#removed.rules);
-    this.#removed = this.#removed ? null : { rules: savedProgress.rules(), results: savedProgress.reset() };
+    if (this.#removed) {
+      savedProgress.merge(this.#removed.results, this.#removed.rules);
+      this.#removed.restoreReviews();
+      this.#removed = null;
+    } else {
+      const restoreReviews = forgetReviews(this.#host.app.store);
+      this.#removed = { rules: savedProgress.rules(), results: savedProgress.reset(), restoreReviews };
+    }
     this.#copier.clear();
   }
 

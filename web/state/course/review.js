@@ -1,6 +1,6 @@
 /**
  * The finale's code review: opens the visitor's own, and records it when it is done. A URL can carry anyone's answer,
- * so each guess and edit is also stored, and a review counts only if it is the stored one.
+ * so each guess and edit is also stored, and a review counts only if it is a stored one.
  */
 
 import { parseExercise, reviewOf } from "../../pure/rule/exercise.js";
@@ -12,11 +12,13 @@ import { savedProgress } from "./saved-progress.js";
 /** @import { RuleChecker } from "../analysis/rule-checker.js" */
 /** @import { Store } from "../store.js" */
 
+/** It has a line for each review, the latest first. */
 const KEY = "vsr-review-1";
+const KEPT_MAX = 20;
 /** The session's copy lets two tabs work on two reviews. */
 const STORAGES = [() => sessionStorage, () => localStorage];
 
-/** The query of the visitor's review, in case storage is blocked. @type {WeakMap<Store, string>} */
+/** The queries of the visitor's reviews, in case storage is blocked. @type {WeakMap<Store, string[]>} */
 const inMemory = new WeakMap();
 
 /** @template T @param {(storage: Storage) => T} use @returns {(T | null)[]} null where it is blocked or full */
@@ -30,24 +32,43 @@ function inEachStorage(use) {
   });
 }
 
+/** @param {Storage} storage */
+const queriesIn = (storage) => storage.getItem(KEY)?.split("\n") ?? [];
+
+/** @param {string} query */
+const exerciseIn = (query) => parseExercise(new URLSearchParams(query));
+
 /** @param {Store} store @returns the queries of the visitor's reviews, this tab's first */
-const ownQueries = (store) => [inMemory.get(store), ...inEachStorage((storage) => storage.getItem(KEY))];
+const ownQueries = (store) => [inMemory.get(store), ...inEachStorage(queriesIn)].flatMap((queries) => queries ?? []);
 
 /** @param {Store} store */
 function shownQuery({ state: { jobs } }) {
   return exerciseQuery(jobs.exercise, jobs.ruleDrafts);
 }
 
-/** @param {Store} store */
-function keepAsOwn(store) {
-  const query = shownQuery(store);
-  inMemory.set(store, query);
-  inEachStorage((storage) => storage.setItem(KEY, query));
+/** Replaces only the review with the same seed. @param {Store} store */
+function keepAsOwn(store, query = shownQuery(store)) {
+  const seed = exerciseIn(query)?.review;
+  const addedTo = (/** @type {string[]} */ queries) => {
+    return [query, ...queries.filter((other) => exerciseIn(other)?.review !== seed)].slice(0, KEPT_MAX);
+  };
+  inMemory.set(store, addedTo(inMemory.get(store) ?? []));
+  inEachStorage((storage) => storage.setItem(KEY, addedTo(queriesIn(storage)).join("\n")));
+}
+
+/** After a reset, the finale must not open solved. @param {Store} store @returns {() => void} undoes it */
+export function forgetReviews(store) {
+  const queries = ownQueries(store);
+  inMemory.delete(store);
+  inEachStorage((storage) => storage.removeItem(KEY));
+  return () => {
+    for (const query of queries.toReversed()) keepAsOwn(store, query);
+  };
 }
 
 /** Shows the visitor's review as they left it, or else a new one. @param {Store} store */
 export function openReview(store) {
-  const own = ownQueries(store).map((query) => parseExercise(new URLSearchParams(query ?? "")));
+  const own = ownQueries(store).map(exerciseIn);
   const exercise = own.find((each) => each?.review) ?? reviewOf(drawSeed(Math.random, ""));
   store.batch(() => {
     if (exercise.start !== null) store.jobs.draftRule(exercise.id, exercise.start);

@@ -16,7 +16,7 @@ const { Engine } = await import("../../sim/engine.js");
 const { WorkerPool } = await import("../../sim/jobs.js");
 const { whatHappenedIn } = await import("../../sim/what-happened.js");
 const { RuleChecker } = await import("../../state/analysis/rule-checker.js");
-const { openReview, Reviewer } = await import("../../state/course/review.js");
+const { forgetReviews, openReview, Reviewer } = await import("../../state/course/review.js");
 const { savedProgress } = await import("../../state/course/saved-progress.js");
 
 const { drawSeed, reviewedRules, reviewPuzzleQuery, RIGHT_FORMS, withoutDecisions, WRONG_FORMS } = review;
@@ -158,6 +158,37 @@ test("someone's solution does not count, even when edited, and leaves the visito
   friends.reviewer.name("log");
   assert.ok(friends.counts());
 });
+
+test("another review leaves the one before it the visitor's own", async (t) => {
+  const first = await visit(t, "rule=all&review=2");
+  first.reviewer.name("log");
+  first.type("view, length");
+  const solution = first.url();
+  first.reviewer.another();
+  first.reviewer.name("commit");
+  globalThis.sessionStorage = freshStorage();
+  assert.equal((await visit(t)).url(), first.url());
+  assert.ok((await visit(t, solution)).counts());
+});
+
+for (const isBlocked of [false, true]) {
+  test(`a reset forgets the review, and Undo restores it${isBlocked ? ", without storage" : ""}`, async (t) => {
+    if (isBlocked) Object.assign(globalThis, { localStorage: null, sessionStorage: null });
+    const { store, reviewer, type, url } = await visit(t);
+    reviewer.another();
+    reviewer.name("log");
+    type("view, length");
+    const solution = url();
+    const undo = forgetReviews(store);
+    assert.ok(reviewer.isBorrowed);
+    openReview(store);
+    assert.match(url(), /review=\d+$/);
+    undo();
+    openReview(store);
+    assert.equal(url(), solution);
+    assert.ok(!reviewer.isBorrowed);
+  });
+}
 
 test("a URL without a review is the plain check of three rules", () => {
   const parse = (query) => parseExercise(new URLSearchParams(query));
