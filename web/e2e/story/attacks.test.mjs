@@ -219,7 +219,7 @@ test("a teacher's own lesson plays in an embed, where a wrong fix fails, and its
   await heading(person, "Your attack still works");
   await expect(whatHappened(person).getByRole("heading", { name: /“pear” was acknowledged/ })).toBeInViewport();
   await press(person, "Try another fix");
-  await person.button(/waits for fsync/).click();
+  await person.button(/runs fsync/).click();
   await press(person, SKIP);
   await heading(person, "An ack means");
   await person.close();

@@ -107,8 +107,8 @@ test("the fuzzer finds a rare bug, shrinks it and retests it, within its lesson"
   await expect(person.button("Invariants hold")).toHaveCount(0);
   await person.button("Shrink a failure").click();
   await fuzzer.getByText(/Shrunk: \d faults are enough/).waitFor(FUZZING);
-  await person.button("Next").click();
-  await fuzzer.getByRole("listitem").locator(".decision").waitFor(FUZZING);
+  // The card says that an assertion failed.
+  await fuzzer.getByText("A replica halted on a failed assertion").first().waitFor();
   await person.button("Fix it, and fuzz again").click();
   await heading(person, "The same seeds, with the fix").waitFor();
   await fuzzer.getByText(/\d{3} seeds passed/).waitFor(FUZZING);
@@ -137,5 +137,16 @@ test("a card does not wait for a search that its view does not show", async () =
   await heading(person, "Fuzz: try seed after seed").waitFor();
   await person.button("Next").click();
   await heading(person, "Shrink: keep only what matters").waitFor();
+  await person.close();
+});
+
+test("an author's card lists the steps of the shrunk failure", async () => {
+  const markdown = "# Steps\n\n## The shrunk run\n\n    1.warm.1\n\nFuzz: M06, steps\n";
+  const { link } = (await storyParser(dist)).read(markdown);
+  const person = await Person.calm(site);
+  await person.open(`${link}&text=${await packStory(markdown)}`);
+  await person.button("Next").click();
+  const fuzzer = person.page.getByRole("region", { name: "Fuzzer" });
+  await fuzzer.getByRole("listitem").locator(".decision").waitFor(FUZZING);
   await person.close();
 });

@@ -33,7 +33,7 @@ const FIXES = {
   "fix-commit": { rule: "2 * acks > replicas" },
   "fix-retry": { rule: "last < request" },
   "fix-read": { choice: /^A read that reaches/ },
-  "fix-fsync": { choice: /waits for fsync/ },
+  "fix-fsync": { choice: /runs fsync/ },
   "fix-log": { rule: "(log.view, log.length)" },
   "seed-144": { choice: /^A backup throws away/ },
 };

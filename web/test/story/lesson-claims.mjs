@@ -88,7 +88,6 @@ const CLAIMS = {
     "How many runs will fail?": ({ frame }) => [frame.violations.length === 0],
     "Fuzz: try seed after seed": noClaim,
     "Shrink: keep only what matters": noClaim,
-    "The shrunk run, step by step": noClaim,
     "The same seeds, with the fix": ({ frame }) => [frame.mutations.every(({ on }) => !on)],
   },
   "rolling-bug": {
