@@ -83,7 +83,7 @@ export class CoursePage extends Panel {
   #mainButton(next, hasBegun) {
     const { places, course } = this.app;
     if (!next) return html`<button class="main" @click=${() => places.go("free")}>Break your own cluster</button>`;
-    const isOpen = places.lastStory?.id === next && !this.#controls.wasReset;
+    const isOpen = places.lastStory?.id === next;
     const open = () => (isOpen ? places.resume("learn") : course.open(next));
     const verb = isOpen || hasBegun ? "Continue" : "Start";
     return html`<button class="main" @click=${open}>${verb}: ${this.#titleOf(next)}</button>`;

@@ -4,6 +4,7 @@ import { html, nothing } from "lit";
 import { publicUrl } from "../../browser/public-address.js";
 import { FRONT_PAGE } from "../../browser/site.js";
 import { RULE_NAMES } from "../../pure/rule/exercise.js";
+import { COURSE_IDS } from "../../pure/story/course.js";
 import { decodeProgress, encodeProgress } from "../../pure/story/progress.js";
 import { forgetReviews } from "../../state/course/review.js";
 import { savedProgress } from "../../state/course/saved-progress.js";
@@ -22,7 +23,7 @@ const ruleKey = (name) => `progress-${name}`;
 export class ProgressControls {
   #host;
   #copier;
-  /** What Undo restores. @type {{ results: Progress, rules: Rules, restoreReviews: () => void } | null} */
+  /** What Undo restores. @type {{ results: Progress, rules: Rules, restores: (() => void)[] } | null} */
   #removed = null;
   #importError = "";
   #render = () => this.#host.requestUpdate();
@@ -69,11 +70,12 @@ export class ProgressControls {
   #resetOrUndo() {
     if (this.#removed) {
       savedProgress.merge(this.#removed.results, this.#removed.rules);
-      this.#removed.restoreReviews();
+      for (const restore of this.#removed.restores) restore();
       this.#removed = null;
     } else {
-      const restoreReviews = forgetReviews(this.#host.app.store);
-      this.#removed = { rules: savedProgress.rules(), results: savedProgress.reset(), restoreReviews };
+      const { store, places } = this.#host.app;
+      const restores = [places.forget(COURSE_IDS), forgetReviews(store)];
+      this.#removed = { rules: savedProgress.rules(), results: savedProgress.reset(), restores };
     }
     this.#copier.clear();
   }
