@@ -104,6 +104,24 @@ fn the_attack_is_graded_on_the_bug_and_the_fix_is_reported() {
 }
 
 #[test]
+fn an_answer_may_change_the_cluster() {
+    let lesson = example_below(HEADING, "markdown").replace("rule-commit=acks >= 2", "clients=3");
+    let file = TempFile::with_content("lesson.md", lesson);
+    let url = example_below(HEADING, "console")
+        .split('\'')
+        .nth(1)
+        .unwrap();
+    let report = stdout(&run_cli(&format!(
+        "challenge {} {url}&mutations=M01&clients=3",
+        file.path()
+    )));
+    assert!(
+        report.starts_with("solved") && report.contains("Wrong fix: When two"),
+        "{report}"
+    );
+}
+
+#[test]
 fn the_gradebook_of_a_lesson_has_its_columns_and_groups_equal_attacks() {
     let rows = [
         format!("ann,{}", url("&mutations=M01", SHOW_ME)),

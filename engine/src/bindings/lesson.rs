@@ -41,11 +41,19 @@ pub fn follow_parts<'a>(
         .collect();
 }
 
-/// Plays a lesson's own attack on the bug and on each fix, and returns its warnings. Any other story passes.
+/// Plays a lesson's own attack on the bug and on each fix. Any other story passes.
 ///
 /// # Errors
 /// The first result that contradicts the lesson, at its line of the file `name`.
-pub fn check_lesson(name: &str, story: &ParsedStory) -> Result<Vec<StoryProblem>, InputError> {
+pub fn check_lesson(name: &str, story: &ParsedStory) -> Result<(), InputError> {
+    lesson_warnings(name, story).map(drop)
+}
+
+/// Like [`check_lesson`], and returns a warning for each goal part that never holds.
+///
+/// # Errors
+/// As for [`check_lesson`].
+pub fn lesson_warnings(name: &str, story: &ParsedStory) -> Result<Vec<StoryProblem>, InputError> {
     let Some(plan) = LessonPlan::of(story) else {
         return Ok(Vec::new());
     };
@@ -102,6 +110,7 @@ pub fn check_lesson(name: &str, story: &ParsedStory) -> Result<Vec<StoryProblem>
 
 /// The change with which a student tried to stop their attack.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub enum Fix {
     /// One of the lesson's answers.
     Chosen { text: String, is_right: bool },
@@ -130,22 +139,23 @@ impl Homework {
     }
 
     /// Returns the attempt with the lesson's own rules and settings, and the fix that they replace.
-    /// Another seed, cluster, fault profile or script is no fix, and stays for the judge to refuse.
+    /// Another seed or script stays for the judge to refuse, as does a cluster or fault profile that no answer has.
     #[must_use]
     pub fn split(&self, attempt: &Run) -> (Run, Option<Fix>) {
-        let is_comparable = attempt.cluster == self.setup.cluster
-            && attempt.faults.profile == self.setup.faults.profile;
-        if !is_comparable || self.has_settings(attempt, &self.setup) {
+        if self.has_settings(attempt, &self.setup) {
             return (attempt.clone(), None);
         }
-        let attack = Run {
-            values: self.setup.values.clone(),
-            ..attempt.clone()
-        };
-        let fix = self
+        let is_comparable = attempt.cluster == self.setup.cluster
+            && attempt.faults.profile == self.setup.faults.profile;
+        let offered = self
             .chosen_fix(attempt)
             .or_else(|| self.written_fix(attempt));
-        (attack, Some(fix.unwrap_or(Fix::Other)))
+        let fix = offered.or(is_comparable.then_some(Fix::Other));
+        let mut attack = attempt.clone();
+        if fix.is_some() {
+            attack.values.clone_from(&self.setup.values);
+        }
+        (attack, fix)
     }
 
     /// Whether the actions include all those of `Show me:` up to `tick`, at the same ticks.
@@ -213,7 +223,7 @@ mod tests {
                 (&[][..], vec![]),
                 "{id}"
             );
-            assert_eq!(check_lesson(id, &story), Ok(vec![]));
+            assert_eq!(lesson_warnings(id, &story), Ok(vec![]));
             assert!(LessonPlan::of(&story).is_some(), "{id}");
         }
     }
@@ -257,7 +267,7 @@ mod tests {
             let all = staging
                 .warnings()
                 .into_iter()
-                .chain(check_lesson("file", &story).unwrap());
+                .chain(lesson_warnings("file", &story).unwrap());
             Vec::from_iter(all.map(|it| format!("{}; {}", it.found, it.expected)))
         };
         assert_eq!(

@@ -24,13 +24,16 @@ pub(super) fn grade(fixes: &[Option<&Fix>]) -> Vec<Option<GradedFix>> {
     });
     let passes: BTreeMap<_, _> = BTreeMap::from_iter(written)
         .into_par_iter()
-        .map(|(text, rules)| (text, catch_errors(|| passes_check(rules)) == Ok(true)))
+        .map(|(text, rules)| (text, catch_errors(|| passes_check(rules))))
         .collect();
     let graded = |fix: &Fix| {
         let (text, is_right) = match fix {
             Fix::Chosen { text, is_right } => (text.clone(), *is_right),
-            Fix::Written { text, .. } => (text.clone(), passes[text]),
-            Fix::Other => ("settings that the lesson does not offer".to_owned(), false),
+            Fix::Written { text, .. } => match &passes[text] {
+                Ok(is_right) => (text.clone(), *is_right),
+                Err(error) => (format!("{text} (not checked: {error})"), false),
+            },
+            _ => ("settings that the lesson does not offer".to_owned(), false),
         };
         GradedFix { text, is_right }
     };

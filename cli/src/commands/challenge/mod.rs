@@ -9,7 +9,7 @@ mod solve;
 
 use std::path::Path;
 
-use engine::bindings::lesson::{Homework, LESSONS, check_lesson};
+use engine::bindings::lesson::{Homework, LESSONS, lesson_warnings};
 use engine::error::InputError;
 use engine::judge::{Judge, Outcome, goal_text};
 use engine::scenario::challenge::{CHALLENGES, Challenge};
@@ -167,7 +167,7 @@ pub(super) fn validate(name: &str, story: &ParsedStory) -> Result<Challenge, Inp
             expected,
         ));
     }
-    print_warnings(name, check_lesson(name, story)?);
+    print_warnings(name, lesson_warnings(name, story)?);
     Ok(challenge)
 }
 

@@ -78,11 +78,12 @@ fn advice(label: &Label, text: &str) -> Option<String> {
     }
     let (typed, value) = text.split_once([':', '：'])?;
     let typed = typed.trim().to_lowercase();
+    let is_distinct = !label.is_common && label.name.len() >= DISTINCT_LETTERS_MIN;
     let is_meant = match strsim::osa_distance(&typed, label.name) {
         // `marks::near_miss` reports these.
         0 if label.name == "marks" => false,
-        0 => !(label.is_common && is_sentence(value)),
-        1 => is_valid(value) || (!label.is_common && label.name.len() >= DISTINCT_LETTERS_MIN),
+        0 => !is_sentence(value, label),
+        1 => is_valid(value) || (is_distinct && !is_sentence(value, label)),
         2 => !label.is_common && is_valid(value),
         _ => false,
     };
@@ -110,13 +111,19 @@ fn without_colon<'a>(name: &str, text: &'a str) -> Option<&'a str> {
     (is_label && !value.contains([':', '：']) && !value.ends_with('.')).then_some(value)
 }
 
-fn is_sentence(value: &str) -> bool {
-    value.trim_end().ends_with(['?', '!', '？']) || {
-        let words = value.split_whitespace();
-        let is_plain = |word: &&str| {
-            word.len() > 1 && !word.contains(|c: char| c.is_ascii_digit() || c == '-')
-        };
-        words.filter(is_plain).count() >= SENTENCE_WORDS_MIN
+/// After a common label, either its end or its words make a sentence. After any other, it takes both.
+fn is_sentence(value: &str, label: &Label) -> bool {
+    let has_end = value
+        .trim_end()
+        .ends_with(['.', '?', '!', '。', '？', '！']);
+    let is_plain =
+        |word: &&str| word.len() > 1 && !word.contains(|c: char| c.is_ascii_digit() || c == '-');
+    // Some languages have no spaces to count.
+    let has_words = value.split_whitespace().filter(is_plain).count() >= SENTENCE_WORDS_MIN
+        || value.contains(|c: char| c.is_alphabetic() && !c.is_ascii());
+    match label.is_common {
+        true => has_end || has_words,
+        false => has_end && has_words,
     }
 }
 
@@ -179,6 +186,10 @@ mod tests {
             "Write log.",
             "Write the rule below",
             "Slow: R1 lags",
+            "Wait: no.",
+            "Show：主节点崩溃后，备份节点发起视图变更。",
+            "Decided: R2 is the new primary.",
+            "Write: the client sends a value, and waits.",
             "The client makes one\nwrite: it is stored.",
         ] {
             assert_eq!(of_card(line), [], "{line}");
