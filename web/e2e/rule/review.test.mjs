@@ -18,7 +18,7 @@ const CLIPBOARD = { permissions: ["clipboard-read", "clipboard-write"] };
 const REVIEW = "?rule=all&review=2";
 const SPOILERS = /blames the|rule’s decision|the written rule gave|Figure 8|A scripted run|Open this run|One rule that passes/;
 const DEVICES = [
-  { name: "keyboard", viewport: { width: 1280, height: 800 } },
+  { name: "keyboard", viewport: { width: 1280, height: 720 } },
   { name: "touch, upright", viewport: { width: 390, height: 844 }, hasTouch: true },
   { name: "touch, sideways", viewport: { width: 844, height: 390 }, hasTouch: true },
 ];
@@ -28,13 +28,16 @@ for (const { name, ...device } of DEVICES) {
     const person = await Person.calm(host.site, { ...device, ...CLIPBOARD });
     const student = new Student(person, { isTouch: Boolean(device.hasTouch), reloadsEvery: 0 });
     const { page } = person;
-    const { root, field, result, button } = editorIn(page);
+    const { root, field, result, button, stages } = editorIn(page);
     const press = (label) => student.press(button(label).first());
     const copied = () => poll(async () => new URL(await page.evaluate(() => navigator.clipboard.readText()), host.site.url).search);
     await person.open("", REVIEW);
     await expect(root.getByText("log.last_op_view:")).toBeVisible();
+    await expect(stages).toHaveCount(0);
+    await expect(root.locator("button.main:visible")).toHaveCount(0);
     await press("Run the check");
     await button("Watch it happen").waitFor(CHECK);
+    if (!device.hasTouch) await expect(root.getByRole("list", { name: "The three rules" })).toBeInViewport({ ratio: 1 });
     for (const label of ["Hint", "Next hint", "Hide hint", "Watch it happen"]) {
       await press(label);
       await expect(root.getByText(SPOILERS)).toHaveCount(0);
@@ -53,6 +56,7 @@ for (const { name, ...device } of DEVICES) {
     await expect(field).toBeFocused();
     await expect(field).toBeInViewport();
     await field.fill("log.view");
+    await expect(root.locator("header p").first()).toHaveText("Fix the rule, and run the check.");
     await page.reload();
     await root.getByText("You named the commit rule.").waitFor();
     await button(/highest log\.view$/).waitFor();

@@ -119,6 +119,7 @@ test("a failure's steps end in the decision, and a step opens the replay", async
   await expect(steps.first()).toBeInViewport({ ratio: 1 });
   await expect(decision).toBeInViewport({ ratio: 1 });
   await expect(decision).toContainText("A red outline");
+  await expect(result.getByText(/^Raft can rank/)).toBeInViewport({ ratio: 1 });
   const texts = await steps.locator("[id]").allInnerTexts();
 
   const caption = result.getByRole("status");
@@ -260,6 +261,8 @@ test("a planted bug leads to its rule, which a phone writes without a keyboard",
   await expect(stages.first()).toHaveText(/The run that exposed the bug/, { useInnerText: true });
   await check();
   await poll(async () => (await states())[0], "the bug's own run breaks the first draft").toBe("failed");
+  await expect(button("Check my rule"), "it would only repeat the failure").toBeHidden();
+  await expect(button("Edit the rule")).toBeInViewport({ ratio: 1 });
   await button("Edit the rule").tap();
 
   const place = await button("Clear").boundingBox();

@@ -38,13 +38,8 @@ export function wrongDecision(decision, steps, isOneOfSeveral) {
       <ul class="rows" aria-label="What your rule read and gave">${rows.map((row) => rowOf(row, decision))}</ul>
       ${isAnyLost ? html`<p class="soft">A red outline marks the op that is lost.</p>` : nothing}
       ${isTold(decision, steps) ? nothing : html`<p>${conclusion}</p>`}
-    </div>
-    ${raftNote(decision)}`;
-}
-
-/** @param {RuleDecision | null | undefined} decision */
-export function raftNote(decision) {
-  return decision && isRaftChoice(decision) ? html`<p class="soft raft">${RAFT_NOTE}</p>` : nothing;
+      ${isRaftChoice(decision) ? html`<p>${RAFT_NOTE}</p>` : nothing}
+    </div>`;
 }
 
 /** @param {RuleRow} row @param {RuleDecision} decision */

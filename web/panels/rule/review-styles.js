@@ -33,6 +33,23 @@ export const reviewStyles = css`
       font-weight: 600;
     }
   }
+  .choices.folded {
+    grid-template-columns: minmax(0, 1fr);
+    & > li {
+      flex-flow: wrap;
+      gap: 4px 12px;
+      align-items: center;
+      padding-block: 6px;
+    }
+    & :is(p, .proposed, details[open]) {
+      width: 100%;
+    }
+    & summary {
+      font-size: 13.5px;
+      line-height: 24px;
+      cursor: pointer;
+    }
+  }
   .proposed {
     font-size: clamp(13px, 3cqh, 15px);
     font-weight: 600;

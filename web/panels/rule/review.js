@@ -67,7 +67,8 @@ export class ReviewScreen {
 
   /** @param {RuleCheck | undefined} check of the current drafts */
   status(check) {
-    if (!check) return { headline: TITLE, sentence: "Name the wrong rule, see what it breaks, and fix it." };
+    const task = this.isNamed ? "Fix the rule, and run the check." : "Name the wrong rule, see what it breaks, and fix it.";
+    if (!check) return { headline: TITLE, sentence: task };
     if (check.outcome?.kind === "passed") return DONE;
     if (!check.outcome) return check.isRunning ? { ...checkStatus(check), headline: TITLE } : checkStatus(check);
     const sentence = this.isNamed ? "Fix the rule, and check again." : "Read what happened, and name the wrong rule.";
@@ -91,8 +92,10 @@ export class ReviewScreen {
       this.reviewer.name(rule);
       onNamed();
     };
-    const items = this.#checker.catalog.map((info, line) => choice(info, lines[line], () => choose(info.name)));
-    return html`<ul class="choices" aria-label="The three rules">${items}</ul>`;
+    // Beside a failure, the three rules fit only without their names' meanings.
+    const isFolded = Boolean(this.#checker.checkOf(this.#exercise)?.outcome);
+    const items = this.#checker.catalog.map((info, line) => choice(info, lines[line], isFolded, () => choose(info.name)));
+    return html`<ul class="choices ${isFolded ? "folded" : ""}" aria-label="The three rules">${items}</ul>`;
   }
 
   /** Below the rules. @param {() => void} onAnother */
@@ -140,13 +143,14 @@ export class ReviewScreen {
   }
 }
 
-/** @param {RuleInfo} info @param {string} text @param {() => void} choose */
-function choice({ name, lead, note, names }, text, choose) {
+/** @param {RuleInfo} info @param {string} text @param {boolean} isFolded @param {() => void} choose */
+function choice({ name, lead, note, names }, text, isFolded, choose) {
   const meanings = names.map((each) => html`<li><code translate="no">${each.name}</code>: ${each.meaning}</li>`);
+  const help = html`<ul class="meanings soft">${meanings}<li>${note}</li></ul>`;
   return html`<li>
     <p>${lead}</p>
     <code class="proposed" translate="no">${text}</code>
     <button @click=${choose}>Blame the ${name} rule</button>
-    <ul class="meanings soft">${meanings}<li>${note}</li></ul>
+    ${isFolded ? html`<details><summary class="soft">What the names mean</summary>${help}</details>` : help}
   </li>`;
 }

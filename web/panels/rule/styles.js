@@ -1,6 +1,7 @@
 /** The layout of “Write a rule”: two cards side by side, or in a narrow box, one above the other. */
 
 import { css } from "lit";
+import { scrollCue, scrollCueFrames } from "../what-happened/scroll-cue.js";
 
 const frame = css`
   :host {
@@ -88,8 +89,11 @@ const frame = css`
     border-color: var(--edge);
     font-weight: 600;
   }
-  footer .check {
+  footer :is(.check, .edit) {
     flex: 0 0 clamp(140px, 18cqw, 230px);
+  }
+  footer button.edit {
+    min-width: max-content;
   }
   progress {
     position: absolute;
@@ -218,22 +222,6 @@ const result = css`
     gap: 2px 16px;
     align-items: baseline;
   }
-  .raft {
-    font-size: 14px;
-  }
-  .editor .raft {
-    display: none;
-    margin-top: 10px;
-  }
-  /* The editor has room to spare here, and the steps have none. */
-  @container (width >= 1000px) and (height >= 740px) {
-    .editor .raft {
-      display: block;
-    }
-    .body .raft {
-      display: none;
-    }
-  }
   .quoted {
     margin-left: auto;
     padding-right: 8px;
@@ -318,8 +306,7 @@ const result = css`
     flex: 1;
   }
   .back,
-  .edit,
-  .of-failure {
+  .edit {
     display: none;
   }
   @container decision (width < 320px) {
@@ -371,32 +358,15 @@ const result = css`
     .body {
       scroll-padding-bottom: 50%;
     }
-    /* A scroll bar may be hidden. Without anything to scroll, the animation does not apply. */
-    @supports (animation-timeline: scroll()) {
-      .decision::before {
-        content: "Scroll for more ↓" / "";
-        position: absolute;
-        top: -13px;
-        left: 50%;
-        translate: -50%;
-        padding: 0 10px;
-        border-radius: 9px;
-        background: var(--ink);
-        color: var(--on);
-        font-size: 12px;
-        line-height: 18px;
-        visibility: hidden;
-        animation: more step-end;
-        animation-timeline: scroll();
-        animation-range: 0 calc(100% - 8px);
-      }
+    .decision::before {
+      position: absolute;
+      top: -13px;
+      left: 50%;
+      translate: -50%;
+      ${scrollCue}
     }
   }
-  @keyframes more {
-    from {
-      visibility: visible;
-    }
-  }
+  ${scrollCueFrames}
 `;
 
 const small = css`
@@ -412,6 +382,15 @@ const small = css`
   }
   @container (width < 660px) or (height < 480px) {
     header p {
+      display: none;
+    }
+  }
+  /* While a failure covers the editor, another check would only repeat it. */
+  @container (width < 1000px) or (height < 480px) {
+    .reading .edit {
+      display: block;
+    }
+    .reading .check {
       display: none;
     }
   }
@@ -443,7 +422,7 @@ const small = css`
       & .attack::part(setup) {
         display: none;
       }
-      & :is(.edit, .verdict) {
+      & .verdict {
         display: inline;
       }
     }
@@ -507,9 +486,6 @@ const small = css`
     .back {
       display: block;
     }
-    .of-failure {
-      display: flex;
-    }
     footer {
       flex-wrap: wrap;
     }
@@ -517,7 +493,7 @@ const small = css`
       flex: 100%;
       translate: 0 -3px;
     }
-    footer .check {
+    footer :is(.check, .edit) {
       flex: 1;
     }
   }

@@ -19,7 +19,7 @@ import { loadFailure } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
 import { UrlCopier } from "../story/url-copier.js";
 import "../what-happened/failure.js";
-import { raftNote, wrongDecision } from "./decision.js";
+import { wrongDecision } from "./decision.js";
 import { reviewStyles } from "./review-styles.js";
 import "./rule-input.js";
 import { stageList } from "./stages.js";
@@ -178,8 +178,7 @@ export class WriteRule extends Panel {
           <div class="top" ?hidden=${!hasTabs}><h3>Your rule</h3>${hasTabs ? this.#tabs(info) : nothing}</div>
           ${review?.task()}
           ${this.#isTogether ? this.#allRules(input) : keyed(exercise.id, input)}
-          ${this.#isTogether ? togetherStages(checker.catalog, current) : stageList(info, exercise, current)}
-          ${check?.outcome?.kind === "failed" && !this.#isWithheld ? raftNote(check.outcome.failure.decision) : nothing}
+          ${this.#stages(info, current)}
           ${review?.links(() => this.#backToRule())}
         </div>
         <div class="card result ${check?.outcome ? "" : "empty"}" role="group" aria-label="Result">
@@ -195,6 +194,13 @@ export class WriteRule extends Panel {
     if (this.#review) return this.#review.status(check);
     if (this.#isTogether) return togetherStatus(this.#checker.catalog, check);
     return check ? checkStatus(check) : { headline: info.question, sentence: INVITATION };
+  }
+
+  /** @param {RuleInfo} info @param {RuleCheck | undefined} check of the current draft */
+  #stages(info, check) {
+    // Below a review's question, idle stages would look like its answers.
+    if (this.#review && !check) return nothing;
+    return this.#isTogether ? togetherStages(this.#checker.catalog, check) : stageList(info, this.#edited, check);
   }
 
   /** @param {unknown} input the field, which takes the place of the rule that is being edited */
@@ -298,8 +304,7 @@ export class WriteRule extends Panel {
     return html`<div class="body" tabindex="0">
         ${whatHappened ? steps : html`${source}<p class="harm">${failure.harm_text}</p>`}
         ${failure.decision && !this.#isWithheld ? wrongDecision(failure.decision, whatHappened?.steps ?? [], this.#isTogether) : nothing}
-      </div>
-      <div class="actions of-failure">${back}</div>`;
+      </div>`;
   }
 
   get #backLabel() {
@@ -347,7 +352,7 @@ export class WriteRule extends Panel {
       <progress aria-label="Progress" value=${passed / seeds} ?hidden=${!this.#isRunning}></progress>
       <p aria-live="polite">${texts[this.#hints]}</p>
       <button ?hidden=${this.#isTogether && this.#line === null && !this.#review} @click=${nextHint}>${labels[this.#hints]}</button>
-      <button class="edit" @click=${this.#backToRule}>${this.#backLabel}</button>
+      <button class="edit main" @click=${this.#backToRule}>${this.#backLabel}</button>
       <button class="check ${isMain ? "main" : ""}" @click=${work}>${label}</button>
     </footer>`;
   }
@@ -356,7 +361,7 @@ export class WriteRule extends Panel {
   #mainButton(hasPassed) {
     if (this.#isRunning) return { label: "Stop", work: () => this.#checker.stop(), isMain: true };
     if (hasPassed && this.#exercise.replay) return { label: "Replay your attack", work: this.#replayAttack, isMain: true };
-    if (this.#review) return { label: "Run the check", work: this.#check, isMain: !hasPassed };
+    if (this.#review) return { label: "Run the check", work: this.#check, isMain: !hasPassed && !this.#isWithheld };
     return { label: this.#isTogether ? "Check my rules" : "Check my rule", work: this.#check, isMain: !hasPassed };
   }
 
@@ -369,6 +374,7 @@ export class WriteRule extends Panel {
   /** @param {CustomEvent<string>} event */
   #edit({ detail: text }) {
     this.#checker.stop();
+    this.#isReading = false;
     const change = () => this.#checker.setDraft(this.#edited, text);
     if (this.#review) this.#review.reviewer.edit(change);
     else change();
