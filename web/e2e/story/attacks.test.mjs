@@ -109,10 +109,15 @@ test("on a phone, a wrong fix shows what happened, which stays while its steps a
   await press(person, SKIP, "tap");
   const steps = whatHappened(person).getByRole("button", { name: /^Go to/ });
   await expect(steps.nth(2)).toBeInViewport();
+  await expect(person.page.locator(".lesson-steps .passed")).toHaveText(["Break it"], { useInnerText: true });
   await isClean(person, "what happened on a wrong fix");
+  const panel = person.page.getByRole("region", { name: "Your goal" });
+  await poll(() => panel.evaluate((it) => getComputedStyle(it, "::after").visibility), "the scroll cue").toBe("visible");
   await steps.first().tap();
   await heading(person, "Your attack, against your fix");
   await expect(steps.first()).toHaveAttribute("aria-current", "step");
+  await person.page.setViewportSize({ width: 1280, height: 720 });
+  await expect(steps.last()).toBeInViewport({ ratio: 1 });
   await person.close();
 });
 

@@ -143,11 +143,14 @@ export class AttackContent extends CardSource {
   }
 
   #steps() {
-    const current = STEP_OF[this.#lesson.phase];
+    const { phase } = this.#lesson;
+    const current = STEP_OF[phase];
+    // A fix counts only once it has stopped the attack.
+    const passed = phase === "done" ? STEPS.length : Math.min(current, 1);
     const items = STEPS.map((label, index) => {
       const leadsBack = index < Math.min(current, STEPS.length - 1);
       const back = html`<button class="link" @click=${() => this.#lesson.showStep(index > 0)}>${label}</button>`;
-      return html`<li class=${index < current ? "passed" : ""} aria-current=${index === current ? "step" : nothing}>
+      return html`<li class=${index < passed ? "passed" : ""} aria-current=${index === current ? "step" : nothing}>
         ${leadsBack ? back : label}
       </li>`;
     });

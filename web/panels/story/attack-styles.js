@@ -1,6 +1,7 @@
 /** The styles of a lesson's panel: compact by default, and a card on a wide screen. */
 
 import { css } from "lit";
+import { scrollCue, scrollCueFrames } from "../what-happened/scroll-cue.js";
 
 export const attackStyles = css`
   :host {
@@ -39,6 +40,14 @@ export const attackStyles = css`
     width: 100%;
     padding-inline: 6px;
   }
+  :host([telling]) section::after {
+    position: sticky;
+    bottom: 0;
+    align-self: center;
+    margin: -24px auto 0;
+    ${scrollCue}
+  }
+  ${scrollCueFrames}
   .bug {
     --tint: var(--mark);
   }
@@ -187,6 +196,27 @@ export const attackStyles = css`
     }
     .help button {
       min-height: calc(var(--gap) + 30px);
+    }
+  }
+  /* The steps need the height, since the last one shows the harm. */
+  @container (height < 800px) {
+    vsr-narrative::part(wait) {
+      display: none;
+    }
+  }
+  :host([size="wide"][telling]) {
+    section {
+      padding: 8px 12px 0;
+    }
+    .code {
+      padding-inline: 6px;
+    }
+    .code > * {
+      display: inline;
+      font-size: 1em;
+    }
+    .code h3::after {
+      content: ":";
     }
   }
 `;
