@@ -102,7 +102,8 @@ export const courseStyles = css`
     width: calc(100% + 18px);
     min-height: 32px;
     margin-inline: -9px;
-    padding: 1px 8px;
+    /* A title of two lines stays clear of the recap, which reaches into this padding. */
+    padding: 4px 8px;
     text-align: left;
     white-space: normal;
   }
@@ -117,6 +118,7 @@ export const courseStyles = css`
     place-items: center;
     width: 28px;
     height: 28px;
+    margin-block: -3px;
     border: 2px solid var(--rule);
     border-radius: 50%;
     font-size: 14px;
@@ -185,6 +187,12 @@ export const courseStyles = css`
   @media (pointer: coarse) {
     section button, li button, .extras button.quiet {
       min-height: 42px;
+    }
+    li button {
+      padding-block: 8px;
+    }
+    .mark {
+      margin-block: -7px;
     }
     .recap {
       margin-top: -8px;
