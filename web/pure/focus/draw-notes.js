@@ -1,7 +1,7 @@
 /** Places and draws what a focused drawing adds: the reader's badge, struck-out entries and named messages. */
 
 import { clamp } from "../stage/areas.js";
-import { bestSpot, boxAround, isFree, spotsAround } from "../draw/place.js";
+import { bestSpot, boxAround, isFree, overlap, spotsAround } from "../draw/place.js";
 import { OBSTACLE, packetPoint, placeOf, round } from "../stage/geometry.js";
 import { FAULT } from "../stage/palette.js";
 import { packetPath } from "../stage/shapes.js";
@@ -18,15 +18,43 @@ import { drawStruck, struckColour } from "./draw-boxes.js";
 /** @typedef {Size & { markup: string }} Note centred on the origin */
 
 /** The first direction to try, in sixteenths of a turn, clockwise from the right. */
-const TOWARDS = { right: 0, below: 4, left: 8 };
+const TOWARDS = { right: 0, below: 4, left: 8, above: 12 };
 /** What each flaw of a place is worth, in pixels of distance. */
-const COSTS = { onLink: 18, laterForm: 10, beyondWall: 60 };
+const COSTS = { above: 12, onLink: 18, laterForm: 10, onBorder: 40, beyondWall: 60, omitted: 1000 };
+const ROW_GAPS = [3, 9, 14, 20];
+const ROW_SHIFTS = [6, 12, 20, 32, 46, 60];
 const ARROW_POINTS = 10;
 const STRUCK_MAX = 3;
+const MEDIUM_FONT = 13;
 const SMALL_FONT = 11;
 
 /** @param {Layout} layout */
 const fontSize = ({ radius }) => clamp(radius * 0.38, 12.5, 17);
+
+/** @param {Layout} layout @param {Box} box @returns {boolean} whether it lies on the outline of a partition's side */
+function crossesBorder({ regions }, box) {
+  return regions.some(({ x, y, width, height }) => {
+    const side = { left: x, top: y, right: x + width, bottom: y + height };
+    const isInside = box.left >= x && box.right <= side.right && box.top >= y && box.bottom <= side.bottom;
+    return overlap(box, side) && !isInside;
+  });
+}
+
+/**
+ * The rings of `spotsAround` miss the narrow places along a row of tiles.
+ * @param {Point & Size} row
+ * @param {Size & { cost: number }} note
+ */
+function spotsAlong(row, { width, height, cost }) {
+  const shifts = [0, ...ROW_SHIFTS.flatMap((shift) => [shift, -shift])];
+  return ROW_GAPS.flatMap((gap) => {
+    const reach = (row.height + height) / 2 + gap;
+    return shifts.flatMap((shift) => {
+      const below = { x: row.x + shift, y: row.y + reach, width, height, cost: cost + gap + Math.abs(shift) / 4 };
+      return [below, { ...below, y: row.y - reach, cost: below.cost + COSTS.above }];
+    });
+  });
+}
 
 /**
  * @param {Note[]} forms of one note, best first
@@ -34,20 +62,31 @@ const fontSize = ({ radius }) => clamp(radius * 0.38, 12.5, 17);
  * @param {number} towards
  * @param {Canvas} canvas
  * @param {number} wallCost of a place on the other side of a partition
- * @returns {string} the note at the nearest place that covers nothing; empty if there is none
+ * @returns the nearest place that covers nothing, if there is one
  */
-function placeNear(forms, anchor, towards, { layout, taken, links }, wallCost = COSTS.beyondWall) {
+function spotNear(forms, anchor, towards, { layout, taken, links }, wallCost) {
   const spots = forms.flatMap((form, rank) => {
-    const around = spotsAround(layout, anchor, { ...form, cost: rank * COSTS.laterForm }, towards);
-    return Array.from(around, (spot) => Object.assign(spot, { markup: form.markup }));
+    const note = { ...form, cost: rank * COSTS.laterForm };
+    const along = towards === TOWARDS.below ? spotsAlong(anchor, note) : [];
+    const near = [...spotsAround(layout, anchor, note, towards), ...along];
+    return near.map((spot) => Object.assign(spot, { markup: form.markup }));
   });
-  const best = bestSpot(layout, taken, spots, (box, { x }) => {
+  return bestSpot(layout, taken, spots, (box, { x }) => {
     if (layout.walls.some((wall) => box.left < wall && wall < box.right)) return Number.POSITIVE_INFINITY;
     const isBeyondWall = layout.walls.some((wall) => (wall - x) * (wall - anchor.x) < 0);
-    return COSTS.onLink * Number(!isFree(layout, links, box)) + (isBeyondWall ? wallCost : 0);
+    const borderCost = crossesBorder(layout, box) ? COSTS.onBorder : 0;
+    return COSTS.onLink * Number(!isFree(layout, links, box)) + borderCost + (isBeyondWall ? wallCost : 0);
   });
+}
+
+/**
+ * @param {Note[]} forms @param {Point & Size} anchor @param {number} towards @param {Canvas} canvas
+ * @returns {string} the note at its `spotNear`; empty if there is none
+ */
+function placeNear(forms, anchor, towards, canvas) {
+  const best = spotNear(forms, anchor, towards, canvas, COSTS.beyondWall);
   if (!best) return "";
-  taken.push(best.box);
+  canvas.taken.push(best.box);
   return at(best, best.markup);
 }
 
@@ -71,31 +110,67 @@ export function drawFault(label, id, canvas) {
   return placeNear([note], replica, TOWARDS.right, canvas);
 }
 
-/** @param {string[]} lines @param {Point & Size} row the replica's tiles @param {Canvas} canvas */
-export function drawVariables(lines, row, canvas) {
+/**
+ * All replicas get the same form, so that their values can be compared: the one that fits nearest to their tiles.
+ * @param {{ id: number, lines: string[], row: Point & Size }[]} labels each with its replica's tiles
+ * @param {Canvas} canvas
+ */
+export function drawVariables(labels, canvas) {
   const { layout, colours } = canvas;
   const style = { ...BOLD, ...halo(colours.stage) };
-  /** @param {string[]} rows @param {number} size @returns {Note} */
-  const formOf = (rows, size) => {
+  /** @param {string[]} lines @param {{ size: number, isOneRow?: boolean, isShort?: boolean }} format @returns {Note} */
+  const formOf = (lines, { size, isOneRow, isShort }) => {
+    // A rule accepts the names without their prefix too.
+    const names = isShort ? lines.map((each) => each.replace(/^log\./, "").replace(" = ", "=")) : lines;
+    const rows = isOneRow ? [names.join(", ").replaceAll(" = ", "=")] : names;
     const width = Math.max(...rows.map((each) => textWidth(each, size)));
-    const height = 1.2 * size * rows.length;
-    const rowY = (/** @type {number} */ index) => 1.2 * size * (index + 0.5) - height / 2;
+    const height = size * (1.2 * rows.length - 0.2);
+    const rowY = (/** @type {number} */ index) => size * (1.2 * index + 0.5) - height / 2;
     const markup = rows.map((each, index) => fitted(rowY(index), each, size, width, colours.ink, style)).join("");
     return { width, height, markup };
   };
-  const forms = [formOf(lines, fontSize(layout))];
-  // A rule accepts the names without their prefix too.
-  const inOneRow = lines.map((each) => each.replace(/^log\./, "").replace(" = ", "=")).join(", ");
-  if (lines.length > 1) forms.push(formOf(lines, SMALL_FONT), formOf([inOneRow], SMALL_FONT));
-  // Beyond a wall, they would be read as another replica's.
-  return placeNear(forms, row, TOWARDS.below, canvas, Number.POSITIVE_INFINITY);
+  const medium = Math.min(fontSize(layout), MEDIUM_FONT);
+  const usual = [{ size: fontSize(layout) }, { size: medium }];
+  const compact = [
+    { size: medium, isOneRow: true },
+    { size: SMALL_FONT, isShort: true },
+    { size: SMALL_FONT, isShort: true, isOneRow: true },
+  ];
+  const formats = labels.some(({ lines }) => lines.length > 1) ? [...usual, ...compact] : usual;
+  const attempts = formats.map((format, rank) => {
+    const trial = { ...canvas, taken: [...canvas.taken] };
+    let [markup, cost] = ["", rank * labels.length * COSTS.laterForm];
+    for (const { id, lines, row } of labels) {
+      // Beyond a wall, they would be read as another replica's.
+      const [forms, never] = [[formOf(lines, format)], Number.POSITIVE_INFINITY];
+      const replica = { ...placeOf(layout, `${id}`), width: 2 * layout.radius, height: 2 * layout.radius };
+      const byTiles = spotNear(forms, row, TOWARDS.below, trial, never);
+      const isClear = byTiles && !crossesBorder(layout, byTiles.box);
+      const spot = isClear ? byTiles : (spotNear(forms, replica, TOWARDS.above, trial, never) ?? byTiles);
+      cost += spot ? Math.hypot(spot.x - row.x, spot.y - row.y) - spot.height / 2 : COSTS.omitted;
+      if (!spot) continue;
+      if (crossesBorder(layout, spot.box)) cost += COSTS.onBorder;
+      trial.taken.push(spot.box);
+      markup += at(spot, spot.markup);
+    }
+    return { markup, cost, boxes: trial.taken.slice(canvas.taken.length) };
+  });
+  const [best] = attempts.sort((a, b) => a.cost - b.cost);
+  canvas.taken.push(...best.boxes);
+  return best.markup;
 }
 
 /** @param {Tile[]} struck @param {Point & Size} row the replica's tiles @param {Canvas} canvas */
 export function drawStruckRow(struck, row, canvas) {
   if (struck.length === 0) return "";
-  const { layout, colours } = canvas;
-  const size = fontSize(layout);
+  const size = fontSize(canvas.layout);
+  const sizes = size > MEDIUM_FONT ? [size, MEDIUM_FONT] : [size];
+  const forms = sizes.flatMap((each) => struckForms(struck, each, canvas.colours));
+  return placeNear(forms, row, TOWARDS.below, { ...canvas, links: [] });
+}
+
+/** @param {Tile[]} struck @param {number} size @param {Palette} colours @returns {Note[]} */
+function struckForms(struck, size, colours) {
   const height = size * 1.7;
   const lost = struck.filter(({ isLost }) => isLost);
   const shown = (lost.length > 0 ? lost : struck).slice(0, STRUCK_MAX);
@@ -113,11 +188,10 @@ export function drawStruckRow(struck, row, canvas) {
   const label = fitted(0, status, size - 1, room, struckColour(shown[0], colours), halo(colours.stage));
   const beside = at({ x: -(width + room) / 2, y: 0 }, chips) + at({ x: width / 2, y: 0 }, label);
   const stacked = at({ x: -width / 2, y: -size / 2 }, chips) + at({ x: 0, y: height / 2 + 1 }, label);
-  const forms = [
+  return [
     { width: width + room, height, markup: beside },
     { width: Math.max(width, room), height: height + size + 2, markup: stacked },
   ];
-  return placeNear(forms, row, TOWARDS.below, { ...canvas, links: [] });
 }
 
 /** @param {Arrow} arrow @param {Palette} colours */

@@ -84,6 +84,11 @@ function annotate(scene, { you, logs, clients, arrows }) {
   const isDimmed = (/** @type {number} */ id) => still.subject?.dimmed.includes(id);
   const shafts = arrows.map((arrow) => drawArrow(arrow, canvas));
   const { ring, badge } = you === undefined ? { ring: "", badge: "" } : drawYou(you, canvas);
+  const labelled = logs.flatMap(({ variables: lines = [] }, id) => {
+    return log && lines.length > 0 && !isDimmed(id) ? { id, lines, row: trayOf(layout, log, `${id}`, columns) } : [];
+  });
+  // Only their place says whose they are, so they choose first.
+  const values = drawVariables(labelled, canvas);
   const struck = logs.map((each, id) => {
     const isShown = log && !isDimmed(id) && still.replicas[id].standing === undefined;
     return isShown ? drawStruckRow(each.struck, trayOf(layout, log, `${id}`, columns), canvas) : "";
@@ -91,12 +96,8 @@ function annotate(scene, { you, logs, clients, arrows }) {
   const distinct = new Map(arrows.map((arrow) => [arrow.name + arrow.contents.join() + arrow.fate, arrow]));
   const labels = still.hidesNames ? [] : [...distinct.values()].map((arrow) => drawArrowLabel(arrow, canvas));
   const faults = logs.map(({ diskFault }, id) => (diskFault ? drawFault(diskFault, id, canvas) : ""));
-  const values = logs.map(({ variables }, id) => {
-    const isShown = log && variables?.length && !isDimmed(id);
-    return isShown ? drawVariables(variables, trayOf(layout, log, `${id}`, columns), canvas) : "";
-  });
   const usual = fullNotes(scene);
-  const over = [...shafts, badge, ...struck, ...labels, ...faults, ...values, usual.over].join("");
+  const over = [...shafts, badge, ...struck, ...labels, ...faults, values, usual.over].join("");
   const notes = { ...usual, stem: usual.stem + ring, over };
   if (!layout.isFocused) return notes;
   return {

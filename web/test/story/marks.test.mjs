@@ -17,7 +17,7 @@ import { articleStories } from "../../tools/figures/article.mjs";
 import { dist } from "../../tools/server.mjs";
 import { builtInChallenges, builtInStories, storyParser } from "../../tools/story-files.mjs";
 import { sized, sweep, test } from "../soak.mjs";
-import { glue, picturesOf } from "./card-pictures.mjs";
+import { FORMS, glue, picturesOf } from "./card-pictures.mjs";
 
 /** @import { Telling } from "../../pure/types.js" */
 
@@ -75,6 +75,15 @@ test("a mark labels each replica with its value, and a write of the same name do
     ["saved replies", "saved reply: C0 #1"],
   ]) {
     assert.deepEqual([drawn(mark).includes(label), drawn(`“${mark}”`).includes(label)], [true, false], mark);
+  }
+});
+
+test("in the lesson on two logs, every replica has its values, all in one form", () => {
+  const story = stories.find(({ name }) => name === "fix-log");
+  for (const picture of picturesOf(story, "").get("/1").slice(0, FORMS.length)) {
+    const labels = [...picture.matchAll(/<text[^>]*font-size="([\d.]+)"[^>]*>([^<]*last_op_view[^<]*)</g)];
+    const forms = labels.map(([, size, text]) => `${size} ${text.replace(/\d/g, "")}`);
+    assert.deepEqual(forms, Array(3).fill(forms[0]));
   }
 });
 
