@@ -155,7 +155,7 @@ class Annotations {
     const edge = edgeOf(box, side);
     const inside = columns.filter(({ left, right }) => left >= box.left && right <= box.right);
     const centres = inside.map(({ left, right }) => (left + right) / 2);
-    // An arrow passes other rows between their tiles. One that stopped short would seem to come from the next row.
+    // An arrow passes behind other rows, at a gutter. One that stopped short would seem to come from the next row.
     // There is only one, since an arrow in every gutter would be miscounted as the ops.
     const gutters = inside.slice(1, 2).map(({ left }) => (inside[0].right + left) / 2);
     const passesRows = !isNeighbour && gutters.length > 0;
@@ -166,7 +166,10 @@ class Annotations {
     const shown = xs.length > columns.length * 0.7 ? xs.slice(0, 1) : xs;
     const across = { left: shown[0] - 12, right: shown[shown.length - 1] + 12 };
     if (!this.#claim({ ...across, top: Math.min(...ends), bottom: Math.max(...ends) })) return false;
-    for (const x of shown) this.#arrow(x, edge, side, reach, repair.served === 0);
+    const passed = passesRows ? Math.abs((repair.peer ?? 0) - repair.replica) - 1 : 0;
+    const rowAt = (/** @type {number} */ index) => this.#layout.boxOf(repair.replica + side * (index + 1), box);
+    const rows = Array.from({ length: passed }, (_, index) => rowAt(index));
+    for (const x of shown) this.#arrow(x, edge, side, reach, repair.served === 0, rows);
     const beside = { ...box, left: across.left - 1, right: across.right };
     this.#label(replyLabels(repair), beside, side, this.#colours.ink, ["after", "before"], length / 2 + 3);
     return true;
@@ -179,11 +182,13 @@ class Annotations {
    * @param {Direction} side
    * @param {number} length
    * @param {boolean} isDashed
+   * @param {Box[]} rows that it passes behind, nearest first
    */
-  #arrow(x, edge, side, length, isDashed) {
+  #arrow(x, edge, side, length, isDashed, rows = []) {
     const { ink } = this.#colours;
     const dashes = { "stroke-dasharray": isDashed && "2 5" };
-    const shaft = line(`M${x} ${edge + side * 10}V${edge + side * length}`, ink, 2, dashes);
+    const breaks = rows.map((row) => `V${edgeOf(row, side === 1 ? -1 : 1)}M${x} ${edgeOf(row, side)}`).join("");
+    const shaft = line(`M${x} ${edge + side * 10}${breaks}V${edge + side * length}`, ink, 2, dashes);
     this.markup += shaft + tag("path", { d: `M${x} ${edge + side * 3}l4.5 ${side * 9}h-9Z`, fill: ink });
   }
 

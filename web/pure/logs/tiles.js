@@ -1,5 +1,6 @@
 /** Draws the tiles of a grid with the marks of the cluster drawing, and the key to them. */
 
+import { clamp } from "../stage/areas.js";
 import { drawEntry } from "../stage/draw-log.js";
 import { FAULT } from "../stage/palette.js";
 import { at, BOLD, fitted, halo, line, tag, textWidth } from "../draw/svg.js";
@@ -52,7 +53,10 @@ export function wordsIn(box, [first, second], size, fill, style) {
   const room = box.right - box.left - (box.right - box.left > 34 ? 4 : 1);
   if (!first) return "";
   if (!second || box.bottom - box.top < TWO_LINES) return at(centreOf(box), fitted(0, first, size, room, fill, style));
-  const lower = fitted(size * 0.6, second, Math.max(11, size * 0.84), room, fill);
+  const small = Math.max(11, size * 0.84);
+  // It keeps clear of the tile's rounded corners, unless it would be cut short for that.
+  const lowerRoom = clamp(textWidth(second, small) / 1.4, room - 5, room);
+  const lower = fitted(size * 0.6, second, small, lowerRoom, fill);
   return at(centreOf(box), fitted(-size * 0.52, first, size, room, fill, style) + lower);
 }
 
