@@ -165,7 +165,9 @@ test("Marks: none overrides the words, and Decider: replaces “You are”", () 
 test("a generated Marks: line reads back as the marks that it was written from", () => {
   const lineOf = (/** @type {string} */ line) => {
     const story = read(`# T\n\n## A\n\n${escapeMarkdown(line)}`);
-    assert.deepEqual([story.cards[0].text, story.problems], ["", []], line);
+    // This story has no script, so it warns of any marked write.
+    const problems = story.problems.filter(({ found }) => !found.endsWith("is never sent"));
+    assert.deepEqual([story.cards[0].text, problems], ["", []], line);
     return marksAt(story, 1);
   };
   const mentions = ({ nodes, ops, writes, requests, kinds }) => ({ nodes, ops, writes, requests, kinds });
@@ -183,7 +185,7 @@ test("a generated Marks: line reads back as the marks that it was written from",
 test("a story that is continued keeps its language and marks", () => {
   const story = storyOf(TRANSLATIONS.ar, { hasMarks: true, header: "Language: ar" });
   const cards = cardsAsMarkdown(story).map(({ title, body }) => `## ${title}\n\n${body}`);
-  const continued = read([headerAsMarkdown(story, "load=0"), ...cards].join("\n\n"));
+  const continued = read([headerAsMarkdown(story, "load=0"), ...cards, "    a1.send.c0.fig"].join("\n\n"));
   assert.deepEqual([continued.language, continued.problems], [story.language, []]);
   assert.deepEqual(marksAt(continued, 2), marksAt(story, 2));
 });
