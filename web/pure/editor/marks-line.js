@@ -46,7 +46,9 @@ export function marksLine({ nodes, ops, writes, requests, kinds, terms, shows })
  * @param {Partial<import("./cards.js").Followed>} [followed]
  */
 export function marksLineFor(caption, { writes = [], ops = [], nodes } = {}) {
+  // A part of a write that has quotation marks would look like another write.
+  const isPart = (/** @type {string} */ quoted) => writes.some((write) => CLOSING_MARK.test(write) && write.includes(quoted));
   const named = marksInProse(caption);
-  const followed = { writes: [...writes, ...named.writes], ops: [...ops, ...named.ops] };
+  const followed = { writes: [...writes, ...named.writes.filter((quoted) => !isPart(quoted))], ops: [...ops, ...named.ops] };
   return marksLine({ ...named, ...followed, nodes: nodes ?? named.nodes });
 }

@@ -168,7 +168,7 @@ test("the poster reads from a story what the parser reads", (context) => {
       } catch {
         continue;
       }
-      if (story.problems.length > 0) continue;
+      if (story.problems.some(({ warning }) => !warning)) continue;
       accepted += 1;
       const found = factsOf(skimmed, skimmed.settings);
       const expected = factsOf(outlineOf(story), story.link);

@@ -199,9 +199,13 @@ test("an edit of the script makes generated captions stale, and updating keeps w
   assert.match(await author.updateCaptions(), /^5 replicas/m);
 });
 
-test("stories that ab60278 generated have no warnings, until an edit makes their captions untrue", async () => {
+test("stories that ab60278 generated have no false warnings, until an edit makes their captions untrue", async () => {
   const stories = JSON.parse(await read("../../e2e/data/generated-stories-ab60278.json"));
   const author = await Author.open();
+  // That version marked every quotation of a caption as a write, also the name of a disabled rule.
+  const needless = (await author.write(stories.rule)).map((warning) => warning.split(": ")[1]);
+  assert.deepEqual(needless, Array(2).fill("the marked write commit only with a quorum is never sent"));
+  stories.rule = stories.rule.replaceAll("“commit only with a quorum”, ", "");
   for (const markdown of Object.values(stories)) assert.deepEqual(await author.write(markdown), []);
   const withWaits = (markdown) => markdown.replace(/ {4}(\d+)\.expect-.*/g, "Wait: tick $1");
   for (const [name, from, to, ...expected] of [
