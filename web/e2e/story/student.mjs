@@ -75,6 +75,7 @@ export class Student {
     await page.getByRole("textbox").fill(answer);
     await this.press(person.button("Run the check"));
     await page.getByRole("heading", { name: "Review done" }).waitFor({ timeout: 600_000 });
+    await page.getByText("The wrong rule was").waitFor();
   }
 
   /** @param {(string | RegExp)[]} names */

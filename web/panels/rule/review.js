@@ -4,7 +4,7 @@ import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { isEmbedsOnly } from "../../browser/site.js";
 import { RULE_NAMES } from "../../pure/rule/exercise.js";
-import { exerciseQuery, puzzleOf, reviewedRules, withoutDecisions } from "../../pure/rule/review.js";
+import { exerciseQuery, puzzleOf, reviewedRules, withoutDecisions, wrongForm } from "../../pure/rule/review.js";
 import { checkStatus } from "../../pure/rule/status.js";
 import { RuleChecker } from "../../state/analysis/rule-checker.js";
 import { Reviewer } from "../../state/course/review.js";
@@ -135,6 +135,12 @@ export class ReviewScreen {
     if (checked !== reviewedRules(review)) return html`<p class="blame">With your edits, the check ${blames}.</p>`;
     if (decision.rule === guess) return html`<p class="blame right">Right: the check ${blames}.</p>`;
     return html`<p class="blame">You named the ${guess} rule, but the check ${blames}.</p>`;
+  }
+
+  /** What was wrong, once it is fixed. */
+  flaw() {
+    const { text, flaw } = wrongForm(this.#exercise.review ?? "");
+    return html`<p class="conclusion">The wrong rule was <code translate="no">${text}</code>. ${flaw}</p>`;
   }
 
   recapButton() {

@@ -290,6 +290,7 @@ export class WriteRule extends Panel {
       return html`<div class="top"><h3>No run broke it</h3>${stale}</div>
         <div class="body" tabindex="0">
           <p class="accepted"><code translate="no">${text}</code></p>
+          ${this.#review?.flaw()}
           ${[outcome.summary, ...outcome.notes].map((note) => html`<p class="conclusion">${note}</p>`)}
         </div>
         <div class="actions">${this.#isTogether ? this.#togetherButtons(text) : [back, this.#nextRule()]}</div>`;

@@ -120,8 +120,8 @@ export function drawVariables(labels, canvas) {
   const style = { ...BOLD, ...halo(colours.stage) };
   /** @param {string[]} lines @param {{ size: number, isOneRow?: boolean, isShort?: boolean }} format @returns {Note} */
   const formOf = (lines, { size, isOneRow, isShort }) => {
-    // A rule accepts the names without their prefix too.
-    const names = isShort ? lines.map((each) => each.replace(/^log\./, "").replace(" = ", "=")) : lines;
+    // A rule accepts a name without its prefix too, but a bare “view” would read as the replica's.
+    const names = isShort ? lines.map((each) => each.replace(/^log\.(?!view)/, "").replace(" = ", "=")) : lines;
     const rows = isOneRow ? [names.join(", ").replaceAll(" = ", "=")] : names;
     const width = Math.max(...rows.map((each) => textWidth(each, size)));
     const height = size * (1.2 * rows.length - 0.2);

@@ -15,27 +15,28 @@ export const RIGHT_FORMS = {
   log: ["(log.view, log.last_op_view, log.length)", "(max(log.view, log.last_op_view), log.length)", "(log.view, log.length, log.commit)"],
 };
 
-/** Each survives a failover of three replicas. @type {{ rule: RuleName, text: string }[]} */
+/** Each survives a failover of three replicas. @type {{ rule: RuleName, text: string, flaw: string }[]} */
 export const WRONG_FORMS = [
-  // Half of an even number of replicas is no majority.
-  { rule: "commit", text: "acks >= (replicas + 1) / 2" },
-  // A client may skip numbers.
-  { rule: "new-request", text: "request - last == 1" },
-  // Raft's rule, with a tie-break.
-  { rule: "log", text: "(log.last_op_view, log.view, log.length)" },
-  // Five replicas need four acks, so two crashes stop them.
-  { rule: "commit", text: "acks >= replicas - replicas / 3" },
-  // An old copy can arrive after a newer request.
-  { rule: "new-request", text: "last - request != 0" },
-  // A restart can lower a commit number.
-  { rule: "log", text: "(log.view, log.commit, log.length)" },
+  { rule: "commit", text: "acks > (replicas + 2) / 4", flaw: "It took two acks of five replicas, which are no majority." },
+  { rule: "new-request", text: "request - last == 1", flaw: "It refused a client that had skipped a number." },
+  {
+    rule: "log",
+    text: "(log.last_op_view, log.view, log.length)",
+    flaw: "It was Raft’s rule. Here, a view can commit an old op without adding one of its own.",
+  },
+  { rule: "commit", text: "acks >= replicas - replicas / 3", flaw: "It needed four acks of five replicas, so two crashes stopped it." },
+  { rule: "new-request", text: "last - request != 0", flaw: "It executed a late copy of an older request." },
+  { rule: "log", text: "(log.view, log.commit, log.length)", flaw: "It trusted the commit number, which a restart can lower." },
 ];
 
 const SEEDS = 1_000_000;
 
+/** @param {string} seed */
+export const wrongForm = (seed) => WRONG_FORMS[Number(seed) % WRONG_FORMS.length];
+
 /** @param {string} seed @returns {string} a line for each rule */
 export function reviewedRules(seed) {
-  const wrong = WRONG_FORMS[Number(seed) % WRONG_FORMS.length];
+  const wrong = wrongForm(seed);
   let rest = Math.floor(Number(seed) / WRONG_FORMS.length);
   const lines = RULE_NAMES.map((rule) => {
     if (rule === wrong.rule) return wrong.text;
