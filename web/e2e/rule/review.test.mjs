@@ -136,7 +136,7 @@ soakTest("a finished review counts for its reviewer, and not for whoever opens i
   await friend.page.getByText("It does not count for your course.").waitFor();
   await friend.button("Run the check").click();
   await friend.page.getByRole("heading", { name: "Review done" }).waitFor(CHECK);
-  await friend.page.getByText(/^The wrong rule was .*Raft’s rule/).waitFor();
+  await friend.page.getByText(/^The wrong rule was .*four acks of five/).waitFor();
   await friend.open("", "?view=stories");
   await friend.page.getByRole("heading", { name: "Learn consensus by breaking it" }).waitFor();
   await friend.close();
