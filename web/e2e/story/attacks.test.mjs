@@ -105,7 +105,7 @@ test("on a phone, a wrong fix shows what happened, which stays while its steps a
   const person = await Person.calm(site, PHONE);
   await person.open("challenge=fix-read");
   await press(person, `Show me, ${SKIP}, Now fix it`, "tap");
-  await person.button(/steps down/).tap();
+  await person.button(/stalls at the primary/).tap();
   await press(person, SKIP, "tap");
   const steps = whatHappened(person).getByRole("button", { name: /^Go to/ });
   await expect(steps.nth(2)).toBeInViewport();
@@ -219,7 +219,7 @@ test("a teacher's own lesson plays in an embed, where a wrong fix fails, and its
   await person.page.goto(`${site.url}embed.html#${link}&text=${await packStory(text)}`);
   await person.button(/Play/).click();
   await press(person, `Show me, ${SKIP}, Now fix it`);
-  await person.button(/all three acks/).click();
+  await person.button(/each replica.s ack/).click();
   await press(person, SKIP);
   await heading(person, "Your attack still works");
   await expect(whatHappened(person).getByRole("heading", { name: /“pear” was acknowledged/ })).toBeInViewport();

@@ -5,7 +5,7 @@
 
 import { RULE_NAMES, writeExercise } from "./exercise.js";
 
-/** @import { NarratedStep, RuleName, WhatHappened } from "../types.js" */
+/** @import { RuleName } from "../types.js" */
 /** @import { Exercise } from "./exercise.js" */
 
 /** None is a lesson's answer, so that the wrong rule is not the only unfamiliar one. */
@@ -74,26 +74,4 @@ export function exerciseQuery(exercise, drafts = new Map()) {
 export function reviewPuzzleQuery({ route, jobs: { exercise } }) {
   const isShown = route.screen === "bugs" && route.task === "rule" && exercise.review !== undefined;
   return isShown ? exerciseQuery(puzzleOf(exercise)) : null;
-}
-
-/** @param {WhatHappened} result @returns {WhatHappened} without the sentences that tell what a rule decided */
-export function withoutDecisions(result) {
-  /** @type {NarratedStep[]} */
-  const steps = [];
-  /** The step before, if it was left empty. Its waits pass to the next. @type {NarratedStep | null} */
-  let emptied = null;
-  for (const step of result.steps) {
-    const sentences = step.sentences.filter(({ kind }) => kind !== "decision");
-    /** @type {NarratedStep} */
-    const told = {
-      ...step,
-      sentences,
-      text: sentences.map(({ text }) => text).join(" "),
-      waits: [...(emptied?.waits ?? []), ...step.waits],
-      wait_ends: [...(emptied?.wait_ends ?? []), ...step.wait_ends],
-    };
-    emptied = sentences.length === 0 ? told : null;
-    if (!emptied) steps.push(told);
-  }
-  return { ...result, steps };
 }

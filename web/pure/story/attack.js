@@ -1,6 +1,6 @@
 /** The progress of the visitor's attack in a “Break it, fix it, check it” lesson, from what the judge found. */
 
-/** @import { PartSpan, Ruling, WhatHappened } from "../types.js" */
+/** @import { PartSpan, Ruling } from "../types.js" */
 
 /**
  * @typedef {object} Fix what a lesson's run has in place of the bug
@@ -82,17 +82,4 @@ export function skipTarget(spans, ruling, fix, tick) {
   if (fix || ruling.outcome === "solved") return restTick(spans, ruling, fix);
   const last = lastChange(spans, ruling);
   return last > tick ? last + STEADY_TICKS : tick + WAIT_TICKS;
-}
-
-/**
- * The sentence on a disabled rule names it by its number and describes it, which would give the fix away.
- * @param {WhatHappened} result
- * @returns {WhatHappened}
- */
-export function withoutRule(result) {
-  const steps = result.steps.map((step) => {
-    const sentences = step.sentences.filter(({ kind }) => kind !== "decision");
-    return { ...step, sentences, text: sentences.map(({ text }) => text).join(" ") };
-  });
-  return { ...result, setup: [], steps: steps.filter(({ sentences }) => sentences.length > 0) };
 }

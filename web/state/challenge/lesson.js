@@ -4,10 +4,11 @@
  */
 
 import { actsUpTo, mergeLink, runOf, tickOf } from "../../pure/link.js";
-import { lapsedPart, partsAt, skipTarget, withoutRule } from "../../pure/story/attack.js";
+import { lapsedPart, partsAt, skipTarget } from "../../pure/story/attack.js";
 import { progressAt } from "../../pure/story/challenge.js";
 import { isOutOfTime } from "../../pure/story/challenge-limits.js";
 import { withSource } from "../../pure/story/url.js";
+import { withoutDecisions } from "../../pure/what-happened/without-decisions.js";
 import { branchOf, linkShown } from "../store.js";
 import { attackLink, replayLink } from "../story/exercise.js";
 import { hasSurvived } from "./lesson-result.js";
@@ -110,7 +111,8 @@ export class Lesson {
   async whatHappened(isWanted) {
     const link = runOf(linkShown(this.#state));
     const result = await this.#app.whatHappened.inRun(link, this.#state.story.ruling?.tick ?? 0, {}, isWanted);
-    return result && withoutRule(result);
+    // The setup and the decision describe the disabled rule, which would give the fix away.
+    return result && { ...withoutDecisions(result), setup: [] };
   }
 
   /** After the last hint, none is shown. */

@@ -19,7 +19,8 @@ const { RuleChecker } = await import("../../state/analysis/rule-checker.js");
 const { forgetReviews, openReview, Reviewer } = await import("../../state/course/review.js");
 const { savedProgress } = await import("../../state/course/saved-progress.js");
 
-const { drawSeed, reviewedRules, reviewPuzzleQuery, RIGHT_FORMS, withoutDecisions, WRONG_FORMS } = review;
+const { drawSeed, reviewedRules, reviewPuzzleQuery, RIGHT_FORMS, WRONG_FORMS } = review;
+const { withoutDecisions } = await import("../../pure/what-happened/without-decisions.js");
 const glue = await engine("review");
 const catalog = glue.rule_catalog();
 /** Every combination of a wrong rule and two right ones. */
