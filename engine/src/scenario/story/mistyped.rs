@@ -187,7 +187,7 @@ mod tests {
             "Write the rule below",
             "Slow: R1 lags",
             "Wait: no.",
-            "Show：主节点崩溃后，备份节点发起视图变更。",
+            "Show：主节点崩溃后，备份节点发起视图变更。\n\nMarks: none",
             "Decided: R2 is the new primary.",
             "Write: the client sends a value, and waits.",
             "The client makes one\nwrite: it is stored.",
