@@ -145,7 +145,7 @@ export class ShareTab extends Panel {
     const { shareTab } = this.state.route;
     const puzzle = shownPuzzle(this.state);
     if (!puzzle) return [nothing, this.#ownPart(null)];
-    // A puzzle stands still, so it has no clip.
+    // A puzzle has no actions to play, so it has no clip.
     if (shareTab === "clip" && puzzle.kind !== "review") return [CLIP_WARNING, this.#ownPart(null)];
     const solution = puzzle.kind === "challenge" ? solutionUrl(this.state) : null;
     const choose = (/** @type {boolean} */ detail) => this.dispatchEvent(new CustomEvent("choose", { detail }));
