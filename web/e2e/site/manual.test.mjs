@@ -12,6 +12,8 @@ import { eventually, expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
+const CORE_PAGES = ["Overview", "First ten minutes", "Guide to the page", "Protocol", "Share URLs", "Embedding", "Hosting"];
+
 let site, root, base;
 before(async () => {
   root = await mkdtemp(join(tmpdir(), "vsr-manual-"));
@@ -41,9 +43,18 @@ test("on a phone, navigation, search and redirects work by touch, and the tutori
   await page.goto(`${base}docs/`);
   await isClean(person, "the manual");
   await page.getByText("Contents", { exact: true }).first().tap();
-  await expect(page.locator("nav h2")).toHaveText(["Learn", "Do", "Look up", "Contribute"], { useInnerText: true });
-  await page.getByRole("navigation").getByRole("link", { name: "Glossary" }).tap();
+  const navigation = page.getByRole("navigation");
+  const pageLinks = navigation.locator('a[href$=".html"]:visible');
+  await expect(pageLinks).toHaveText(CORE_PAGES);
+  await expect(navigation.locator("summary")).toHaveText(["Contents", "Reference", "Extras", "The project"]);
+  await navigation.getByText("Reference", { exact: true }).tap();
+  await navigation.getByRole("link", { name: "Glossary" }).tap();
   await page.waitForURL(/glossary/);
+  await page.waitForLoadState();
+  await navigation.getByText("Contents", { exact: true }).tap();
+  await expect(navigation.locator("[aria-current]:visible")).toHaveText("Glossary");
+  await expect(navigation.getByRole("link", { name: "Command line" })).toBeHidden();
+  await isClean(person, "the manual's navigation");
   await page.getByRole("searchbox").fill("<b>zzzz");
   await page.getByText("No results for “<b>zzzz”").waitFor();
   await page.getByRole("searchbox").fill("Crash-recovry");
@@ -64,6 +75,7 @@ test("on a phone, navigation, search and redirects work by touch, and the tutori
     ["search.html", "experiments.html#search-from-here"],
     ["clips.html#images", "presenting.html#images"],
     ["index.html#scope-and-limits", "readme.html#scope-and-limits"],
+    ["readme.html#look-up", "index.html#reference"],
   ]) {
     await page.goto(`${base}docs/${from}`, { waitUntil: "commit" });
     await page.waitForURL(`${base}docs/${to}`);

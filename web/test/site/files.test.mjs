@@ -47,6 +47,7 @@ test("every docs page is in the manual, and no link is dead", async () => {
   urls.push(...Object.values(MOVED).map((target) => `${base}docs/${target}`));
   for (const page of pages) {
     const html = await (await fetch(page)).text();
+    assert.doesNotMatch(html, /<t[hd] style=/, `the content security policy blocks the styles in ${page}`);
     urls.push(...[...html.matchAll(/ (?:href|src)="([^"]+)"/g)].map(([, url]) => new URL(url, page).href));
   }
   assert.ok(urls.length > 500);
@@ -54,6 +55,12 @@ test("every docs page is in the manual, and no link is dead", async () => {
   assert.equal(dotfile, undefined, "some hosts do not serve dotfiles");
   const dead = await deadLinks(urls.filter((url) => url.startsWith(site.url)));
   assert.deepEqual(dead, []);
+});
+
+test("no redirect leads away from a heading that exists", async () => {
+  const sections = Object.keys(MOVED).filter((from) => from.includes("#"));
+  const urls = sections.map((from) => `${base}docs/${from}`);
+  assert.deepEqual(await deadLinks(urls), urls);
 });
 
 test("no heading takes an id that the site's styles select", async () => {

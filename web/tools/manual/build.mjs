@@ -1,4 +1,4 @@
-/** Builds the manual in the site's `docs/` folder. The README's tables of pages are its navigation. */
+/** Builds the manual in the site's `docs/` folder. The tables of `docs/index.md` are its navigation. */
 
 import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
@@ -8,7 +8,18 @@ import { ASSETS, bundleOne, writeAsset, writePage } from "../site/assets.mjs";
 import { repositoryUrl } from "../source-url.mjs";
 import { escapeHtml, renderMarkdown } from "./markdown.mjs";
 
-/** @typedef {{ group: string, label: string, description: string, path: string, url: string }} Page */
+/**
+ * @typedef {object} Page
+ * @property {string} part the index's section that lists it
+ * @property {string} group its subsection there, if it has one
+ * @property {string} label
+ * @property {string} description
+ * @property {string} path in the repository
+ * @property {string} url
+ */
+
+const INDEX = "docs/index.md";
+const HEADING_OR_ROW = /^## (.+)|^### (.+)|^\| \[(.+?)\]\((\S+\.md)\) \| (.+) \|/gm;
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const read = (/** @type {string} */ path) => readFileSync(join(root, path), "utf8");
@@ -46,17 +57,22 @@ export async function writeManual(site, repository = repositoryUrl(process.env))
   for (const [name, html] of Object.entries(files)) await writePage(site, `docs/${name}`, html, assets);
 }
 
-/** @returns {Page[]} */
+/** @returns {Page[]} the index itself, and then its pages */
 function listPages() {
-  const description = "Deterministic simulation testing of Viewstamped Replication, in a browser tab";
-  const pages = [{ group: "", label: "Overview", description, path: "docs/index.md", url: "index.html" }];
-  let group = "";
-  for (const [, heading, label, path, contents] of read("README.md").matchAll(/^### (.+)|^\| \[(.+?)\]\((\S+\.md)\) \| (.+) \|/gm)) {
-    if (heading) group = heading;
-    else pages.push({ group, label, description: contents.replaceAll("`", ""), path, url: `${posix.basename(path, ".md").toLowerCase()}.html` });
+  /** @type {Page[]} */
+  const pages = [];
+  let [part, group] = ["", ""];
+  for (const [, section, subsection, label, link, contents] of read(INDEX).matchAll(HEADING_OR_ROW)) {
+    if (section) [part, group] = [section, ""];
+    else if (subsection) group = subsection;
+    else {
+      const path = posix.join(INDEX, "..", link);
+      const url = `${posix.basename(path, ".md").toLowerCase()}.html`;
+      pages.push({ part, group, label, description: contents.replaceAll("`", ""), path, url });
+    }
   }
-  const readme = { label: "README", description: "Building the project, its limits and its prior art" };
-  return [...pages, { group, ...readme, path: "README.md", url: "readme.html" }];
+  const description = "Deterministic simulation testing of Viewstamped Replication, in a browser tab";
+  return [{ part: pages[0].part, group: "", label: "Overview", description, path: INDEX, url: "index.html" }, ...pages];
 }
 
 /**
@@ -77,16 +93,34 @@ function publish(path, pages, folder) {
   return name;
 }
 
-/** @param {Page[]} pages @param {Page} current @param {import("./markdown.mjs").Section[]} sections of the current page */
+/**
+ * The first part is always in view. Each other part is folded, unless it has the current page.
+ * @param {Page[]} pages
+ * @param {Page} current
+ * @param {import("./markdown.mjs").Section[]} sections of the current page
+ */
 function navigation(pages, current, sections) {
-  const outline = sections.filter(({ level }) => level === 2).map(({ id, heading }) => `<li><a href="#${id}">${escapeHtml(heading)}</a></li>`);
+  // The index's own sections are the parts, which are listed anyway.
+  const headings = current.path === INDEX ? [] : sections.filter(({ level }) => level === 2);
+  const outline = headings.map(({ id, heading }) => `<li><a href="#${id}">${escapeHtml(heading)}</a></li>`);
   const item = (/** @type {Page} */ { url, label }) =>
     url === current.url
-      ? `<a href="${url}" aria-current="page">${escapeHtml(label)}</a><ul>${outline.join("")}</ul>`
-      : `<a href="${url}">${escapeHtml(label)}</a>`;
-  const list = (/** @type {string} */ group) => {
-    const items = pages.filter((page) => page.group === group).map((page) => `<li>${item(page)}</li>`);
-    return `${group && `<h2>${escapeHtml(group)}</h2>`}<ul>${items.join("")}</ul>`;
-  };
-  return [...new Set(pages.map(({ group }) => group))].map(list).join("");
+      ? `<li><a href="${url}" aria-current="page">${escapeHtml(label)}</a><ul>${outline.join("")}</ul></li>`
+      : `<li><a href="${url}">${escapeHtml(label)}</a></li>`;
+  const parts = splitBy(pages, "part").map(([part, inPart], index) => {
+    const lists = splitBy(inPart, "group").map(([group, inGroup]) => {
+      const heading = group && `<h2>${escapeHtml(group)}</h2>`;
+      return `${heading}<ul>${inGroup.map(item).join("")}</ul>`;
+    });
+    if (index === 0) return lists.join("");
+    const open = part === current.part ? " open" : "";
+    return `<details${open}><summary>${escapeHtml(part)}</summary>${lists.join("")}</details>`;
+  });
+  return parts.join("");
+}
+
+/** @param {Page[]} pages @param {"part" | "group"} key @returns {[string, Page[]][]} in the order of the index */
+function splitBy(pages, key) {
+  const names = [...new Set(pages.map((page) => page[key]))];
+  return names.map((name) => [name, pages.filter((page) => page[key] === name)]);
 }

@@ -47,6 +47,9 @@ export function renderMarkdown(source, resolve) {
     const picture = takeMark(token);
     // Wide tables and code scroll sideways, which needs keyboard focus.
     if (["table_open", "fence", "code_block"].includes(token.type)) token.attrSet("tabindex", "0");
+    // A column's alignment comes as a style attribute, which the content security policy would block.
+    const alignment = token.attrGet("style")?.replace("text-align:", "");
+    if (alignment) token.attrs = [["class", `align-${alignment}`]];
     if (token.type === "fence" && !token.info && DIAGRAM.test(token.content)) {
       const columns = Math.max(...token.content.split("\n").map(({ length }) => length));
       token.attrSet("class", `diagram ${columns > 75 ? "wide" : columns > 50 ? "medium" : ""}`);
