@@ -66,6 +66,7 @@ test("on a phone, navigation, search and redirects work by touch, and the tutori
     assert.deepEqual([...new Set(overflows)], [false], "diagrams are whole");
   });
   for (const [from, to] of [
+    ["readme.html#look-up", "index.html#reference"],
     ["editor.html", "stories.html#story-editor"],
     ["history.html#follow-an-op", "page.html#follow-an-op"],
     ["diagnosis.html#the-truth-test", "contributing.html#the-truth-test"],
@@ -75,7 +76,6 @@ test("on a phone, navigation, search and redirects work by touch, and the tutori
     ["search.html", "experiments.html#search-from-here"],
     ["clips.html#images", "presenting.html#images"],
     ["index.html#scope-and-limits", "readme.html#scope-and-limits"],
-    ["readme.html#look-up", "index.html#reference"],
   ]) {
     await page.goto(`${base}docs/${from}`, { waitUntil: "commit" });
     await page.waitForURL(`${base}docs/${to}`);
