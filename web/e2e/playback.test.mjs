@@ -25,7 +25,7 @@ test("at the default speed, the status line rests on the first phase of a failov
     window.lines = [];
     setInterval(() => window.lines.push(narration.checkVisibility() ? narration.shadowRoot.textContent.trim() : ""), 100);
   });
-  await page.clock.runFor(7000);
+  await page.clock.runFor(9000);
   const labels = await page.evaluate(() => window.lines.map((line) => line.split(":")[0]));
   assert.ok(labels.filter((label) => label === "Timeout").length >= 15, `Timeout is shown for 1.5 s: ${labels}`);
   assert.ok(labels.indexOf("Votes") > labels.lastIndexOf("Timeout"), `Votes follows: ${labels}`);

@@ -89,6 +89,11 @@ export function skippableTicks(frame) {
 
 /** Under the automatic speed, in ticks a second: a write takes about a second. */
 const AUTO_PACE = { routine: 8, cruise: 12, randomFaults: 50 };
+/**
+ * The limit while the visitor acts, so that faults which are meant as one land together. It is the speed of a healthy
+ * cluster under load. Without load, idle time is skipped, which would be far too fast.
+ */
+export const ACTING_PACE = AUTO_PACE.cruise;
 /** Routine traffic gains this many ticks a second with each second in which nothing notable happens. */
 const ROUTINE_GAIN = 4;
 /** What is left of a wait passes in about this many seconds, so time eases out just before it ends. */

@@ -4,7 +4,16 @@
  */
 
 import { SLICE_MS } from "../sim/replay.js";
-import { autoPace, ownWritePace, ownWriteStep, signatureOf, SKIP_TICKS_PER_SECOND, skippableTicks, tempoOf } from "./pacing.js";
+import {
+  ACTING_PACE,
+  autoPace,
+  ownWritePace,
+  ownWriteStep,
+  signatureOf,
+  SKIP_TICKS_PER_SECOND,
+  skippableTicks,
+  tempoOf,
+} from "./pacing.js";
 import { Spotlight } from "./spotlight.js";
 
 /** @typedef {import("../pure/types.js").Frame} Frame */
@@ -16,6 +25,8 @@ const METER_MS = 400;
 
 /** How long the automatic speed rests on each step of the own client's write. */
 const WRITE_DWELL_MS = 900;
+/** How long the automatic speed waits for another action, in real time. */
+const ACTING_MS = 4000;
 
 /** The clock of the page. */
 export class Player {
@@ -32,6 +43,8 @@ export class Player {
   #writeStep = "";
   #writeStepTick = 0;
   #writeDwellMs = 0;
+  /** The time of the first frame after the last action; null until that frame. @type {number | null} */
+  #actedAt = Number.NEGATIVE_INFINITY;
   /** Where the current measurement of the speed began. @type {{ time: number, ticks: number } | null} */
   #meter = null;
 
@@ -48,6 +61,23 @@ export class Player {
   /** @param {boolean} isTickOpen the user's action did not finish its tick, so packets stay where they are */
   acted(isTickOpen) {
     if (!isTickOpen) this.#fraction = 0;
+    this.#restartPacing();
+    this.expectActions();
+  }
+
+  /** Holds the automatic speed down for a few seconds. */
+  expectActions() {
+    this.#actedAt = null;
+  }
+
+  /** Whether the automatic speed is being held down for the visitor's next action. */
+  get #awaitsAction() {
+    const { playback, selection } = this.#store.state;
+    const hasJustActed = this.#actedAt === null || this.#frameAt - this.#actedAt < ACTING_MS;
+    return playback.isAutoPace && (selection.tool !== null || hasJustActed);
+  }
+
+  #restartPacing() {
     this.#routineMs = 0;
     this.#meter = null;
     this.#spotlight.refill();
@@ -55,7 +85,8 @@ export class Player {
 
   /** The run came to a place by seeking or stepping. */
   leave() {
-    this.acted(false);
+    this.#fraction = 0;
+    this.#restartPacing();
     this.#spotlight.clear();
     this.#showMilestone();
   }
@@ -63,6 +94,7 @@ export class Player {
   /** Another run begins. */
   reset() {
     this.#spotlight.forget();
+    this.#actedAt = Number.NEGATIVE_INFINITY;
     this.#fraction = 0;
     this.#signature = "";
     this.#changedAt = 0;
@@ -96,6 +128,7 @@ export class Player {
   passed(time) {
     const passed = Math.min(FRAME_MS_MAX, time - this.#frameAt);
     this.#frameAt = time;
+    this.#actedAt ??= time;
     return passed;
   }
 
@@ -136,7 +169,8 @@ export class Player {
       this.#fraction += ((1 - this.#fraction) * passed) / (dwellMs + passed);
       return 0;
     }
-    this.#fraction += (passed / 1000) * (asked ?? this.#speed(frame, passed));
+    const speed = asked ?? this.#speed(frame, passed);
+    this.#fraction += (passed / 1000) * (this.#awaitsAction ? Math.min(speed, ACTING_PACE) : speed);
     // Nobody has sent anything yet: who waits for that sees a still picture.
     if (frame.tick === 0) this.#fraction = Math.max(1, this.#fraction);
     return Math.floor(this.#fraction);
@@ -161,7 +195,7 @@ export class Player {
       return writePace;
     }
     const pace = isAutoPace ? autoPace(frame, this.#routineMs, milestone !== null) : this.#store.state.playback.pace;
-    const skips = skipsQuiet && pace < SKIP_TICKS_PER_SECOND;
+    const skips = skipsQuiet && pace < SKIP_TICKS_PER_SECOND && !this.#awaitsAction;
     const { least, isIdle } = skips ? tempoOf(frame, packets, frame.tick - this.#changedAt, pace) : { least: pace, isIdle: false };
     if (!isIdle) {
       this.#stopSkipping();

@@ -128,6 +128,11 @@ export class Actions {
     return this.#seeker.go(id, to);
   }
 
+  /** The visitor has done by hand what a story's script is about to do, and may go on to act. */
+  expectMore() {
+    this.#player.expectActions();
+  }
+
   /** The number of later actions that acting now would drop. A story has rules of its own. */
   get droppedByActing() {
     const { state } = this.#store;

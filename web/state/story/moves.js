@@ -37,7 +37,10 @@ export async function act(controls, acts, { name, finishesTick = false } = {}) {
  * @returns {Promise<void>}
  */
 export async function actOrAdvance(controls, acts, name) {
-  if (isCardButton(controls.store.state, acts)) return goOn(controls);
+  if (isCardButton(controls.store.state, acts)) {
+    controls.actions.expectMore();
+    return goOn(controls);
+  }
   const refusal = await act(controls, acts, { name });
   if (refusal) controls.store.notices.notify(refusal, "warn");
 }
