@@ -93,7 +93,7 @@ test("what a replica sends or hears, or one direction of a link, is cut by one b
 
 test("a cluster that cannot commit says why, whichever way one came there", async () => {
   const person = await Person.shared(site);
-  const why = person.page.getByText("Why is nothing committing?");
+  const why = person.page.locator("vsr-narration").getByText(/^No quorum: /);
   await person.open(`v=1&seed=7&${QUICK}&act=205.cut.0-12_230.cut.1-2&at=420`);
   await person.listEvents();
   await why.waitFor();

@@ -183,8 +183,8 @@ test("on a phone and on a wide page, a link is seen to be verified, and the long
 test("with four clients and heavy faults the line above the stage speaks of stalls, and does not flash", async () => {
   const person = await Person.clocked(site);
   const { page } = person;
-  await person.open("v=1&seed=8&clients=4&faults=heavy&load=0.2");
-  await person.speed.selectOption("0.5×");
+  // Free play has a headline in place of the question.
+  await person.open("v=1&seed=8&clients=4&faults=heavy&load=0.2", "?present=1&speed=0.5");
   const line = page.getByText("Why is nothing committing?");
   let begun = 0;
   let stalls = 0;

@@ -2,7 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
-import { repeatsHeadline, statusLine } from "../../pure/stage/status-line.js";
+import { statusLine } from "../../pure/stage/status-line.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { Panel, shared } from "../panel.js";
 
@@ -183,10 +183,11 @@ export class Narration extends Panel {
     const { caption } = this.state.story;
     const { milestone } = this.state.playback;
     if (!frame) return nothing;
-    const line = statusLine(frame, { forecast, caption, lastStep, milestone: this.milestone ?? milestone });
+    const hasHeadline = this.hasAttribute("headlined");
+    const context = { forecast, caption, lastStep, hasHeadline, milestone: this.milestone ?? milestone };
+    const line = statusLine(frame, context);
     // The empty line keeps its height, so that a stall does not move the cluster.
-    const isRepeated = line && this.hasAttribute("headlined") && repeatsHeadline(frame, line);
-    if (!line || isRepeated) return html`<div class="line"></div>`;
+    if (!line) return html`<div class="line"></div>`;
     const { tone, label, loss, text } = line;
     if (tone === "violated") {
       const [{ property }, ...others] = violatedProperties(frame.violations);
@@ -195,8 +196,9 @@ export class Narration extends Panel {
         ${others.length === 0 ? nothing : html`<u>${others.length} more</u>`}
       </button>`;
     }
-    // A primary with a quorum can commit, so the question would contradict the drawing.
-    const asksWhy = !caption && frame.diagnosis.quorum.length === 0 && this.#stalledSince !== null && performance.now() - this.#stalledSince >= STALL_MS;
+    const isLongStall = this.#stalledSince !== null && performance.now() - this.#stalledSince >= STALL_MS;
+    // A headline has answered the question. A primary with a quorum can commit, so it would contradict the drawing.
+    const asksWhy = isLongStall && !caption && !hasHeadline && frame.diagnosis.quorum.length === 0;
     const lead = label ? html`<span class="phase">${label}:</span> ` : asksWhy ? html`<b>Why is nothing committing?</b> ` : nothing;
     return html`<p class="line num ${loss ? "lost" : tone}"><span class="text">${loss ? html`<strong>${loss}</strong> ` : nothing}${lead}${text}</span></p>`;
   }

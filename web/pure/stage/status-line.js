@@ -46,9 +46,10 @@ const VIOLATION_TICKS = 100;
  * @param {import("../types.js").Milestone | null} [context.milestone]
  * @param {{ step: string, text: string, told?: { outcome: { subject?: string } | null } } | null} [context.caption]
  * @param {Step | null} [context.lastStep]
- * @returns {StatusLine | null} null if there is nothing to add to the card
+ * @param {boolean} [context.hasHeadline] it is under free play's headline
+ * @returns {StatusLine | null} null if there is nothing to add to the card or the headline
  */
-export function statusLine(frame, { forecast, milestone, caption, lastStep } = {}) {
+export function statusLine(frame, { forecast, milestone, caption, lastStep, hasHeadline } = {}) {
   // Playback goes on under the outcome of a card that waited, as it does between cards. Until one applies, the card has no text.
   const step = caption?.step === "outcome" && caption.text ? "way" : (caption?.step ?? "");
   const isCardSpeaking = SPEAKING.includes(step);
@@ -69,16 +70,19 @@ export function statusLine(frame, { forecast, milestone, caption, lastStep } = {
     const text = `${row.replica === null ? "" : `R${row.replica} `}${row.text}.`;
     return { tone: "waiting", label: MILESTONE_LABELS[kind], loss, text, mentions: milestoneMentions(milestone) };
   }
-  const { tone, text: diagnosis } = narrate(frame, forecast);
+  const { tone, text: diagnosis } = narrate(frame, forecast, hasHeadline);
   const change = frame.membership.text ?? "";
-  const text = change === "" || frame.diagnosis.names_change ? diagnosis : `${change} ${diagnosis}`;
+  const text = `${frame.diagnosis.names_change ? "" : change} ${diagnosis.trim()}`.trim();
   const line = { tone, label: "", loss, text, mentions: diagnosisMentions(frame.diagnosis) };
   if (stepped) {
     const label = stepped.isBack ? "Back to" : "This step";
     const mentions = stepped.mentions ?? line.mentions;
     return { ...line, label, text: stepped.text || `Nothing to report. ${text}`, mentions };
   }
-  if (!isCardSpeaking) return { ...line, text: text + minorityText(frame) };
+  if (!isCardSpeaking) {
+    const whole = (text + minorityText(frame)).trim();
+    return whole || loss ? { ...line, text: whole } : null;
+  }
   // An outcome with a subject was written for these faults, so it needs no second narrator.
   const isOutcome = caption?.step === "outcome" && !caption.told?.outcome?.subject;
   // An outcome is about the write, and about the replicas that are down. Nothing else would describe the reader's other faults.
@@ -93,14 +97,4 @@ function minorityText({ diagnosis, effective_quorums: quorums, membership }) {
   if (!diagnosis.is_safe_minority) return "";
   const count = membership.members.length;
   return ` A commit needs only ${quorums.replication} of ${count}, because a view change needs ${quorums.view_change}: the two always overlap.`;
-}
-
-/**
- * @param {Frame} frame
- * @param {StatusLine} line
- * @returns {boolean} whether the line says only that the primary has a quorum, as free play's headline does
- */
-export function repeatsHeadline({ diagnosis, active_faults: faults }, { tone, label, loss, text }) {
-  const isRoutine = diagnosis.phase === "normal" && faults.length === 0 && !diagnosis.may_miscount;
-  return isRoutine && tone === "ok" && !label && !loss && text === diagnosis.text;
 }

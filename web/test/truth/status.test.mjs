@@ -6,7 +6,7 @@ import { headlineOf } from "../../pure/headline.js";
 import { slideOf } from "../../pure/share/slide.js";
 import { stillOf } from "../../pure/share/still.js";
 import { codeOf, readStill } from "../../pure/share/still-code.js";
-import { repeatsHeadline, statusLine } from "../../pure/stage/status-line.js";
+import { statusLine } from "../../pure/stage/status-line.js";
 import { invariantState, verdictOf } from "../../pure/verdict.js";
 import { brokenOps } from "../../pure/violations.js";
 import { withCacheFaults } from "../../sim/frames.js";
@@ -123,21 +123,55 @@ test("a poster tells an abdicated primary from a primary, and a halted replica f
   assert.deepEqual(await rolesAt(HALTED, 600), ["halted", "primary", "backup"]);
 });
 
-test("the headline gives the situation, and the status line is left out only where it adds nothing", async () => {
-  for (const [link, tick, headline, isRepeated] of /** @type {const} */ ([
-    ["load=1", 100, "R0 is the primary, and has a quorum.", true],
-    ["load=1&act=50.crash.2", 400, "R0 is the primary, and has a quorum.", false],
-    ["load=1&act=50.crash.0", 200, "R1 and R2 have stopped hearing from R0.", false],
-    ["replicas=5&act=50.cut.01-234", 200, "R2, R3 and R4 have stopped hearing from R0.", false],
-    ["replicas=9&act=50.crash.0", 200, "8 replicas have stopped hearing from R0.", false],
-    ["load=0&mutations=M01&act=50.cut.0-12", 200, "R0 is the primary, and needs no quorum to commit.", false],
-    [WIPED, 200, "Acknowledged data is lost, and there is no quorum.", false],
-    ["load=1&act=50.cut.0-12", 800, "Two primaries, but only R1 has a quorum.", false],
-    [TWO_DOWN, 1000, "There is no quorum, so new writes must wait.", false],
-    ["story=unheard&mutations=M71", 700, "The cluster has broken an invariant.", false],
+test("the headline gives the situation", async () => {
+  for (const [link, tick, headline] of /** @type {const} */ ([
+    ["load=1", 100, "R0 is the primary, and has a quorum."],
+    ["load=1&act=50.crash.2", 400, "R0 is the primary, and has a quorum."],
+    ["load=1&act=50.crash.0", 200, "R1 and R2 have stopped hearing from R0."],
+    ["replicas=5&act=50.cut.01-234", 200, "R2, R3 and R4 have stopped hearing from R0."],
+    ["replicas=9&act=50.crash.0", 200, "8 replicas have stopped hearing from R0."],
+    ["load=0&mutations=M01&act=50.cut.0-12", 200, "R0 is the primary, and needs no quorum to commit."],
+    [WIPED, 200, "Acknowledged data is lost, and there is no quorum."],
+    ["load=1&act=50.cut.0-12", 800, "Two primaries, but only R1 has a quorum."],
+    [TWO_DOWN, 1000, "There is no quorum, so new writes must wait."],
+    ["story=unheard&mutations=M71", 700, "The cluster has broken an invariant."],
   ])) {
     const [frame] = await framesAt(link, tick);
-    const line = statusLine(frame);
-    assert.deepEqual([headlineOf(frame), line && repeatsHeadline(frame, line)], [headline, isRepeated], link);
+    assert.equal(headlineOf(frame), headline, link);
   }
+});
+
+test("under the headline, the status line has only what the headline, the chips and the picture lack", async () => {
+  for (const [link, tick, expected] of /** @type {const} */ ([
+    ["load=1", 100, null],
+    ["load=1&act=50.crash.2", 400, null],
+    ["load=1&act=50.crash.2_400.restart.2", 402, null],
+    ["load=1&act=50.cut.2-01", 400, null],
+    ["load=1&act=50.clog.0to1.900", 200, null],
+    ["load=1&act=50.crash.0", 200, null],
+    ["load=0&mutations=M01&act=50.cut.0-12", 200, null],
+    ["load=1&act=50.crash.0", 1500, /^First commit in view 1/],
+    ["load=1&clients=2&act=50.cut.c1-0", 400, /Only C1 is stalled/],
+    ["load=1&clients=2&act=50.clog.c1to0.900", 400, /Only C1 is stalled/],
+    [TWO_DOWN, 1000, /^No quorum: .* needs 2 of 3/],
+    [THREE_OF_SEVEN, 300, /^A commit needs only 3 of 7/],
+    [SHORT_TIMEOUT, 1500, /The timeout view-change-wait=3/],
+  ])) {
+    const [frame] = await framesAt(link, tick);
+    const line = statusLine(frame, { hasHeadline: true });
+    if (expected) assert.match(line?.text ?? "", expected, link);
+    else assert.equal(line, null, link);
+    assert.notEqual(statusLine(frame), null, `${link}: an embed has no headline`);
+  }
+});
+
+test("a countdown, a loss and a violation stay under the headline", async () => {
+  const [waiting] = await framesAt("load=1&act=50.crash.0", 200);
+  const timeline = { from: 200, commits: [], view_changes: [[550, 1]], abdications: [], abdicating: [], stalls: [] };
+  const countdown = statusLine(waiting, { hasHeadline: true, forecast: { timeline } });
+  assert.equal(countdown?.text, "The next view change begins in 3.5\u00a0s.");
+  const [lost] = await framesAt(LOST, 1500);
+  assert.match(statusLine(lost, { hasHeadline: true })?.loss ?? "", /1 acknowledged op lost/);
+  const [halted] = await framesAt(HALTED, 600);
+  assert.equal(statusLine(halted, { hasHeadline: true })?.tone, "violated");
 });
