@@ -24,6 +24,7 @@ import { makeParts } from "./state/parts.js";
 import { goOn, goToCard } from "./state/story/moves.js";
 import { keepBesideCard } from "./state/what-happened/arrivals.js";
 import { followTheme } from "./browser/theme.js";
+import { wide } from "./panels/controls/sizes.js";
 import { lazy } from "./panels/lazy.js";
 import "./panels/shell/page.js";
 import { freePlayScreen } from "./panels/shell/secondary.js";
@@ -86,11 +87,9 @@ class App extends HTMLElement {
       // Any earlier, the fonts would take bandwidth from the engine.
       requestAnimationFrame(() => setTimeout(() => loadFonts().then(wake)));
     });
-    const followCalm = () => store.preferences.setCalm(calm.matches);
-    followCalm();
-    calm.addEventListener("change", followCalm);
     this.#leave = [
-      () => calm.removeEventListener("change", followCalm),
+      followMedia(calm, (isCalm) => store.preferences.setCalm(isCalm)),
+      followMedia(matchMedia(wide.cssText), (isWide) => store.preferences.setWide(isWide)),
       redraw,
       listenToTouches((event) => isOnPlayButton(event) || app.audience.touch()),
       stopWatchOnInput(app),
@@ -159,6 +158,18 @@ class App extends HTMLElement {
   hashAt(tick) {
     return this.#parts.recorder.hashAt(tick, this.#app.store.state.run.branch);
   }
+}
+
+/**
+ * @param {MediaQueryList} media
+ * @param {(matches: boolean) => void} report called now, and at each change
+ * @returns {() => void} stops it
+ */
+function followMedia(media, report) {
+  const listener = () => report(media.matches);
+  listener();
+  media.addEventListener("change", listener);
+  return () => media.removeEventListener("change", listener);
 }
 
 /**

@@ -1,9 +1,6 @@
-/**
- * The keyboard: which key does what, and when a key is not ours. Must never take Space from a button or a letter from a
- * field.
- */
+/** The page's keyboard shortcuts. A field keeps its letters, and a control that the keyboard focused keeps Space. */
 
-import { closeCard } from "../state/navigation/layers.js";
+import { closeByKey } from "../state/navigation/layers.js";
 import { cardExercise } from "../state/story/exercise.js";
 import { SCREENS } from "../pure/routes.js";
 import { restOf, sidesAct } from "../pure/acts.js";
@@ -13,6 +10,7 @@ import { keyOf, undoCommandOf } from "../pure/keyboard.js";
 import { paceIndex } from "../pure/speed.js";
 import { hasPower } from "../pure/replica-state.js";
 import { actOrAdvance } from "../state/story/moves.js";
+import { pauseAfterClicks } from "./space-key.js";
 
 const SECOND_TICKS = 100;
 /** What may be held down to go on and on; all else is done once. */
@@ -27,7 +25,7 @@ const REPEATED = new Set(["ArrowLeft", "ArrowRight", ",", ".", "[", "]"]);
 export function listenToKeys(app) {
   const { store } = app;
   const listener = (/** @type {KeyboardEvent} */ event) => {
-    if (store.state.run.phase !== "ready" || store.state.run.earlier || !SCREENS[store.state.route.screen].hasRun) return;
+    if (!showsRun(store.state)) return;
     const key = keyOf(event);
     // A rule's editor hides the run, so a key would change it unseen.
     if (cardExercise(store.state) && key !== "?" && key !== "Escape") return;
@@ -38,8 +36,19 @@ export function listenToKeys(app) {
     if (press(key, event, app)) event.preventDefault();
   };
   window.addEventListener("keydown", listener);
-  return () => window.removeEventListener("keydown", listener);
+  const isSpaceShortcut = () => {
+    const { state } = store;
+    return showsRun(state) && !cardExercise(state) && state.route.dialog === null && state.preferences.hasKeys;
+  };
+  const stopSpace = pauseAfterClicks(isSpaceShortcut, () => app.commands.togglePlay());
+  return () => {
+    window.removeEventListener("keydown", listener);
+    stopSpace();
+  };
 }
+
+/** @param {App["store"]["state"]} state */
+const showsRun = ({ run, route }) => run.phase === "ready" && !run.earlier && SCREENS[route.screen].hasRun;
 
 /** A text field keeps its own undo. @param {KeyboardEvent} event @param {App} app @returns {boolean} whether the key was Undo or Redo */
 function undoByKey(event, { store, commands }) {
@@ -95,7 +104,7 @@ function press(key, { shiftKey, repeat }, app) {
     x: () => cut(app),
     h: () => tools.heal(),
     "?": () => store.route.showDialog("keys"),
-    Escape: () => closeCard(store),
+    Escape: () => closeByKey(store),
   };
   const work = replica === null ? table[key] : () => tools.pickNode(String(replica), shiftKey);
   if (!work) return false;

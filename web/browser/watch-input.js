@@ -1,6 +1,7 @@
 /** Ends Watch at any input, including the browser's Back and Forward. */
 
 import { isEmbed } from "./host.js";
+import { isSpaceAfterClick } from "./space-key.js";
 import { listenToTouches } from "./touches.js";
 
 const CONTROLS = "button, a, summary, label, input, textarea, select, [role=button]";
@@ -19,7 +20,7 @@ function pausesByItself(event, hasKeys) {
   const isOnToggle = isOn(event, ".play-pause, .watch");
   if (!(event instanceof KeyboardEvent)) return event.type === "pointerdown" && isOnToggle;
   if (isOnToggle) return event.key === " " || event.key === "Enter";
-  return event.key === " " && hasKeys && !isOn(event, CONTROLS);
+  return event.key === " " && hasKeys && (isSpaceAfterClick(event) || !isOn(event, CONTROLS));
 }
 
 /**

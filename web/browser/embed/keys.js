@@ -2,6 +2,7 @@
 
 import { closeCard } from "../../state/navigation/layers.js";
 import { cardExercise } from "../../state/story/exercise.js";
+import { pauseAfterClicks } from "../space-key.js";
 import { report } from "./parent.js";
 
 /** Keys that always go to the host: those of a presentation remote, and Escape for closing its dialogs. */
@@ -20,6 +21,8 @@ export function listenToEmbedKeys({ store, commands, tools }) {
     else if (!event.repeat && !cardExercise(store.state)) commands.togglePlay();
     event.preventDefault();
   });
+  const isSpaceShortcut = () => store.state.run.phase === "ready" && !cardExercise(store.state);
+  pauseAfterClicks(isSpaceShortcut, () => commands.togglePlay());
   forwardKeys(window);
 }
 

@@ -13,6 +13,7 @@ const LAYERS = [
   { isOpen: hasChosenCard, close: ({ store }) => closeCard(store) },
   { isOpen: ({ route }) => route.isPresenting, close: ({ store }) => store.route.setPresenting(false) },
   { isOpen: (state) => hasRun(state) && state.run.beside !== null, close: ({ beside }) => beside.close() },
+  { isOpen: fillsScreenWithSteps, close: ({ store }) => store.whatHappened.setOpen(false) },
   { isOpen: ({ route }) => route.screen === "editor", close: ({ store }) => store.route.closeEditor() },
   { isOpen: isWatchingBug, close: ({ store }) => store.jobs.watchPlanted(null) },
 ];
@@ -25,6 +26,11 @@ function isWatchingBug({ route, jobs }) {
   return route.screen === "bugs" && route.task === "bug" && Boolean(jobs.comparison?.watched);
 }
 
+/** A small screen shows What happened in place of the controls. @param {State} state */
+function fillsScreenWithSteps({ route, preferences, whatHappened }) {
+  return route.screen === "free" && !preferences.isWide && whatHappened.isOpen;
+}
+
 /** A history that a story opens is part of its step. @param {State} state */
 export function hasChosenCard(state) {
   if (state.route.panel !== null) return true;
@@ -33,6 +39,14 @@ export function hasChosenCard(state) {
 
 /** @param {State} state */
 export const openLayers = (state) => LAYERS.filter(({ isOpen }) => isOpen(state));
+
+/** Escape: cancels the tool and closes the card, or else What happened. @param {Store} store */
+export function closeByKey(store) {
+  const { state } = store;
+  const isOnTop = state.selection.tool === null && openLayers(state)[0]?.isOpen === fillsScreenWithSteps;
+  if (isOnTop) store.whatHappened.setOpen(false);
+  else closeCard(store);
+}
 
 /** @param {Store} store */
 export function closeCard(store) {

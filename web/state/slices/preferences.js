@@ -9,10 +9,11 @@ import { Slice } from "./slice.js";
  * @property {Theme} theme
  * @property {boolean} hasKeys
  * @property {boolean} isCalm reduced motion: nothing plays by itself
+ * @property {boolean} isWide the window has room for a column beside the run
  */
 
 /** @returns {PreferencesState} */
-const initial = () => ({ theme: "system", hasKeys: true, isCalm: false });
+const initial = () => ({ theme: "system", hasKeys: true, isCalm: false, isWide: true });
 
 /** @extends {Slice<PreferencesState>} */
 export class PreferencesSlice extends Slice {
@@ -29,6 +30,11 @@ export class PreferencesSlice extends Slice {
   /** @param {boolean} isCalm */
   setCalm(isCalm) {
     this.set({ isCalm });
+  }
+
+  /** @param {boolean} isWide */
+  setWide(isWide) {
+    this.set({ isWide });
   }
 
   /** @param {boolean} hasKeys */
