@@ -27,7 +27,10 @@ export class Term extends LitElement {
       background: none;
       border: 0;
       padding: 0;
-      text-decoration: underline dotted var(--edge) 1.2px;
+      text-decoration-line: underline;
+      text-decoration-style: dotted;
+      text-decoration-color: var(--edge);
+      text-decoration-thickness: 1.2px;
       text-underline-offset: 3px;
       cursor: help;
       text-align: left;

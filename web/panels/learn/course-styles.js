@@ -175,7 +175,8 @@ export const courseStyles = css`
     min-height: 28px;
     padding: 0 6px;
     color: var(--ink);
-    text-decoration: underline var(--rule);
+    text-decoration: underline;
+    text-decoration-color: var(--rule);
     text-underline-offset: 3px;
   }
   b {

@@ -25,6 +25,7 @@ export const logsStyles = css`
   svg {
     position: absolute;
     user-select: none;
+    -webkit-user-select: none;
   }
   .drawing {
     background: var(--stage);
