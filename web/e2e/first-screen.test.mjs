@@ -53,7 +53,9 @@ function census() {
       if (element.matches("button, a[href], input, select, textarea, summary, [role=button]:not(.targets *), .targets, [role=slider], table:has([data-op])"))
         controls.push(element.ariaLabel ?? (element.textContent.trim() || element.name));
       const own = [...element.childNodes].filter(({ nodeType }) => nodeType === Node.TEXT_NODE).map(({ data }) => data);
-      const field = element.matches("input") ? element.value || element.placeholder : element.selectedOptions?.[0].text;
+      // The menu of random faults draws a short name in place of its option, and that name is counted as text.
+      const option = element.matches("select:has(+ .chosen)") ? "" : element.selectedOptions?.[0].text;
+      const field = element.matches("input") ? element.value || element.placeholder : option;
       texts.push(own.join(""), field ?? "", element.dataset.view ? `v${element.dataset.view}` : "", ...(element.texts ?? []));
     }
     for (const child of [...(element.shadowRoot?.children ?? []), ...element.children]) visit(child);

@@ -50,7 +50,8 @@ test("the header starts new runs, and each control changes only what it names", 
   await person.open("");
   await person.panel("Settings");
   const header = page.getByRole("form", { name: "Current run" });
-  await expect(header.locator('optgroup[label*="10% packet loss"] option[value="heavy"]')).toBeAttached();
+  await expect(header.locator('option[value="heavy"]')).toContainText("no crashes; 10% packet loss");
+  await expect(header.locator(".chosen")).toHaveText("random faults off");
   await person.button("More replicas").dblclick();
   const five = await change(() => person.button("Start").click());
   await page.keyboard.press("Escape");

@@ -3,13 +3,16 @@
 import { clusterOf, mergeLink, pairsOf, valueIn } from "./link.js";
 import { DEPLOYMENT_KEYS } from "./stage/deployment.js";
 
-/** What each fault profile does. @type {Record<string, string>} */
+/**
+ * What each fault profile does. A narrow menu cuts the end off, so each starts with whether it crashes replicas.
+ * @type {Record<string, string>}
+ */
 export const PROFILES = {
-  chaos: "Crashes, partitions and clogs in turn: best to watch",
-  none: "Only the faults that you or a story inject",
-  light: "A poor network: 2% packet loss, brief partitions",
-  heavy: "A bad network: 10% packet loss, constant clogs",
-  swarm: "The seed picks the cluster and all its faults",
+  chaos: "crashes replicas; partitions, clogs; best to watch",
+  none: "only what you or a story inject",
+  light: "no crashes; 2% packet loss, brief partitions",
+  heavy: "no crashes; 10% packet loss, partitions, clogs",
+  swarm: "usually crashes replicas; the seed picks the faults",
 };
 
 /** The settings in which `workload-fuzz` differs from a URL's defaults, unless the profile sets the workload. */

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { engine } from "../e2e/person.mjs";
 import { matches } from "../pure/filter.js";
-import { commandLink, freePlayLink, newRunLink } from "../pure/new-run.js";
+import { commandLink, freePlayLink, newRunLink, PROFILES } from "../pure/new-run.js";
 import { customFaultsText, profileActs, profileLink } from "../pure/settings/random-faults.js";
 import { rowsOf } from "../pure/settings/rows.js";
 import { searchRows } from "../pure/settings/search.js";
@@ -153,4 +153,25 @@ test("free play is the same cluster with and without chaos", () => {
   const chaos = readLink(newRunLink(freePlayLink(5), { faults: "chaos" })).settings;
   assert.match(chaos, /^v=1&seed=5&clients=2&faults=chaos&own-client=yes&epoch=/);
   assert.equal(readLink(newRunLink(chaos, { faults: "none" })).settings, readLink(freePlayLink(5)).settings);
+});
+
+test("the menu of random faults says which profiles crash replicas, and their packet loss, as the engine has them", () => {
+  const CRASH_RATES = ["crash", "cluster-crash", "view-change-crash"];
+  const hasCrashRate = (run) => read(run).settings.some(({ key, value }) => CRASH_RATES.includes(key) && Number(value) > 0);
+  /** Chaos schedules its crashes without a rate, so only a run shows them. */
+  const crashesInRun = (run) => {
+    run.advance_ticks(6000);
+    return run.frame().totals.crashes > 0;
+  };
+  for (const [profile, description] of Object.entries(PROFILES)) {
+    const runOf = (seed) => new Playground(newRunLink(freePlayLink(seed), { faults: profile }));
+    const runs = Array.from({ length: profile === "swarm" ? 60 : 3 }, (_, seed) => runOf(seed));
+    const share = runs.filter((run) => hasCrashRate(run) || crashesInRun(run)).length / runs.length;
+    const where = `${profile} crashes replicas in ${share} of its seeds`;
+    assert.equal(description.startsWith("crashes replicas"), share === 1, where);
+    assert.equal(description.startsWith("usually crashes replicas"), share > 0.5 && share < 1, where);
+    assert.equal(description.startsWith("no crashes"), share === 0 && profile !== "none", where);
+    const [, loss] = /(\d+)% packet loss/.exec(description) ?? [];
+    if (loss) assert.equal(runOf(1).frame().faults.loss_per_million, loss * 10_000, profile);
+  }
 });

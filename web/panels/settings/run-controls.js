@@ -32,18 +32,43 @@ const styles = css`
   .start > :hover, form > button:is(:hover, [aria-expanded="true"]) {
     border-color: var(--edge);
   }
-  /* The descriptions of the profiles would widen the menu. WebKit's own arrow and padding would clip its text. */
-  .start > select[name] {
+  .profiles {
+    position: relative;
+    display: flex;
     flex: 0 1 auto;
     width: 10em;
-    padding: 0 16px 0 8px;
+    min-width: 0;
+  }
+  /* The options describe the profiles, which is too long for the closed menu, so a short name is drawn over it. */
+  .profiles select[name] {
+    width: 100%;
+    min-height: 0;
+    border: 0;
+    border-radius: inherit;
     appearance: none;
     background: conic-gradient(from -40deg at bottom, currentColor 80deg, transparent 0) right 7px center / 8px 5px no-repeat var(--sheet);
-    text-overflow: ellipsis;
+    -webkit-text-fill-color: transparent;
     cursor: pointer;
-    @media (forced-colors: active) {
-      padding: 0;
+  }
+  .profiles option {
+    -webkit-text-fill-color: currentColor;
+  }
+  .chosen {
+    position: absolute;
+    inset: 50% 16px auto 8px;
+    translate: 0 -50%;
+    overflow: hidden;
+    text-overflow: ellipsis;
+    white-space: nowrap;
+    pointer-events: none;
+  }
+  @media (forced-colors: active) {
+    .profiles select[name] {
       appearance: auto;
+      -webkit-text-fill-color: currentColor;
+    }
+    .chosen {
+      display: none;
     }
   }
   .seed {
@@ -88,7 +113,7 @@ const styles = css`
     }
   }
   @media (width < 660px) {
-    .start > select[name] {
+    .profiles {
       flex-grow: 1;
     }
   }
@@ -176,17 +201,21 @@ export class RunControls extends Panel {
   /** @param {Frame} frame */
   #profiles({ faults }) {
     const chosen = this.#custom ? "custom" : profileKey(faults.profile);
+    const textOf = (/** @type {string} */ name) => (name === "none" ? "random faults off" : `faults: ${name}`);
+    // A native menu shows an option's own text on every platform, unlike its title.
     /** @type {(name: string, text: string, description: string) => unknown} */
-    const option = (name, text, description) =>
-      html`<optgroup label=${description}><option value=${name} .selected=${live(name === chosen)}>${text}</option></optgroup>`;
+    const option = (name, text, description) => html`<option value=${name} .selected=${live(name === chosen)}>${text} (${description})</option>`;
     const choose = (/** @type {Event} */ event) => {
       const name = valueOfField(event);
       if (name in PROFILES) void this.#change((controls) => chooseProfile(controls, name));
     };
-    return html`<select name="faults" aria-label="Random faults" @change=${choose}>
-      ${this.#custom ? option("custom", this.#custom, "The rates are in Settings, under Changed") : nothing}
-      ${Object.entries(PROFILES).map(([name, text]) => option(name, name === "none" ? "random faults off" : `faults: ${name}`, text))}
-    </select>`;
+    return html`<span class="profiles">
+      <select name="faults" aria-label="Random faults" @change=${choose}>
+        ${this.#custom ? option("custom", this.#custom, "the rates are in Settings, under Changed") : nothing}
+        ${Object.entries(PROFILES).map(([name, description]) => option(name, textOf(name), description))}
+      </select>
+      <span class="chosen" aria-hidden="true">${this.#custom ?? textOf(chosen)}</span>
+    </span>`;
   }
 
   /** Counts the members, since a spare is not a replica. @param {Frame} frame */
