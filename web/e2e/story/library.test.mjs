@@ -2,8 +2,10 @@
 
 import { after, before } from "node:test";
 import { sized, sweep, test } from "../../test/soak.mjs";
+import { dist } from "../../tools/server.mjs";
+import { builtInStories } from "../../tools/story-files.mjs";
 import { isClean } from "../axe.mjs";
-import { expect } from "../expect.mjs";
+import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
@@ -42,23 +44,54 @@ for (const [form, viewport, colorScheme] of /** @type {const} */ ([
   });
 }
 
-test("sections, tags and sources can be browsed by touch", async () => {
+test("All stories is one list, and an unlisted story is found by touch, plays, and leads Back to the search", async () => {
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
+  const { page } = person;
+  const { length: total } = await builtInStories(dist);
   await person.open("");
   await person.button("Course").tap();
   await person.button("All stories").tap();
-  const library = person.page.locator("vsr-library .reference");
-  await library.getByRole("button", { name: "Real bugs" }).tap();
-  await expect(library.getByRole("heading", { level: 3 })).toHaveText(["Real bugs"], { useInnerText: true });
-  await library.getByRole("button", { name: "Storage faults", exact: true }).tap();
-  await library.getByRole("button", { name: "Search for torn write" }).first().tap();
-  await library.getByText("best match first").waitFor();
+  const library = page.locator("vsr-library .reference");
+  await expect(library.getByRole("listitem")).toHaveCount(40);
+  await expect(library.getByText(`40 stories, one for each idea. Search finds all ${total}.`)).toBeVisible();
+  const title = "Bit rot in a committed op";
+  await expect(library.getByText(title)).toHaveCount(0);
+  await page.getByRole("searchbox").fill(title);
   const best = library.getByRole("listitem").first();
-  await expect(best).toContainText("Torn write or corruption", { useInnerText: true });
-  await expect(best.getByRole("link")).toHaveAttribute("href", /^https:\/\/www\.usenix\.org\//);
+  await expect(best).toContainText(title);
+  await expect(best.getByRole("link").first()).toHaveAttribute("href", /^https:/);
   await person.picture("shelf-search");
+  await best.getByRole("button").tap();
+  await expect(page).toHaveURL(/#.*story=a21\b/);
+  await page.locator("vsr-card").getByRole("heading", { name: title }).waitFor();
+  await page.goBack();
   await library.getByRole("button", { name: "Clear the search" }).tap();
   await library.getByRole("heading", { name: "Storage faults" }).waitFor();
+  await person.close();
+});
+
+test("a rule in Settings offers every story about it", async () => {
+  const person = await Person.calm(site);
+  const { page } = person;
+  const stories = await builtInStories(dist);
+  const ruled = stories.flatMap(({ title, rules }) => rules.map((id) => ({ id, title })));
+  await person.open("");
+  await person.panel("Rules");
+  const topics = page.locator("vsr-settings summary");
+  await topics.filter({ hasText: "View change" }).waitFor();
+  await topics.evaluateAll((all) => {
+    for (const topic of all) topic.click();
+  });
+  const offered = () =>
+    page.locator("li.rule").evaluateAll((rows) =>
+      rows.flatMap((row) => {
+        const id = row.querySelector("p").id.replace("rule-", "");
+        return [...row.querySelectorAll("button")].map((button) => ({ id, title: button.title || button.textContent }));
+      }),
+    );
+  await poll(offered).toEqual(expect.arrayContaining(ruled));
+  await person.button("A stale replica hears of a newer view").click();
+  await expect(page).toHaveURL(/#.*story=a14\b/);
   await person.close();
 });
 
@@ -78,13 +111,12 @@ test("a rule links to the violation that disabling it causes", async () => {
   await person.close();
 });
 
-test("Back returns to the same section and search, Return to the story, and a search without results says so", async () => {
+test("Back returns to the same list and search, Return to the story, and a search without results says so", async () => {
   const person = await Person.calm(site);
   await person.open("");
   await person.library();
   const { page } = person;
   await person.button("All stories").click();
-  await person.button("Real bugs").click();
   await isClean(person, "the library");
   await page.getByRole("searchbox").fill("split brain");
   await person.button(/^Split brain/).click();

@@ -1,4 +1,4 @@
-/** Learn's own screen: the course, and under it the search, all stories by topic, the articles and the editor. */
+/** Learn's own screen: the course, and under it the search, the listed stories by topic, the articles and the editor. */
 
 import { html, nothing } from "lit";
 import { READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
@@ -6,7 +6,7 @@ import { pictureOf } from "../../pure/share/picture.js";
 import { readStill } from "../../pure/share/still-code.js";
 import { lessonNumber, lessonTitle } from "../../pure/story/course.js";
 import { StorySearch } from "../../pure/story/search.js";
-import { isListed, sectionsOf } from "../../pure/story/topics.js";
+import { isListedChallenge, sectionsOf } from "../../pure/story/topics.js";
 import { withSource } from "../../pure/story/url.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
@@ -20,17 +20,17 @@ import { libraryStyles } from "./styles.js";
 /** @import { State } from "../panel.js" */
 
 const THUMB = { width: 264, height: 176 };
-const TAGS_SHOWN = 3;
-const CHALLENGES = { title: "Challenges", description: "Reach a goal with a few tools and a limited number of actions. Easiest first." };
+/** The lists, by their `view` in the URL. */
+const LISTS = { topics: "Stories", challenges: "Challenges" };
 const FLAG = html`<svg class="blank" viewBox="0 0 48 32" aria-hidden="true"><path d="M18 25V8h14l-3 4.5 3 4.5H18" fill="none" stroke="currentColor" stroke-linejoin="round" /></svg>`;
 const BARS = html`<svg class="blank" viewBox="0 0 48 32" aria-hidden="true"><path d="M14 7v18m0-14h9m-9 5h20m-20 5h14" fill="none" stroke="currentColor" /></svg>`;
-/** The ready experiments of Find bugs, with only the fields that the list and the search read. */
+/** The ready experiments of Find bugs, with only the fields that the search and its results read. */
 const EXPERIMENTS = READY_EXPERIMENTS.map(
   ({ title, hook, tags }) => /** @type {Telling} */ (/** @type {unknown} */ ({ title, hook, tags, shelf: "Experiments", rules: [], sources: [], cards: [] })),
 );
 
 /** Where the visitor is in the library. It outlives the screen, so that Back from a story returns there. */
-const place = { view: "", section: 0, extra: "", query: "", scrollTop: 0 };
+const place = { view: "", extra: "", query: "", scrollTop: 0 };
 
 /** On a touch screen, a focused search box raises the keyboard over the list. */
 const isTouch = () => matchMedia("(pointer: coarse)").matches;
@@ -93,7 +93,7 @@ export class Library extends Panel {
           ${found ? nothing : this.#shortcuts()}
         </div>
         <p class="soft" role="status" tabindex="-1">${found ? summaryOf(found) : nothing}</p>
-        ${found ? [this.#list(found.stories), clear] : this.#openPart()}
+        ${found ? [this.#list(found.stories, { hasSources: true }), clear] : this.#openPart()}
       </div>`;
   }
 
@@ -115,7 +115,7 @@ export class Library extends Panel {
 
   /** @param {string} part empty for none */
   #showPart(part) {
-    const view = part === "topics" ? part : "stories";
+    const view = part in LISTS ? /** @type {keyof typeof LISTS} */ (part) : "stories";
     Object.assign(place, { view, extra: part });
     this.app.store.route.showView(view);
     void this.#reveal();
@@ -180,40 +180,34 @@ export class Library extends Panel {
   #sections() {
     if (this.#download instanceof Error) return html`<p class="lazy" role="alert">${this.#download.message} <button @click=${this.#retry}>Retry</button></p>`;
     if (this.#download !== "done") return html`<p class="lazy" aria-busy="true">Loading the story library…</p>`;
-    const sections = sectionsOf(this.#stories);
-    const challengesIndex = sections.length;
-    sections.push({ ...CHALLENGES, stories: this.#challenges.filter(isListed) }, { title: "Experiments", stories: EXPERIMENTS });
-    const shown = place.view === "challenges" ? challengesIndex : place.section;
-    const { title, description, stories } = sections[shown];
-    const choose = (/** @type {number} */ index) => {
-      if (index !== challengesIndex) place.section = index;
-      this.app.store.route.showView(index === challengesIndex ? "challenges" : "topics");
-      this.requestUpdate();
-    };
-    return html`<nav aria-label="Library sections">
-        ${sections.map((section, index) => html`<button aria-pressed=${index === shown} @click=${() => choose(index)}>${section.title}</button>`)}
-      </nav>
-      <h3>${title}</h3>
-      <p class="soft">${description}</p>
-      ${this.#list(stories)}`;
+    const button = (/** @type {string[]} */ [view, label]) =>
+      html`<button aria-pressed=${view === place.view} @click=${() => this.#showPart(view)}>${label}</button>`;
+    return html`<nav aria-label="Library sections">${Object.entries(LISTS).map(button)}</nav>
+      ${place.view === "challenges" ? this.#challengeList() : this.#storyList()}`;
   }
 
-  /**
-   * Tags are left out of the tab order: typing one does the same, and they would more than double the tab stops.
-   * @param {Telling[]} stories
-   */
-  #list(stories) {
+  #storyList() {
+    const sections = sectionsOf(this.#stories);
+    const listedCount = sections.flatMap(({ stories }) => stories).length;
+    return html`<p class="soft intro">${listedCount} stories, one for each idea. Search finds all ${this.#stories.length}.</p>
+      ${sections.map(({ title, stories }) => html`<h3>${title}</h3>${this.#list(stories)}`)}`;
+  }
+
+  #challengeList() {
+    return html`<p class="soft intro">Reach a goal with a few tools and a limited number of actions. Easiest first.</p>
+      ${this.#list(this.#challenges.filter(isListedChallenge))}`;
+  }
+
+  /** A search also matches sources, so its results show them. @param {Telling[]} stories */
+  #list(stories, { hasSources = false } = {}) {
     return html`<ol>
       ${stories.map(
         (story) => html`<li>
           <button class="story" @click=${() => this.#open(story)}>
             ${this.#picture(story)}<b>${titleOf(story)}</b><span class="hook">${story.hook}</span>
           </button>
-          <div class="tags">
-            <span class="level">${story.level ?? (EXPERIMENTS.includes(story) ? "experiment" : "")}</span>
-            ${story.tags.slice(0, TAGS_SHOWN).map((tag) => html`<button tabindex="-1" aria-label="Search for ${tag}" @click=${() => this.#replaceQuery(tag)}>${tag}</button>`)}
-          </div>
-          ${story.sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(story.sources)}</p>` : nothing}
+          <p class="level">${EXPERIMENTS.includes(story) ? "experiment" : story.level}</p>
+          ${hasSources && story.sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(story.sources)}</p>` : nothing}
         </li>`,
       )}
     </ol>`;
@@ -229,7 +223,6 @@ export class Library extends Panel {
     }
     this.requestUpdate();
     await this.updateComplete;
-    this.renderRoot.querySelector("nav [aria-pressed=true]")?.scrollIntoView({ block: "nearest", inline: "center" });
     if (place.scrollTop > 0) this.scrollTop = place.scrollTop;
     else if (place.view !== "stories") void this.#reveal();
     place.scrollTop = 0;

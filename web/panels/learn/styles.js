@@ -43,7 +43,6 @@ export const libraryStyles = css`
     gap: 6px;
   }
   nav button {
-    flex: none;
     padding: 2px 12px;
     border-radius: 15px;
     font-size: 14px;
@@ -107,31 +106,18 @@ export const libraryStyles = css`
     line-height: 1.4;
     text-wrap: pretty;
   }
-  .tags,
+  .level,
   .sources {
     margin: 0 16px 10px;
     color: var(--soft);
     font-size: 12.5px;
     overflow-wrap: anywhere;
   }
-  .tags {
-    display: flex;
-    flex-wrap: wrap;
-    align-items: center;
-    gap: 4px;
-  }
-  .tags button {
-    min-height: 24px;
-    padding: 0 8px;
-    border-color: var(--rule);
-    border-radius: 12px;
-    font: inherit;
-  }
   .level {
-    margin-right: 4px;
     text-transform: capitalize;
   }
-  .all {
+  .all,
+  .intro {
     margin-top: 12px;
   }
   a {
@@ -145,15 +131,6 @@ export const libraryStyles = css`
   }
   section button {
     font-size: 13.5px;
-  }
-  @media (width <= 560px), (height < 520px) {
-    nav {
-      position: relative;
-      flex-wrap: nowrap;
-      margin: -4px;
-      padding: 4px;
-      overflow-x: auto;
-    }
   }
   @media (width <= 560px) {
     .shortcuts,

@@ -1,4 +1,4 @@
-/** One protocol rule in Settings: what it protects, the checkbox that disables it, and its story. */
+/** One protocol rule in Settings: what it protects, the checkbox that disables it, and its stories. */
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
@@ -38,6 +38,13 @@ export const ruleStyles = css`
     min-height: 28px;
     padding: 2px 8px;
   }
+  .rule .more button {
+    display: block;
+    min-height: 24px;
+    padding: 0;
+    text-align: left;
+    white-space: normal;
+  }
 `;
 
 /** Joins the catalog's rules with their state in this run, as rows that can be searched. @param {Catalog} catalog @param {Frame} frame */
@@ -55,13 +62,14 @@ export function rulesOf({ rules }, { mutations, checks }) {
 /** @param {App} app @param {Rule} rule */
 export function ruleRow({ audience, commands, store }, { id, on, hits, rule, instead, protects }) {
   const toggle = (/** @type {Event} */ event) => commands.act(/** @type {HTMLInputElement} */ (event.target).checked ? `mutate.${id}` : `mutate.${id}.off`);
-  const story = store.state.story.stories.find(({ rules }) => rules.includes(id));
+  const [story, ...moreStories] = store.state.story.stories.filter(({ rules }) => rules.includes(id));
   const others = story?.rules.filter((other) => other !== id) ?? [];
   const times = hits === 1 ? "once" : `${countText(hits)} times`;
   const storyButtons =
     story &&
     html`<button title=${story.title} aria-label="Story of ${id}: ${story.title}" @click=${() => audience.open(story)}>Story</button>
       <button aria-label="Break it without ${id}" @click=${() => audience.breakStory(story)}>Break it</button>`;
+  const moreButtons = moreStories.map((other) => html`<button class="link" @click=${() => audience.open(other)}>${other.title}</button>`);
   return html`<li class="rule ${on ? "disabled" : ""}">
     <p id="rule-${id}">${rule}</p>
     <p class="soft small">
@@ -74,6 +82,7 @@ export function ruleRow({ audience, commands, store }, { id, on, hits, rule, ins
       <a class="soft small" href=${ruleUrl(id)} target="_blank" aria-label="Docs for ${id}">Docs</a>
       ${storyButtons}
     </div>
+    ${moreButtons.length === 0 ? nothing : html`<p class="more soft small"><b>More stories:</b> ${moreButtons}</p>`}
   </li>`;
 }
 

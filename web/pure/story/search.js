@@ -6,7 +6,7 @@
 import MiniSearch from "minisearch";
 import { lessonTitle } from "./course.js";
 import { SYNONYMS } from "./synonyms.js";
-import { byLevel, COLLECTIONS, replacementOf } from "./topics.js";
+import { byLevel, REAL_BUGS, replacementOf } from "./topics.js";
 
 /** @typedef {import("../types.js").Telling} Telling */
 /** @typedef {Pick<import("../types.js").Frame, "mutations" | "checks">} Catalog the engine's rules and invariants */
@@ -23,7 +23,7 @@ const STOP_WORDS = new Set(
 /** A term counts almost once in a field, however often it occurs and however long the field is. */
 const BM25 = { k: 0.2, b: 0, d: 0 };
 
-/** An index over a fixed list of stories. A story that a lesson replaces is found as that lesson. */
+/** An index over a fixed list of stories. A story that a lesson replaces gives its rank to that lesson, and comes last. */
 export class StorySearch {
   #stories;
   #index = new MiniSearch({
@@ -61,25 +61,26 @@ export class StorySearch {
     const queries = words.flatMap((word, index) =>
       STOP_WORDS.has(word) ? [] : { queries: phrases.filter(({ from, to }) => from <= index && index < to).map((phrase) => this.#queryOf(phrase)) },
     );
-    if (words.length > 0 && queries.length === 0) return { stories: this.#listed(this.#stories), isPartial: false };
+    if (words.length > 0 && queries.length === 0) return { stories: this.#ranked(this.#stories, words), isPartial: false };
     const complete = this.#index.search({ queries: queries.map((each) => ({ ...each, combineWith: "OR" })), combineWith: "AND" });
     const hits = complete.length > 0 ? complete : this.#index.search({ queries });
     // MiniSearch multiplies a score by the number of terms that matched, which would favour a story that mentions everything.
     for (const hit of hits) hit.score /= hit.queryTerms.length;
     hits.sort((a, b) => b.score - a.score || byLevel(this.#stories[a.id], this.#stories[b.id]));
-    // A whole title outranks another story's id that has the same words.
-    const titled = hits.findIndex(({ id }) => keyOf(wordsOf(this.#stories[id].title)) === keyOf(words));
-    if (titled > 0) hits.unshift(...hits.splice(titled, 1));
-    return { stories: this.#listed(hits.map(({ id }) => this.#stories[id])), isPartial: hits.length > complete.length };
+    const found = hits.map(({ id }) => this.#stories[id]);
+    return { stories: this.#ranked(found, words), isPartial: hits.length > complete.length };
   }
 
-  /** @param {Telling[]} found */
-  #listed(found) {
-    const listed = found.map((story) => {
+  /** @param {Telling[]} found best first @param {string[]} words of the query */
+  #ranked(found, words) {
+    const current = found.map((story) => {
       const lesson = replacementOf(story);
       return this.#stories.find(({ name }) => lesson && name === lesson) ?? story;
     });
-    return [...new Set(listed)];
+    const all = [...current, ...found];
+    // A whole title outranks the story's replacement, and another story's id that has the same words.
+    const titled = all.filter(({ title }) => keyOf(wordsOf(title)) === keyOf(words));
+    return [...new Set([...titled, ...all])];
   }
 
   /** Only an unknown term is completed, or corrected. @param {Phrase} phrase @returns {import("minisearch").QueryCombination} */
@@ -104,7 +105,6 @@ function fieldsOf(story, { mutations, checks }) {
   const name = story.name ?? "";
   const rules = mutations.filter(({ id }) => story.rules.includes(id));
   const invariants = checks.filter(({ id }) => rules.some(({ oracles }) => oracles.includes(id)));
-  const collections = COLLECTIONS.filter(({ ids }) => ids.includes(name));
   const others = [story.broken, ...(story.alternatives ?? [])].flatMap((run) => run?.cards ?? []);
   const cards = [...story.cards, ...others].flatMap((card) => [card.title, card.text, ...card.answers.map(({ text }) => text)]);
   return {
@@ -114,7 +114,7 @@ function fieldsOf(story, { mutations, checks }) {
     firstTag: story.tags.slice(0, 1),
     source: story.sources,
     invariant: invariants.flatMap((invariant) => [`invariant ${invariant.id}`, invariant.name]),
-    section: [story.shelf, story.level ?? "", ...collections.map(({ title }) => title)],
+    section: [story.shelf, story.level ?? "", REAL_BUGS.includes(name) ? "Real bugs" : ""],
     summary: [story.hook, story.broken?.hook ?? ""],
     text: [...cards, ...rules.flatMap(({ id, rule, instead }) => [`rule ${id}`, `mutation ${id}`, rule, instead])],
   };

@@ -1,10 +1,10 @@
-/** The reference of all stories by topic. It leaves out the lessons, and the stories that others replace. */
+/** The stories that All stories lists, and their order. The others are reached by search, from their rule, and by URL. */
 
 import { isInCourse, SUCCESSORS } from "./course.js";
 
 /** @import { StoryEntry } from "../types.js" */
 
-/** The lesson or story that takes each story's place in the lists and the search. @type {Record<string, string>} */
+/** The lesson or story that takes each story's rank in the search. @type {Record<string, string>} */
 export const REPLACED_BY = {
   ...SUCCESSORS,
   opening: "rescue",
@@ -31,30 +31,22 @@ export const REPLACED_BY = {
   dare: "lose-hi",
 };
 
-/** The first sections. A story's `Topic:` line names its own. */
-const TOPICS = [
-  "View changes",
-  "Replication and quorums",
-  "Network faults",
-  "Crash recovery",
-  "Storage faults",
-  "Repair and state transfer",
-  "Clients and sessions",
-];
+/** One story for each idea that the course does not teach, easiest first. All titles but the last are `Topic:` lines. */
+const SECTIONS = {
+  "View changes": ["a5", "a37", "a41", "m03", "a2"],
+  "Replication and quorums": ["a39", "a44", "a30", "m50"],
+  "Network faults": ["a9", "m58", "a36", "a33", "a32", "a43"],
+  "Crash recovery": ["a11", "m61", "a10"],
+  "Storage faults": ["a26", "a22", "m29", "superblock", "a27"],
+  "Repair and state transfer": ["m27", "m24", "paper-bug"],
+  "Clients and sessions": ["m46", "a48", "m62"],
+  Membership: ["swap", "replace", "step-down", "m84"],
+  "Deterministic simulation": ["tick", "timeouts", "your-seed"],
+  "Real bugs": ["a3", "a49", "halves", "a20"],
+};
 
-/** The last sections, which choose their stories and their order. */
-export const COLLECTIONS = [
-  {
-    title: "Membership",
-    description: "Replace, add and remove machines while the cluster runs, and see what each rule prevents.",
-    ids: ["swap", "replace", "step-down", "m88", "m84", "m80", "m81", "m82", "m83", "m85", "m86", "m87"],
-  },
-  {
-    title: "Real bugs",
-    description: "More bugs from Apache Iggy and TigerBeetle. After the correct run, Break it replays the bug.",
-    ids: ["a3", "a4", "a15", "a49", "rolling", "halves", "a51", "a17", "late", "a20", "a19"],
-  },
-];
+/** Bugs of Apache Iggy and TigerBeetle, which a search for "real bugs" finds whether they are listed or not. */
+export const REAL_BUGS = ["a3", "a4", "a15", "a49", "rolling", "halves", "a51", "a17", "late", "a20", "a19"];
 const LEVELS = ["beginner", "intermediate", "advanced"];
 
 /** @param {StoryEntry} story @returns {string | undefined} the id of the lesson or story that replaces it */
@@ -63,8 +55,8 @@ export function replacementOf({ name }) {
   return REPLACED_BY[next] ?? next;
 }
 
-/** @param {StoryEntry} story or challenge */
-export const isListed = (story) => !isInCourse(story) && !replacementOf(story);
+/** @param {StoryEntry} challenge */
+export const isListedChallenge = (challenge) => !isInCourse(challenge) && !replacementOf(challenge);
 
 /** Sorts the easiest first. @param {StoryEntry} a @param {StoryEntry} b */
 export function byLevel(a, b) {
@@ -74,19 +66,11 @@ export function byLevel(a, b) {
 /**
  * @template {StoryEntry} Story
  * @param {Story[]} stories
- * @returns {{ title: string, description?: string, stories: Story[] }[]} the non-empty sections, in display order
+ * @returns {{ title: string, stories: Story[] }[]} in display order
  */
 export function sectionsOf(stories) {
-  const listed = stories.filter(isListed);
-  const collections = COLLECTIONS.map(({ ids, ...heading }) => ({
-    ...heading,
-    stories: ids.flatMap((id) => listed.find(({ name }) => name === id) ?? []),
-  }));
-  const collected = collections.flatMap((collection) => collection.stories);
-  const rest = listed.filter((story) => !collected.includes(story)).sort(byLevel);
-  const titles = new Set([...TOPICS, ...rest.map(({ shelf }) => shelf)]);
-  const topics = [...titles].map((title) => ({ title, stories: rest.filter(({ shelf }) => shelf === title) }));
-  return [...topics, ...collections].filter((section) => section.stories.length > 0);
+  const storyOf = (/** @type {string} */ id) => stories.find(({ name }) => name === id) ?? [];
+  return Object.entries(SECTIONS).map(([title, ids]) => ({ title, stories: ids.flatMap(storyOf) }));
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Prepares a challenge for the page: finds a built-in one, has the engine check it, and picks the tick to open at. */
 
 import { mergeLink, pairsOf, valueIn } from "../../pure/link.js";
-import { isListed } from "../../pure/story/topics.js";
+import { isListedChallenge } from "../../pure/story/topics.js";
 import { builtInChallenges } from "../../sim/stories.js";
 import { lessonError } from "./lesson-check.js";
 import { findFix } from "./lesson-setup.js";
@@ -39,7 +39,7 @@ export async function prepareChallenge(story, link) {
   // A fix is checked against the attack as it was.
   const terms = fix ? { ...judged.terms, tools: [] } : judged.terms;
   const all = story.name ? await builtInChallenges() : [];
-  const next = all.slice(all.findIndex(({ name }) => name === story.name) + 1).find(isListed) ?? null;
+  const next = all.slice(all.findIndex(({ name }) => name === story.name) + 1).find(isListedChallenge) ?? null;
   return {
     story: { ...story, challenge: { ...terms, idle, fix, next, makeReferee: (store) => new Referee(store) } },
     link: Number(valueIn(link, "at")) > 0 ? link : mergeLink(link, { at: idle.start, hash: null }),

@@ -8,7 +8,7 @@ import { CHALLENGES, DEEPER, LESSONS, SLOWER_START } from "../../pure/story/cour
 import { parseSources } from "../../pure/story/sources.js";
 import { StorySearch } from "../../pure/story/search.js";
 import { SYNONYMS } from "../../pure/story/synonyms.js";
-import { COLLECTIONS, isListed, REPLACED_BY, replacementOf, sectionsOf, storyAfter } from "../../pure/story/topics.js";
+import { isListedChallenge, REAL_BUGS, REPLACED_BY, replacementOf, sectionsOf, storyAfter } from "../../pure/story/topics.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInChallenges, builtInStories } from "../../tools/story-files.mjs";
 
@@ -24,7 +24,8 @@ const challenges = await builtInChallenges(dist);
 const search = new StorySearch([...stories, ...challenges.filter(({ name }) => LESSONS.includes(name))], frame);
 const find = (/** @type {string} */ query) => search.find(query).stories.map(({ name }) => name);
 const listedAs = (id) => replacementOf({ name: id }) ?? id;
-const realBugs = sectionsOf(stories).find(({ title }) => title === "Real bugs").stories;
+const realBugs = stories.filter(({ name }) => REAL_BUGS.includes(name));
+const listed = sectionsOf(stories).flatMap((section) => section.stories.map(({ name }) => name));
 
 /** Story id → queries that must rank it in the top three. The relevance judgements are model-labelled. */
 const EXPECTED = {
@@ -80,12 +81,25 @@ test("case, hyphens, plurals and zero padding do not change the results", () => 
   assert.deepEqual(find("m8"), find("M08"));
 });
 
-test("every story, or the one that replaces it, is found by its title, id, tags, rules and invariants", () => {
-  for (const { name, title, tags, rules } of stories) {
-    assert.equal(find(title)[0], listedAs(name));
+test("every story, and the one that replaces it, is found by its id, tags, rules and invariants", () => {
+  for (const { name, tags, rules } of stories) {
     const codes = frame.mutations.filter(({ id }) => rules.includes(id)).flatMap(({ oracles }) => oracles);
     const names = frame.checks.filter(({ id }) => codes.includes(id)).map((check) => check.name);
-    for (const query of [name ?? "", ...tags, ...rules, ...codes, ...names]) assert.ok(find(query).includes(listedAs(name)), `${query} finds ${name}`);
+    for (const query of [name ?? "", ...tags, ...rules, ...codes, ...names]) {
+      const found = find(query);
+      assert.ok(found.includes(name) && found.includes(listedAs(name)), `${query} finds ${name}`);
+    }
+  }
+});
+
+test("the title of a story or a challenge finds it first, or just after a lesson of the same title", () => {
+  const all = [...stories, ...challenges];
+  const searchAll = new StorySearch(all, frame);
+  for (const { name, title } of all) {
+    const namesakes = all.filter((other) => other.title === title);
+    const found = searchAll.find(title).stories.map((story) => story.name);
+    assert.ok(found.slice(0, namesakes.length).includes(name), `${title} finds ${found.slice(0, 3)}`);
+    if (namesakes.length > 1) assert.equal(found[0], listedAs(name));
   }
 });
 
@@ -101,20 +115,35 @@ test("unknown words give no results, or results marked as partial", () => {
   assert.deepEqual(search.find("postgres fsync"), { stories: search.find("fsync").stories, isPartial: true });
 });
 
-test("every story is a lesson, is replaced, or is listed once, and Next story follows the list", () => {
-  const listed = sectionsOf(stories).flatMap((section) => section.stories.map(({ name }) => name));
-  const all = [...stories, ...challenges].map(({ name }) => name);
-  const shown = [...LESSONS, ...SLOWER_START, ...DEEPER, ...listed, ...challenges.filter(isListed).map(({ name }) => name)];
-  const replaced = Object.keys(REPLACED_BY).filter((id) => id !== "plant-a-bug");
-  assert.deepEqual([...shown, ...replaced].sort(), all.sort());
-  assert.ok([...replaced.map(listedAs), ...CHALLENGES].every((id) => shown.includes(id)));
-  const collected = COLLECTIONS.flatMap(({ ids }) => ids);
-  assert.deepEqual(listed.slice(-collected.length), collected);
-  assert.ok(realBugs.every(({ sources }) => /Iggy|TigerBeetle/.test(sources.join())));
+test("All stories lists about 40 under their topics, and none that is a lesson or is replaced", () => {
+  assert.equal(listed.length, 40);
+  assert.equal(new Set(listed).size, listed.length);
+  const taught = [...LESSONS, ...SLOWER_START, ...DEEPER, ...Object.keys(REPLACED_BY)];
+  assert.deepEqual(
+    listed.filter((id) => taught.includes(id)),
+    [],
+  );
+  for (const { title, stories: members } of sectionsOf(stories)) {
+    for (const { name, shelf } of members) assert.ok(title === "Real bugs" ? REAL_BUGS.includes(name) : shelf === title, name);
+  }
+  // "I know Raft" opens its own story.
+  const shown = ["from-raft", ...LESSONS, ...SLOWER_START, ...DEEPER, ...listed, ...challenges.filter(isListedChallenge).map(({ name }) => name)];
+  assert.ok([...Object.keys(REPLACED_BY).map(listedAs), ...CHALLENGES].every((id) => shown.includes(id)));
+});
+
+test("Next story follows the list and wraps around, and after an unlisted story it stays on the topic", () => {
   const visited = [];
-  while (visited.length < listed.length) visited.push(storyAfter(stories, visited.at(-1) ?? null).name);
-  assert.deepEqual(visited, listed);
-  assert.equal(storyAfter(stories, "a25").shelf, "Storage faults");
+  while (visited.length <= listed.length) visited.push(storyAfter(stories, visited.at(-1) ?? null).name);
+  assert.deepEqual(visited, [...listed, listed[0]]);
+  for (const { name, shelf } of stories.filter((story) => !listed.includes(story.name))) {
+    const next = storyAfter(stories, name);
+    assert.ok(listed.includes(next.name) && next.shelf === shelf, name);
+  }
+});
+
+test("a search for real bugs finds the unlisted ones too", () => {
+  for (const id of REAL_BUGS) assert.ok(find("real bugs").includes(id), id);
+  assert.ok(realBugs.every(({ sources }) => /Iggy|TigerBeetle/.test(sources.join())));
 });
 
 test("every real bug narrates its broken run, and ends on how the model differs", () => {

@@ -6,7 +6,6 @@ import { rootBranch } from "../../state/branches.js";
 import { Store } from "../../state/store.js";
 import { StoryPlayback } from "../../state/story/playback.js";
 import { cardInMotion, cardsAt, isOfStory, isTitled, paceBetween, readingMs } from "../../pure/story/playback.js";
-import { storyAfter } from "../../pure/story/topics.js";
 
 const RUN = "v=1&do=2.crash.0";
 
@@ -283,11 +282,4 @@ test("a link belongs to a story regardless of its actions", () => {
   assert.equal(isOfStory(story(), "v=1&do=3.crash.0"), false);
   assert.equal(isTitled("\uFEFF# A title"), true);
   assert.equal(isTitled("#v=1&seed=2"), false);
-});
-
-test("Next story goes through each section in order, and wraps around", () => {
-  const named = (/** @type {string} */ name, /** @type {string} */ shelf) => ({ ...story(), name, shelf });
-  const stories = [named("a", "Who?"), named("b", "What?"), named("c", "Who?"), named("d", "What?")];
-  const order = ["a", "c", "b", "d", null].map((name) => storyAfter(stories, name)?.name);
-  assert.deepEqual(order, ["c", "b", "d", "a", "a"]);
 });
