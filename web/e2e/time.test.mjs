@@ -190,7 +190,7 @@ test("a way that would take hours can be ended, and the tick reached is kept", a
   const far = `v=1&seed=7&${QUICK}&at=1000000000`;
   await person.page.goto(`${site.url}#${far}`);
   const stop = person.button("Stop here");
-  await person.page.getByRole("heading", { name: /^Replaying to tick 1.000.000.000$/ }).waitFor();
+  await person.page.getByRole("heading", { name: /^Replaying to 10000000\.00 s$/ }).waitFor();
   await expect(person.timeline, "nothing is shown yet").toHaveCount(0);
   await stop.click();
   await person.stands();

@@ -57,7 +57,7 @@ test("after a trap the page says so, keeps the link, and reloads just before", a
     /** @type {any} */ (window).trapNext = true;
   });
   await person.timelineMenu("Step one tick");
-  const banner = person.page.getByRole("alert").filter({ hasText: "The engine crashed after tick 240." });
+  const banner = person.page.getByRole("alert").filter({ hasText: "The engine crashed after 2.40 s." });
   await banner.waitFor();
   await expect(banner).toHaveText(/unreachable/, { useInnerText: true });
   await expect(banner).toHaveText(/#v=1&seed=7&.*act=205\.crash\.0&at=240/, { useInnerText: true });

@@ -7,6 +7,7 @@ import { FRONT_PAGE, isEmbedsOnly } from "../browser/site.js";
 import { openInNewTab } from "../browser/new-tab.js";
 import { LISTENING, onSeen, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
 import { sourceText } from "../browser/embed/rendered-story.js";
+import { secondsText } from "../pure/format.js";
 import { FIGURE_THEME, isOn, optionsOf } from "../pure/embed-options.js";
 import { screenQuery } from "../pure/share/embed-views.js";
 import { embedViews } from "../pure/share/story-embed.js";
@@ -91,7 +92,7 @@ function draw() {
   if (problem && problem !== reported) report({ type: "failed", reason: problem });
   reported = problem;
   const isUnknown = isFigure ? views[0] !== "cluster" || (!still && (tick > 0 || isOn(query, "steps"))) : !still && tick > 0;
-  const placeholder = isFigure ? caption.textContent || "Loading…" : `Press Play to open tick ${tick}`;
+  const placeholder = isFigure ? caption.textContent || "Loading…" : `Press Play to open the run at ${secondsText(tick)}`;
   const note = !runInUrl() ? "This embed is empty" : problem || (isUnknown ? placeholder : "");
   if (!isFigure) leaveRoom();
   picture.toggleAttribute("data-written", setting("rule-[a-z-]+") !== "");

@@ -3,6 +3,7 @@
  * means to whoever does not see the stage. Must never judge a property itself.
  */
 
+import { secondsText } from "../pure/format.js";
 import { violatedProperties } from "../pure/violations.js";
 
 /** One for the page. */
@@ -33,6 +34,6 @@ export class Alarm {
     if (!worst) return;
     for (const { property } of fresh) this.#heard.add(property);
     this.#store.playback.pause();
-    this.#store.notices.say(`${worst.first.words} Paused at tick ${worst.first.tick}.`);
+    this.#store.notices.say(`${worst.first.words} Paused at ${secondsText(worst.first.tick)}.`);
   }
 }

@@ -1,5 +1,6 @@
 /** What went wrong, in words and in the store. Must never know what was being done. */
 
+import { secondsText } from "../pure/format.js";
 import { EngineTrap } from "../sim/engine.js";
 import { linkShown } from "./store.js";
 
@@ -20,7 +21,7 @@ export function messageOf(error) {
 export function tellTrap(store, error, link, tick = store.state.run.shown.tick) {
   store.playback.pause();
   store.run.set({ phase: "ready", trap: { link, tick, text: error.message } });
-  store.notices.say(`The engine crashed at tick ${tick}.`);
+  store.notices.say(`The engine crashed at ${secondsText(tick)}.`);
 }
 
 /**

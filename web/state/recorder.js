@@ -3,6 +3,7 @@
  * what the conductor hands it and changes the store. Must never advance a run.
  */
 
+import { secondsText } from "../pure/format.js";
 import { isShown } from "../pure/groups.js";
 import { comparePositions } from "../pure/link.js";
 import { rowText } from "../pure/labels.js";
@@ -142,7 +143,7 @@ export class Recorder {
       if (this.#hashes.size > HASHES_MAX) this.#hashes.clear();
       this.#hashes.set(`${branch}@${frame.tick}`, frame.hash);
     } else if (seen !== frame.hash) {
-      const text = `The replay differs at tick ${frame.tick}. This is a bug in the playground. Please report it with the URL.`;
+      const text = `The replay differs at ${secondsText(frame.tick)}. This is a bug in the playground. Please report it with the URL.`;
       this.#store.notices.notify(text, "bad");
     }
   }

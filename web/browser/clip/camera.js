@@ -1,5 +1,6 @@
 /** Draws the shots of a clip on a canvas: the caption, the pictures and a footer. Captions are drawn as text, and never become markup. */
 
+import { secondsText } from "../../pure/format.js";
 import { groupText } from "../../pure/groups.js";
 import { logsPicture, wantedHeight } from "../../pure/logs/picture.js";
 import { captionedStill, detailedPictureOf } from "../../pure/share/picture.js";
@@ -79,7 +80,7 @@ export class Camera {
     const isBad = state === "violated" || state === "lost";
     // A bare "partition 1" would read as a network partition.
     const group = frame.group === "meta" ? groupText(frame.group) : frame.groups.length > 2 ? `topic ${groupText(frame.group)}` : "";
-    const footer = [`tick ${frame.tick}`, group, state === "holds" ? "" : label].filter(Boolean).join(" · ");
+    const footer = [secondsText(frame.tick), group, state === "holds" ? "" : label].filter(Boolean).join(" · ");
     this.#write(writtenLabel(frame), `600 14px ${SANS}`, ink, { y: HEIGHT - 11 - RULES_LINE, side: "left" });
     this.#write(footer, `400 14px ${SANS}`, isBad ? bad : soft, { y: HEIGHT - 11, side: "left", share: 0.5 });
     this.#write(`VSR Playground${address && ` · ${address}`}`, `400 14px ${SANS}`, soft, { y: HEIGHT - 11, side: "right", share: 0.48 });

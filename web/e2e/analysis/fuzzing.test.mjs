@@ -194,7 +194,7 @@ test("two branches are compared on one time axis, with their first difference de
   await person.acts(person.button("Crash replica 0"));
   await person.seconds(1);
   await page.getByRole("button", { name: /^Side by side with branch \d+/ }).click();
-  const told = page.getByText(/^The runs diverge at tick 501: “Action: crash R0” in the first run, .+ in the second/);
+  const told = page.getByText(/^The runs diverge at 5\.01 s: “Action: crash R0” in the first run, .+ in the second/);
   await told.waitFor();
   await told.getByRole("button", { name: "tick 501" }).click();
   await person.stands();

@@ -65,7 +65,7 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   await person.button("Play").click();
   await person.replica(1, ".*involved in a violation").waitFor();
   await person.button("Play").waitFor();
-  const said = await page.getByTestId("live").getByText(/^Op 3 \(C0's write, request #2\) was acknowledged and then lost: .* Paused at tick \d+\.$/).innerText();
+  const said = await page.getByTestId("live").getByText(/^Op 3 \(C0's write, request #2\) was acknowledged and then lost: .* Paused at \d+\.\d\d s\.$/).innerText();
   const tick = Number(/tick (\d+)/.exec(said)?.[1]);
   await expect(page.locator("vsr-timeline .bad")).toHaveCount(1);
   await person.view("Logs");

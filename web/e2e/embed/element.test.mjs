@@ -63,7 +63,7 @@ test("a wrapped story takes overrides, follows edits, and keeps its cards in the
   const { page, context, embed, close } = await host.post(`<vsr-playground id="v" at="64" seed="5"><pre>${STORY}</pre></vsr-playground>`, {
     reducedMotion: "reduce",
   });
-  await embed.getByText("Press Play to open tick 64").waitFor();
+  await embed.getByText("Press Play to open the run at 0.64 s").waitFor();
   await expect(embed.getByRole("img"), "no cluster is passed off as that moment").toHaveCount(0);
   await page.evaluate("v.play(); v.pause()");
   await page.waitForFunction("v.status?.steps === 2 && /seed=5&.*at=64&epoch=/.test(v.state)");

@@ -31,8 +31,8 @@ async function openClip(person) {
 
 /** @param {Person} person @param {string} from @param {string} to */
 async function setRange({ page }, from, to) {
-  await page.getByLabel("From tick").fill(from);
-  await page.getByLabel("To tick").fill(to);
+  await page.getByRole("textbox", { name: "From", exact: true }).fill(from);
+  await page.getByRole("textbox", { name: "To", exact: true }).fill(to);
   await page.keyboard.press("Enter");
 }
 
@@ -98,7 +98,7 @@ test("from the bare page, three presses save a looping GIF of the crash and the 
     assert.equal(image, name);
     return new URL(target);
   });
-  await expect(page.getByLabel("From tick")).toHaveValue("0");
+  await expect(page.getByRole("textbox", { name: "From", exact: true })).toHaveValue("0.00 s");
   assert.ok(!url.hash.includes("at="), url.hash);
   await person.open(url.hash.slice(1));
   await poll(async () => (await person.place()).acts).toEqual(shared.acts);
@@ -112,12 +112,12 @@ soakTest("a range gives the same GIF under CPU throttling", async () => {
   const person = await Person.calm(site);
   await person.open(CRASHED);
   await openClip(person);
-  await setRange(person, "198", "204");
+  await setRange(person, "1.98", "2.04 s");
   const quick = await save(person, "GIF");
   await person.button("Close").click();
   await (await person.page.context().newCDPSession(person.page)).send("Emulation.setCPUThrottlingRate", { rate: 4 });
   await openClip(person);
-  await setRange(person, "198", "204");
+  await setRange(person, "1.98", "2.04 s");
   const slow = await save(person, "GIF");
   assert.ok(slow.bytes.equals(quick.bytes));
   await person.close();
@@ -133,7 +133,7 @@ test("a video is MP4 where H.264 can be encoded, else WebM, and a failed encoder
     await person.open(CRASHED);
     await page.evaluate(limitBrowser);
     await openClip(person);
-    await setRange(person, "196", "198");
+    await setRange(person, "tick 196", "1980 ms");
   };
   const withoutH264 = () => {
     const { isConfigSupported } = VideoEncoder;
@@ -194,11 +194,11 @@ sweep("on a phone, a bad or long range is rejected before an encoder loads, and 
   const { hash } = await person.place();
   await openClip(person);
   for (const [from, to, message] of [
-    ["0", "99999999999999999999", /too long: a clip plays for at most 5 minutes/],
-    ["soon", "300", /whole numbers/],
-    ["300", "200", /must end after it starts/],
-    ["70000", "70100", /must start by tick \d+/],
-    ["tick 0", " 50,000", /too long: a clip plays for at most 5 minutes/],
+    ["0", "999999999999", /too long: a clip plays for at most 5 minutes/],
+    ["soon", "3", /“soon” is not a time/],
+    ["3", "2,5", /must end after it starts/],
+    ["700", "701", /must start by \d+\.\d\d s/],
+    ["tick 0", " 50,000 ticks", /too long: a clip plays for at most 5 minutes/],
   ].slice(...sized([1, -1], []))) {
     await setRange(person, from, to);
     await page.getByText(message).waitFor();
@@ -208,14 +208,14 @@ sweep("on a phone, a bad or long range is rejected before an encoder loads, and 
   await isClean(person, "a bad range");
 
   // Finding where a range gets too long takes seconds. `storyboard.test.mjs` has that case too.
-  if (isSoak) await person.button(/^End at tick \d+$/).tap();
-  else await setRange(person, "0", "1000");
+  if (isSoak) await person.button(/^End at \d+\.\d\d s$/).tap();
+  else await setRange(person, "0", "10");
   await person.button("Save as GIF").tap();
   await page.locator('progress:not([value="0"])').waitFor();
   await person.button("Cancel").press("Enter");
   await page.getByText("Cancelled.").waitFor();
   await page.locator("vsr-clip button.main:focus").waitFor();
-  await setRange(person, "196", "198");
+  await setRange(person, "tick 196", "1980 ms");
   await save(person, "GIF");
   assert.deepEqual(downloads, ["vsr-211-196-198.gif"]);
   await poll(() => person.place()).toMatchObject({ hash });

@@ -57,7 +57,7 @@ test("Share offers what is on screen, and names a run that is not", async () => 
 
   await person.library();
   await expect(await field("URL", "textbox", "URL")).toHaveValue(`${site.url}?view=stories`);
-  await (await person.share("Image")).getByText("open last: seed 7, at tick 20").waitFor();
+  await (await person.share("Image")).getByText("open last: seed 7, at 0.20 s").waitFor();
 
   await visitUrl(person, "?bug=early-reply&first=1");
   const urlField = await field("URL", "textbox", "URL");
@@ -69,3 +69,28 @@ test("Share offers what is on screen, and names a run that is not", async () => 
   await expect(code).toHaveValue(/embed\.html\?bug=early-reply&amp;first=1&[^"]*show=bug/);
   await person.close();
 });
+
+test("every part of Share gives times in seconds, and ticks only in code", async () => {
+  const person = await Person.calm(site);
+  await person.open("v=1&seed=7&act=200.crash.0&at=900");
+  const parts = { URL: "9.00 s", "Command line": "", Image: "", Clip: "Preview at", Playground: "", Figure: "Moment of step" };
+  for (const [part, loadedText] of Object.entries(parts)) {
+    const dialog = await person.share(part);
+    await eventually(async () => {
+      const texts = await dialog.evaluate(proseOf);
+      assert.ok(texts.length > 5 && texts.some((text) => text.includes(loadedText)), part);
+      const inTicks = texts.filter((text) => /\bticks?\b/i.test(text));
+      assert.deepEqual(inTicks, [], part);
+    });
+  }
+  await person.close();
+});
+
+/** Runs in the page. @returns {string[]} the texts, tooltips and accessible names, without code and previews */
+function proseOf(node) {
+  if (node.nodeType === Node.TEXT_NODE) return node.data.trim() || [];
+  if (node.nodeType !== Node.ELEMENT_NODE || node.matches("style, code, pre, textarea, [hidden]")) return [];
+  const names = ["title", "aria-label", "aria-valuetext", "placeholder", "alt"].flatMap((name) => node.getAttribute(name) ?? []);
+  const children = [...(node.shadowRoot?.childNodes ?? []), ...(node.assignedNodes?.() ?? []), ...node.childNodes];
+  return [...names, ...children.flatMap(proseOf)];
+}

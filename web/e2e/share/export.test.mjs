@@ -59,7 +59,7 @@ test("an image and a clip start from the timeline's level, and every picture can
     await page.getByAltText("Preview").evaluate((image) => image.decode());
   }
   await person.share("Clip");
-  await page.getByRole("img", { name: /^Preview of tick/ }).waitFor();
+  await page.getByRole("img", { name: /^Preview at \d/ }).waitFor();
   await expect(page.getByLabel("Include the timeline")).toBeChecked();
   await person.close();
 });

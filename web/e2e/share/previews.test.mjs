@@ -47,7 +47,7 @@ test("a recipient can start just before the fault, and sees it happen", async ()
   await person.open("v=1&seed=7&act=100.crash.2_150.restart.2_300.crash.0&at=900");
   await person.button("Share").click();
   const start = person.page.getByLabel("Start at");
-  const labels = ["This moment: tick 900", "Just before the last fault: R0 crashed", "Just before the first fault: R2 crashed", "The beginning"];
+  const labels = ["This moment: 9.00 s", "Just before the last fault: R0 crashed", "Just before the first fault: R2 crashed", "The beginning"];
   await expect(start.locator("option")).toHaveText(labels);
   await start.selectOption({ index: 3 });
   await expect(urlField(person)).toHaveValue(/^(?!.*(at|hash)=)http/);

@@ -7,10 +7,12 @@ import { copyText } from "../../browser/clipboard.js";
 import { loadFonts } from "../../browser/fonts.js";
 import { save } from "../../browser/picture-files.js";
 import { publicUrl } from "../../browser/public-address.js";
+import { secondsText } from "../../pure/format.js";
 import { isLocal } from "../../pure/share/address.js";
 import { pageUrl } from "../../browser/view-query.js";
 import { mergeLink } from "../../pure/link.js";
 import { onDemand } from "../../pure/on-demand.js";
+import { parseTime } from "../../pure/settings/values.js";
 import { codeFor } from "../../pure/share/snippets.js";
 import { withSource } from "../../pure/story/url.js";
 import { lengthOf } from "../../state/clip/captions.js";
@@ -115,7 +117,7 @@ export class ClipExport extends Panel {
   /** The run that a custom range is of: that of the last preset. @type {Clip["run"] | null} */
   #run = null;
   /** The ends of the range, as typed. */
-  #ticks = { from: "", to: "" };
+  #typedTimes = { from: "", to: "" };
   /** @type {import("../../pure/stage/palette.js").Look} */
   #look = document.documentElement.dataset.theme === "dark" ? "dark" : "light";
   #options = { isDetailed: false, hasTimeline: false };
@@ -168,10 +170,10 @@ export class ClipExport extends Panel {
         ${job ? html`<progress aria-label="Saving" value=${job.part}></progress>` : nothing}
         <span class="result" role="status">${this.#status}</span>
       </div>
-      <div class="preview" role="img" aria-label=${shot ? `Preview of tick ${shot.frame.tick}. ${shot.caption.title} ${shot.caption.text}` : "No preview"}>
+      <div class="preview" role="img" aria-label=${shot ? `Preview at ${secondsText(shot.frame.tick)}. ${shot.caption.title} ${shot.caption.text}` : "No preview"}>
         ${shot ? this.#camera?.canvas : nothing}
       </div>
-      <input type="range" aria-label="Preview position" aria-valuetext=${shot ? `tick ${shot.frame.tick}` : nothing} ?disabled=${!shots}
+      <input type="range" aria-label="Preview position" aria-valuetext=${shot ? secondsText(shot.frame.tick) : nothing} ?disabled=${!shots}
         max=${lengthOf(shots ?? [])} step=${PREVIEW_STEP_MS} .value=${live(String(this.#previewMs))} @input=${this.#edit((value) => this.#preview(Number(value)))} />
       <textarea readonly aria-label="Markdown" .value=${markdown} @focus=${(/** @type {Event} */ event) => /** @type {HTMLTextAreaElement} */ (event.target).select()}></textarea>
       <div class="row">
@@ -200,8 +202,8 @@ export class ClipExport extends Panel {
       this.#choice = value === "story" ? "story" : "suggested";
       this.#replan(() => this.#preset());
     };
-    const tickField = (/** @type {string} */ label, /** @type {"from" | "to"} */ end) =>
-      html`<label>${label}<input type="text" inputmode="numeric" .value=${this.#ticks[end]} @change=${this.#edit((value) => this.#setTick(end, value))} /></label>`;
+    const timeField = (/** @type {string} */ label, /** @type {"from" | "to"} */ end) =>
+      html`<label>${label}<input type="text" inputmode="decimal" .value=${this.#typedTimes[end]} @change=${this.#edit((value) => this.#setTime(end, value))} /></label>`;
     const setLook = (/** @type {string} */ value) => {
       this.#look = value === "dark" ? "dark" : "light";
       this.#redraw();
@@ -219,7 +221,7 @@ export class ClipExport extends Panel {
     };
     return html`<fieldset class="fields" ?disabled=${!choices || this.#job !== null}>
       <label>Range<select @change=${this.#edit(choose)}>${options(ranges, this.#choice)}</select></label>
-      ${tickField("From tick", "from")} ${tickField("To tick", "to")}
+      ${timeField("From", "from")} ${timeField("To", "to")}
       <label>Theme<select @change=${this.#edit(setLook)}>${options({ light: "light", dark: "dark" }, this.#look)}</select></label>
       ${checkbox("Detailed captions", "isDetailed", this.#choice === "story")}
       ${checkbox("Include the timeline", "hasTimeline", this.state.story.caption !== null)}
@@ -228,8 +230,8 @@ export class ClipExport extends Panel {
 
   #summary() {
     const { shots, error, fitsUntil } = this.#plan;
-    const shorten = this.#edit(() => this.#setTick("to", String(fitsUntil)));
-    if (error) return html`<strong>${error}</strong>${fitsUntil ? html`<button @click=${shorten}>End at tick ${fitsUntil}</button>` : nothing}`;
+    const shorten = this.#edit(() => this.#setTime("to", secondsText(fitsUntil ?? 0)));
+    if (error) return html`<strong>${error}</strong>${fitsUntil ? html`<button @click=${shorten}>End at ${secondsText(fitsUntil)}</button>` : nothing}`;
     if (!shots || !this.#choices) return html`<span class="soft">Replaying the run…</span>`;
     const what = { suggested: ENDINGS[this.#choices.suggested.range.ending], story: "with every card of the story", custom: "of playback" }[this.#choice];
     return html`<span class="soft">${Math.round(lengthOf(shots) / 1000)} s ${what}.</span>`;
@@ -247,20 +249,20 @@ export class ClipExport extends Panel {
   #preset() {
     const clip = this.#choices?.[this.#choice === "story" ? "story" : "suggested"] ?? null;
     this.#run = clip?.run ?? null;
-    if (clip) this.#ticks = { from: String(clip.range.from), to: String(clip.range.to) };
+    if (clip) this.#typedTimes = { from: secondsText(clip.range.from), to: secondsText(clip.range.to) };
     return clip;
   }
 
   /** @param {"from" | "to"} end @param {string} value */
-  #setTick(end, value) {
-    this.#ticks[end] = value;
+  #setTime(end, value) {
+    this.#typedTimes[end] = value;
     this.#choice = "custom";
     this.#replan(() => {
-      const [from, to] = [tickIn(this.#ticks.from), tickIn(this.#ticks.to)];
+      const [from, to] = [tickIn(this.#typedTimes.from), tickIn(this.#typedTimes.to)];
       const reached = Math.max(liveOf(this.state).tick, this.#choices?.suggested.range.to ?? 0, this.#choices?.story?.range.to ?? 0);
       if (to <= from) throw new Error("The range must end after it starts.");
       if (to - from > TICKS_MAX) throw new Error(TOO_LONG);
-      if (from > reached) throw new Error(`The range must start by tick ${reached}, which is as far as the run has been played.`);
+      if (from > reached) throw new Error(`The range must start by ${secondsText(reached)}, which is as far as the run has been played.`);
       return this.#run && { run: this.#run, range: { from, to } };
     });
   }
@@ -385,11 +387,13 @@ function shotAt(shots, ms) {
   return shots[shots.length - 1];
 }
 
-/** Reads a tick as the page writes it, such as `tick 1 194` or `18.2`. @param {string} text */
+/** Reads a time in seconds or another unit. A tick can also be written as in a URL or a script. @param {string} text */
 function tickIn(text) {
-  const [, digits] = /^(?:tick|at=)?(\d+)(?:\.\d+)?$/i.exec(text.normalize("NFKC").replace(/[\s,_]/g, "")) ?? [];
-  if (!digits) throw new Error("Enter both ticks as whole numbers, such as 200.");
-  return Number(digits);
+  const typed = text.normalize("NFKC").replace(/[\s_]/g, "");
+  const [, tick] = /^(?:tick|at=)([\d,]+)(?:\.\d+)?$/i.exec(typed) ?? [];
+  const time = parseTime(tick ? `${tick.replaceAll(",", "")} ticks` : typed);
+  if ("error" in time) throw new Error(`“${text}” is not a time. ${time.error}`);
+  return Number(time.value);
 }
 
 customElements.define("vsr-clip", ClipExport);

@@ -303,7 +303,7 @@ export class FigureMaker extends Panel {
       <b class="num">${number}</b>
       <input type="text" dir="auto" maxlength=${TEXT_MAX} aria-label="Sentence of step ${number}" placeholder=${proposedSentence(recording, steps[index])} ?disabled=${!hasSentence}
         .value=${live(sentence)} @focus=${() => this.#showStep(number)} @input=${(/** @type {Event} */ event) => change({ sentence: typed(event) })} />
-      <input type="range" aria-label="Moment of step ${number}" aria-valuetext="tick ${tick}" min=${min} max=${max} .value=${live(String(tick))}
+      <input type="range" aria-label="Moment of step ${number}" aria-valuetext=${secondsText(tick)} min=${min} max=${max} .value=${live(String(tick))}
         @focus=${() => this.#showStep(number)} @input=${(/** @type {Event} */ event) => change({ tick: Number(typed(event)), proposed: "" })} />
       <button class="quiet" aria-label="Remove step ${number}" ?disabled=${steps.length === 1} @click=${() => this.#edit(() => this.#draft.setSteps(steps.toSpliced(index, 1)))}>×</button>
     </div>`;

@@ -5,7 +5,7 @@ import { copyText, copyWhenReady } from "../../browser/clipboard.js";
 import { save } from "../../browser/picture-files.js";
 import { puzzleUrl } from "../../browser/puzzle.js";
 import { shareUrl } from "../../browser/share-url.js";
-import { countText } from "../../pure/format.js";
+import { countText, secondsText } from "../../pure/format.js";
 import { SCREENS } from "../../pure/routes.js";
 import { whatHappenedMarkdown } from "../../pure/share/markdown.js";
 import { isNoteTooLong, withNote } from "../../pure/share/note.js";
@@ -172,9 +172,9 @@ export class ShareLink extends Panel {
       if (route.task === "bug") return jobs.planted ? "plants the same bug and searches for it." : "opens Plant a bug.";
       return "opens this tab of Find bugs on the same run, without your results.";
     }
-    if (this.#start === null) return `replays the run up to tick ${run.shown.tick}, verifies its hash and opens the same view.`;
+    if (this.#start === null) return `replays the run up to ${secondsText(run.shown.tick)}, verifies its hash and opens the same view.`;
     if (this.#start === 0) return "plays the run from its beginning, with all your actions.";
-    return `opens paused at tick ${this.#start}. Play shows what happened next.`;
+    return `opens paused at ${secondsText(this.#start)}. Play shows what happened next.`;
   }
 
   #startField() {
@@ -186,7 +186,7 @@ export class ShareLink extends Panel {
     };
     return html`<label class="start">Start at
       <select @change=${choose}>
-        <option value="">This moment: tick ${this.state.run.shown.tick}</option>
+        <option value="">This moment: ${secondsText(this.state.run.shown.tick)}</option>
         ${starts.map(({ tick, label }) => html`<option value=${tick} ?selected=${tick === this.#start}>${label}</option>`)}
       </select>
     </label>`;

@@ -4,6 +4,7 @@ import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { shownPuzzle } from "../../browser/puzzle.js";
 import { solutionUrl } from "../../browser/solution-url.js";
+import { secondsText } from "../../pure/format.js";
 import { SCREENS } from "../../pure/routes.js";
 import { branchOf } from "../../state/store.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
@@ -194,7 +195,7 @@ export class ShareTab extends Panel {
     const button = link ? html`<button class="link" @click=${() => this.#shareInstead(link)}>Share ${selected?.name} instead</button>` : nothing;
     const story = branchOf(this.state)?.telling;
     const name = story ? `“${story.title}”` : `seed ${run.frame?.seed}`;
-    return html`<p role="note" class="small">This is the run that was open last: ${name}, at tick ${run.shown.tick}. ${button}</p>`;
+    return html`<p role="note" class="small">This is the run that was open last: ${name}, at ${secondsText(run.shown.tick)}. ${button}</p>`;
   }
 
   /** Opens the run that is selected in Find bugs, and returns to this part. @param {string} link */

@@ -10,7 +10,7 @@ const KEYS = [
   { keys: ["Space"], text: "Play or pause" },
   { keys: ["←", "→"], text: "Previous or next event" },
   { keys: ["Shift ←", "Shift →"], text: "Back or forward one simulated second" },
-  { keys: ["Home", "End"], text: "Go to the start or the latest tick" },
+  { keys: ["Home", "End"], text: "Go to the start or the latest moment" },
   { keys: [",", "."], text: "Slower or faster (also [ and ])" },
   { keys: ["+", "-"], text: "Zoom the timeline, while it has the focus" },
   { keys: ["L"], text: "Return to live" },

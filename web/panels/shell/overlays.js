@@ -7,6 +7,7 @@ import { css, html, nothing } from "lit";
 import { reloadPage } from "../../browser/address.js";
 import { copyText } from "../../browser/clipboard.js";
 import { isEmbed } from "../../browser/host.js";
+import { secondsText } from "../../pure/format.js";
 import { mergeLink } from "../../pure/link.js";
 import { proofText } from "../../pure/proof.js";
 import { noteRefusal, withNote } from "../../pure/share/note.js";
@@ -164,7 +165,7 @@ export class Banners extends Panel {
         trap
           ? html`<div class="banner bad" role="alert">
               <p>
-                <b>The engine crashed after tick ${trap.tick}.</b> This is a bug in the playground. Please report it with the URL below.
+                <b>The engine crashed after ${secondsText(trap.tick)}.</b> This is a bug in the playground. Please report it with the URL below.
                 <code>${trap.text}</code><code>#${trap.link}</code>
               </p>
               <button class="main" @click=${() => reloadBefore(commands, trap)}>Reload before the crash</button>
@@ -180,7 +181,7 @@ export class Banners extends Panel {
       ${
         proof?.is === "differs"
           ? html`<div class="banner bad" role="alert">
-              <p><b>The replay differs.</b> The hash at tick ${proof.at} does not match the URL. The URL was edited, or it comes from a different build.</p>
+              <p><b>The replay differs.</b> ${proofText(proof)} The URL was edited, or it comes from a different build.</p>
             </div>`
           : nothing
       }

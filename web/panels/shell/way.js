@@ -3,7 +3,7 @@
  */
 
 import { css, html, nothing } from "lit";
-import { countText } from "../../pure/format.js";
+import { secondsText } from "../../pure/format.js";
 import { shared, Panel } from "../panel.js";
 
 /** Lies above the page, or stands alone where nothing is shown yet. */
@@ -54,10 +54,10 @@ export class Way extends Panel {
     if (!seeking?.isLong) return nothing;
     const { from, to, at } = seeking;
     return html`<section aria-label="Replay progress">
-      <h2>Replaying to tick ${countText(to)}</h2>
+      <h2>Replaying to ${secondsText(to)}</h2>
       <progress max=${to - from} value=${at - from} aria-label="Replayed"></progress>
       <div class="row">
-        <span class="soft num">at tick ${countText(at)}</span>
+        <span class="soft num">at ${secondsText(at)}</span>
         <button class="main" @click=${() => this.app.commands.endSeek()}>Stop here</button>
       </div>
     </section>`;

@@ -2,6 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
+import { secondsText } from "../../pure/format.js";
 import { firstDivergentOp } from "../../pure/analysis/divergence.js";
 import { showsTable } from "../../state/store.js";
 import { figure, shared, Panel } from "../panel.js";
@@ -148,7 +149,7 @@ export class Pair extends Panel {
     // The line keeps its room before the runs diverge, so that nothing moves when they do.
     const first =
       parting && !this.state.playback.figure
-        ? html`<p class="first ${frame.tick < parting.tick ? "later" : ""}">The runs diverge at <button class="link" @click=${() => this.app.commands.seek({ tick: parting.tick, step: 0 })}>tick ${parting.tick}</button>: ${eventText(parting.here)} in the first run, ${eventText(parting.there)} in the second.</p>`
+        ? html`<p class="first ${frame.tick < parting.tick ? "later" : ""}">The runs diverge at <button class="link" @click=${() => this.app.commands.seek({ tick: parting.tick, step: 0 })}>${secondsText(parting.tick)}</button>: ${eventText(parting.here)} in the first run, ${eventText(parting.there)} in the second.</p>`
         : nothing;
     return html`
       <section aria-label=${here}>

@@ -96,7 +96,7 @@ export class DareContent extends CardSource {
     if (this.#hint.moves === moves) return html`<b>Hint ${this.#hint.number}.</b> ${valuesOf(story, "hint")[this.#hint.number - 1]}`;
     if (this.#repair.text) return html`<b>${this.#repair.text}</b>`;
     if (moves === 0) return story.hook;
-    return this.state.playback.isPlaying ? "Time is running, in slow motion. You may pause." : "Paused. Each move takes one tick.";
+    return this.state.playback.isPlaying ? "Time is running, in slow motion. You may pause." : "Paused. Each move takes 10 ms.";
   }
 
   #list() {

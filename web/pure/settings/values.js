@@ -60,6 +60,9 @@ export function parseValue(row, typed) {
   }
 }
 
+/** @param {string} typed a time or a duration, in seconds unless it has a unit @returns {Parsed} in ticks */
+export const parseTime = (typed) => parseDuration(typed.toLowerCase().replace(/\s/g, ""), "s", TICK_MS);
+
 /** @param {string} text @param {string} defaultUnit @returns {{ amount: number, unit: string }} no unit if it is no number */
 function splitUnit(text, defaultUnit) {
   const [, digits, typedUnit] = /^(\d{1,12}(?:[.,]\d*)?|[.,]\d+)([a-z%]*)$/.exec(text) ?? [];

@@ -1,5 +1,6 @@
 /** Makes a story from a run, and verifies that it reproduces the run. */
 
+import { secondsText } from "../../pure/format.js";
 import { cardsAsMarkdown, composeStory, headerAsMarkdown, scriptOf } from "../../pure/editor/compose.js";
 import { generatedIn, NOTHING_GENERATED } from "../../pure/editor/generated.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
@@ -63,7 +64,8 @@ export async function storyFromRun(branch, group, isWanted, open) {
     keptHeader: header,
     generated: telling?.words ? generatedIn(telling) : NOTHING_GENERATED,
   });
-  if (cutAt !== null) return { markdown, warning: `The story ends at tick ${end} of ${last}, because more actions would not fit in a URL.` };
+  if (cutAt !== null)
+    return { markdown, warning: `The story ends at ${secondsText(end)} of ${secondsText(last)}, because more actions would not fit in a URL.` };
   return { markdown, warning: isSame ? "" : "The story ends in a different state than your run. Check its captions, or go back to share the run itself." };
 }
 

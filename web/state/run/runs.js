@@ -226,7 +226,7 @@ export class Runs {
     const position = parsePosition(at ?? "");
     if (at === null || position === null || hash === null || comparePositions(position, sim.place()) !== 0) return;
     /** @type {import("../../pure/proof.js").Proof} */
-    const proof = { is: sim.hash() === hash ? "verified" : "differs", at, isHashComputed };
+    const proof = { is: sim.hash() === hash ? "verified" : "differs", tick: position.tick, isHashComputed };
     this.#store.run.set({ proof });
     this.#store.notices.say(proofText(proof));
   }
