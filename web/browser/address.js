@@ -7,6 +7,7 @@
 
 import { runOf, valueIn } from "../pure/link.js";
 import { PANEL_NAMES } from "../pure/routes.js";
+import { showsFinale } from "../pure/rule/exercise.js";
 import { noteIn, withNote } from "../pure/share/note.js";
 import { openLayers } from "../state/navigation/layers.js";
 import { pausedCard } from "../state/navigation/places.js";
@@ -38,13 +39,16 @@ export function reloadPage() {
   location.reload();
 }
 
-/** For the history, the editor is a layer on its run's screen. @param {State} state */
-const screenOf = ({ route }) => (route.screen === "editor" ? route.runScreen : route.screen);
+/** For the history, the editor is a layer on its run's screen, and the finale is a screen. @param {State} state */
+function screenOf(state) {
+  if (showsFinale(state)) return "finale";
+  return state.route.screen === "editor" ? state.route.runScreen : state.route.screen;
+}
 
-/** “Review another” and the tabs stay on its screen. @param {State} previous @param {State} state */
-function leavesReview({ route, jobs: { exercise } }, state) {
-  const wasShown = route.screen === "bugs" && route.task === "rule" && Boolean(exercise.review);
-  return wasShown && exercise.review !== state.jobs.exercise.review;
+/** “Review another” stays on the finale's screen. @param {State} previous @param {State} state */
+function leavesReview(previous, state) {
+  const { review } = previous.jobs.exercise;
+  return showsFinale(previous) && Boolean(review) && review !== state.jobs.exercise.review;
 }
 
 const newVisit = () => ({ visit: Math.random().toString(36).slice(2), depth: 0, isFirst: true });

@@ -78,13 +78,13 @@ test("an estimate names the decisive event, or says that there is none", () => {
   const told = answerOf({ of: "violation", moments: [moment(0, 0), moment(63, 0), moment(64, 16)], jumps: [jump] });
   assert.equal(
     told.text,
-    "The probability jumps at tick 64 (R0 crashed): an invariant is violated in 0 of 16 runs (95% CI 0–19%) before, and in 16 of 16 runs (95% CI 81–100%) after.",
+    "The probability jumps at 0.64 s (R0 crashed): an invariant is violated in 0 of 16 runs (95% CI 0–19%) before, and in 16 of 16 runs (95% CI 81–100%) after.",
   );
   assert.deepEqual(told.at, jump.events[0]);
   const flat = (/** @type {number} */ came) => answerOf({ of: "new-view", moments: [moment(0, came), moment(9, came)], jumps: [] }).text;
   assert.match(flat(16), /^Almost certain from the start/);
   assert.match(flat(0), /^Unlikely throughout: a new view starts in 0 of 32/);
-  assert.match(flat(8), /in 8 of 16 runs \(95% CI 28–72%\)/);
+  assert.match(flat(8), /Reseeded at 0\.09 s, .* in 8 of 16 runs \(95% CI 28–72%\)/);
 });
 
 test("an axis covers its data with round values", () => {

@@ -36,7 +36,7 @@ test("a failure of every strategy opens as a violated run, and Back returns to t
   await person.page.getByRole("combobox", { name: "Faults" }).selectOption("all");
   const panel = await fuzz(person, 5);
   await panel.getByText("workload-fuzz sweep --all --seeds 1..=5 --mutations M25").waitFor();
-  await expect(panel.getByLabel("Length (ticks)")).toHaveCount(0);
+  await expect(panel.getByLabel("Run length")).toHaveCount(0);
   await panel
     .getByRole("button", { name: /^Open seed/ })
     .first()
@@ -123,8 +123,10 @@ test("a run that loses a write shrinks, and its estimate leads to the decisive a
   await page.getByRole("list", { name: "Steps" }).locator(".fault", { hasText: "R3 and R4" }).first().waitFor({ timeout: 60_000 });
   await person.button("Failure probability").click();
   const estimate = page.getByRole("region", { name: "Failure probability" });
-  await estimate.getByText("The probability jumps at tick 64 (story: partition R0, R1 and R2 from R3 and R4)").waitFor({ timeout: 60_000 });
-  await estimate.getByRole("button", { name: "Go to tick 64" }).click();
+  await estimate.getByText("The probability jumps at 0.64 s (story: partition R0, R1 and R2 from R3 and R4)").waitFor({ timeout: 60_000 });
+  await expect(estimate.getByText(/\bticks?\b/)).toHaveCount(0);
+  await expect(estimate.getByRole("img")).toHaveAccessibleName(/0\.64 s: \d+ of \d+ runs/);
+  await estimate.getByRole("button", { name: "Go to 0.64 s" }).click();
   await isClean(person, "an estimate over the timeline", { part: "vsr-probability-strip" });
   await person.stands();
   await poll(() => person.place()).toMatchObject({ tick: 64 });
@@ -138,8 +140,8 @@ test("crash points find an ack before its fsync, a failure has its own estimate,
   const { page } = person;
   await page.addInitScript(() => Object.defineProperty(navigator, "hardwareConcurrency", { value: 3 }));
   await person.open("v=1&seed=211&load=0.1&mutations=M17&at=150", "?view=crashes");
-  await expect(page.getByLabel("From tick")).toHaveValue("51");
-  await page.getByLabel("To tick").fill("80");
+  await expect(page.getByLabel("From", { exact: true })).toHaveValue("0.51 s");
+  await page.getByLabel("To", { exact: true }).fill("800 ms");
   await person.button("Try every crash").click();
   await page.getByRole("heading", { name: /^\d+ crashes: \d+ failed/ }).waitFor({ timeout: 60_000 });
   await isClean(person, "crash points");
@@ -149,11 +151,11 @@ test("crash points find an ack before its fsync, a failure has its own estimate,
   await person.button(/^\d+ invariants? violated$/).waitFor();
   await person.button("Close the estimate").click();
   await page.goBack();
-  await page.getByLabel("To tick").fill("2000");
+  await page.getByLabel("To", { exact: true }).fill("20");
   await person.button("Try every crash").click();
   await page.getByRole("heading", { name: /crashes tried/ }).waitFor();
   await person.button("Stop").click();
-  await page.getByText("Ticks 51 to 2000. Stopped.").waitFor();
+  await page.getByText("From 0.51 s to 20.00 s. Stopped.").waitFor();
   await person.close();
 });
 

@@ -26,15 +26,15 @@ test("a lost write is found from the shown tick, and opens as a branch with the 
   await person.timelineMenu("Run until…");
   await person.button("Search from here…").click();
   const panel = panelOf(person);
-  await panel.getByLabel("Goal").selectOption("A lost write");
+  await panel.getByRole("combobox", { name: "Goal" }).selectOption("A lost write");
   await panel.getByText("Tools:").click();
   for (const tool of ["Crash", "Restart", "Clog", "Heal", "Read"]) await panel.getByLabel(tool, { exact: true }).uncheck();
   await person.button("Search").click();
-  const headline = await panel.getByText(/^Goal reached at tick \d+ in 2 steps: an acknowledged write is lost\.$/).innerText({ timeout: 60_000 });
-  await panel.getByText("The run's actions after tick 100 are dropped.").waitFor();
+  const headline = await panel.getByText(/^Goal reached at [\d.]+ s in 2 steps: an acknowledged write is lost\.$/).innerText({ timeout: 60_000 });
+  await panel.getByText(/^The run's actions after .+ are dropped\.$/).waitFor();
   await panel
     .getByRole("listitem")
-    .filter({ hasText: /^At tick \d+: C0 (sends|writes)/ })
+    .filter({ hasText: /^At .+: C0 (sends|writes)/ })
     .waitFor();
   await poll(() => person.place()).toEqual(start);
   await isClean(person, "a search result");
@@ -43,7 +43,7 @@ test("a lost write is found from the shown tick, and opens as a branch with the 
   const url = await page.evaluate(() => navigator.clipboard.readText());
 
   await person.button("Open as branch").click();
-  await person.at(Number(/\d+/.exec(headline)?.[0]));
+  await person.at(Math.round(100 * Number(/[\d.]+/.exec(headline)?.[0])));
   await page
     .getByRole("button", { name: /violated/ })
     .first()
@@ -55,8 +55,8 @@ test("a lost write is found from the shown tick, and opens as a branch with the 
   await person.button(/^Undo/).click();
   await person.at(100);
   await poll(() => person.place()).toEqual(start);
-  await person.findBugs("Search from here");
-  await person.button("Play from tick 100").click();
+  await person.goTo("Find bugs");
+  await person.button("Play from 1.00 s").click();
   await poll(async () => (await person.place()).tick).toBeGreaterThan(100);
   await poll(() => person.place()).toMatchObject({ acts: goal.acts });
   await person.close();
@@ -66,28 +66,29 @@ test("by touch: the run pauses, bad input changes nothing, and stopping says how
   const person = await Person.calm(site, { hasTouch: true, isMobile: true, viewport: { width: 390, height: 844 } });
   await person.open("v=1&load=0&at=100");
   await person.button("Play").tap();
-  await person.findBugs("Search from here");
+  await person.findBugs("Fuzz this run");
+  await person.page.getByRole("radio", { name: /^Next actions/ }).tap();
   const panel = panelOf(person);
   // Only Stop may end this search, so its goal is out of reach and its limit far away.
-  await panel.getByLabel("Goal").selectOption("A violation");
+  await panel.getByRole("combobox", { name: "Goal" }).selectOption("A violation");
   await panel.getByLabel("Time limit").selectOption("5 min");
   await panel.getByText("Tools:").tap();
   await panel.getByLabel("Change members").check();
   await person.button("Search").tap();
   await panel.getByText(/^[1-9]\d* attempts/).waitFor({ timeout: 30_000 });
   await person.button("Stop").tap();
-  await panel.getByText(/^Stopped\. Nothing found from tick/).waitFor();
+  await panel.getByText(/^Stopped\. Nothing found from [\d.]+ s/).waitFor();
   await panel.getByText(/attempts \(.* simulated .*The goal may still be reachable/).waitFor();
 
   const start = await person.place();
-  await panel.getByLabel("Goal").selectOption("A condition…");
+  await panel.getByRole("combobox", { name: "Goal" }).selectOption("A condition…");
   const condition = panel.getByRole("textbox", { name: "Condition" });
   await condition.fill("r7-primary");
   await person.button("Search").tap();
   await panel.getByRole("alert").getByText("replica 7; expected a replica from 0 to 2").waitFor();
   await condition.fill("R0 primary");
   await person.button("Search").tap();
-  await panel.getByText(/^Already true at tick/).waitFor({ timeout: 30_000 });
+  await panel.getByText(/^Already true at [\d.]+ s/).waitFor({ timeout: 30_000 });
   await expect(person.button("Open as branch")).toHaveCount(0);
   await poll(() => person.place()).toEqual(start);
   await person.close();

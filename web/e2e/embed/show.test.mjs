@@ -26,7 +26,7 @@ const SHOWN = {
   clients: ["vsr-timeline", /view 1/],
   summary: ["vsr-account", /R0/],
   "what-happened": ["vsr-what-happened-view, vsr-what-happened", /R0.*crashed/],
-  crashes: ["vsr-crashes, vsr-crash-points", /Press a cell|What crashes/],
+  crashes: ["vsr-crashes, vsr-fuzz", /Press a cell|What crashes/],
   compare: ["vsr-pair", /diverge/],
   experiment: ["vsr-experiment", /Finished: 2 runs/, { vary: "replicas=3,5", seeds: "1", ticks: "100" }],
   bug: ["vsr-plant", /lost an acknowledged write/, { bug: "early-reply", first: "1" }],

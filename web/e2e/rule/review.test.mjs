@@ -86,12 +86,34 @@ test("a review without a seed draws one that stays", async () => {
   await person.close();
 });
 
-test("Back returns to a review that a tab has left, Reset forgets it, and Undo restores it", async () => {
+test("the finale and the check of three rules are part of the course, and Find bugs leads to neither", async () => {
+  const person = await Person.calm(host.site);
+  const { page } = person;
+  for (const [query, name] of Object.entries({ [REVIEW]: "Finale: a code review", "?rule=all": "Three rules together" })) {
+    const heading = page.getByRole("heading", { name });
+    await person.open("", query);
+    await heading.waitFor();
+    await expect(page.getByRole("tab")).toHaveCount(0);
+    await expect(page.getByRole("link", { name: "Learn", exact: true })).toHaveAttribute("aria-current", "page");
+    await person.goTo("Find bugs");
+    await expect(page.getByRole("tab", { selected: true })).toHaveText("Plant a bug");
+    await page.goBack();
+    await heading.waitFor();
+    await person.button("Course").click();
+    await person.button("Open the finale").waitFor();
+    await person.findBugs("Write a rule");
+    await page.getByRole("tablist", { name: "Rule" }).waitFor();
+  }
+  await person.close();
+});
+
+test("Back returns to a review that was left for Find bugs, Reset forgets it, and Undo restores it", async () => {
   const person = await Person.calm(host.site);
   const { page } = person;
   await person.open("", REVIEW);
   await person.button("Blame the log rule").click();
-  await page.getByRole("tab", { name: "Write a rule" }).click();
+  await person.findBugs("Write a rule");
+  await page.getByRole("tablist", { name: "Rule" }).waitFor();
   await expect(page).not.toHaveURL(/review=/);
   await page.goBack();
   await page.getByText("You named the log rule.").waitFor();

@@ -181,7 +181,7 @@ test("at 200% zoom, a failure has two thirds of the window in Find bugs, the fin
     await poll(async () => (await result.locator(".body").boundingBox()).height).toBeGreaterThan(210);
     await person.button(/^(Edit|Fix) the .*rule$/).click();
     await expect(editorIn(person.page).field).toBeInViewport({ ratio: 1 });
-    if (query) await expect(person.page.getByRole("tab", { name: "Plant a bug" })).toBeVisible();
+    if (query === "?rule=commit") await expect(person.page.getByRole("tab", { name: "Plant a bug" })).toBeVisible();
   }
   await person.close();
 });

@@ -71,14 +71,14 @@ test("Compare's measure is in its URL, its figure and its poster, whichever run 
   await close();
 });
 
-test("Plant a bug and Crash at every step offer their results, and a fuzzed run offers the selected seed", async () => {
+test("Plant a bug and crash points offer their results, and a fuzzed run offers the selected seed", async () => {
   const person = await Person.calm(host.site);
   const { page } = person;
   await person.open("", "?bug=early-reply&first=17");
   await expect(codeField(await person.share("Figure"))).toHaveValue(/<vsr-playground figure bug="early-reply" first="17" /);
 
   await person.open("v=1&load=0&delay-mean=1&act=20.send.c0.hi&at=19", "?view=crashes");
-  await page.locator("vsr-crash-points").locator("button.main").first().click();
+  await person.button("Try every crash").click();
   await expect(codeField(await person.share("Figure"))).toHaveValue(/<vsr-playground figure show="crashes" from="\d+" .*20\.send\.c0\.hi/);
 
   await person.open("v=1&seed=900&faults=heavy&mutations=M01-M25", "?view=fuzz");

@@ -36,8 +36,8 @@ const ABILITIES = {
     ["open a URL and switch branches", ["Menu", "Runs and branches"], ["URL or command line", "crash R2 at 1.00 s"]],
     ["present, get help and choose a theme", ["Menu"], ["Present", "Help", "Dark", "Docs", "Article", "Make a story"]],
     ["share", ["Share"], ["Copy URL", "Picture", "Embed"]],
-    ["plant a bug, search and compare", ["Find bugs"], ["Reply too early", "Write a rule", "Search from here", "Crash at every step", "Compare settings"]],
-    ["fuzz", ["Find bugs", "Fuzz this run"], ["Fuzz$", "Seeds", "Your actions"]],
+    ["plant a bug, write a rule and compare", ["Find bugs"], ["Reply too early", "Write a rule", "Compare settings"]],
+    ["fuzz", ["Find bugs", "Fuzz this run"], ["Fuzz$", "Seeds", "Your actions", "Next actions", "Crash point"]],
   ],
   "v=1&mutations=M25&load=1&act=100.cut.0c0-12_900.heal&at=1000": [["estimate a failure probability", ["Find bugs", "Fuzz this run"], ["Failure probability"]]],
   [STORY]: [
@@ -50,7 +50,7 @@ const ABILITIES = {
 
 function control({ page }, start) {
   const name = new RegExp(`^${start}`);
-  const roles = ["button", "tab", "link", "textbox", "searchbox", "spinbutton", "combobox", "checkbox", "slider"];
+  const roles = ["button", "tab", "link", "textbox", "searchbox", "spinbutton", "combobox", "checkbox", "radio", "slider"];
   return roles
     .map((role) => page.getByRole(role, { name }))
     .reduce((all, each) => all.or(each))

@@ -4,6 +4,7 @@ const RUN = "v=1&seed=4&load=0.1&act=200.crash.0&at=900";
 const STORY = "v=1&story=a1&at=640";
 const CARD = ["vsr-card .words", /\w/];
 const tab = (name) => ["[role=tab][aria-selected=true]", name];
+const choice = (name) => ["label:has([type=radio]:checked)", name];
 
 /** A query, its run, and the elements that must be visible, each with some of its text. */
 export const CASES = [
@@ -12,7 +13,9 @@ export const CASES = [
   ["view=executor&poll=62.2", "v=1&story=tick&at=61", ["vsr-timeline", "Tick 62, poll 2"]],
   ["view=messages", STORY, ["vsr-timeline", "Reply 9"], CARD],
   ["view=messages&range=690-730", RUN, ["vsr-timeline", "2 of 2 logs"]],
-  ["view=fuzz", RUN, tab("Fuzz this run")],
+  ["view=fuzz", RUN, tab("Fuzz this run"), choice("Seed")],
+  ["view=search", RUN, tab("Fuzz this run"), choice("Next actions")],
+  ["view=crashes", RUN, tab("Fuzz this run"), choice("Crash point")],
   ["view=stories&progress=1.rescue.1", RUN, ["vsr-course", "1 of 11 done"]],
   ["view=challenges", RUN, ["vsr-library li", "Trigger a failover"]],
   ["view=topics", RUN, ["vsr-library h3", "View changes"]],

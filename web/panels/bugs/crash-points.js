@@ -1,18 +1,16 @@
-/** “Crash at every step”: kills a replica, or cuts its power, before and after every write and fsync in a range of this run. */
+/** A choice of “Fuzz this run”: kills a replica, or cuts its power, before and after each write and fsync of a range. */
 
 import { html } from "lit";
 import { crashesText, hasPassed, NO_CRASHES } from "../../pure/figure/crash-grid.js";
-import { capitalised, counted } from "../../pure/format.js";
+import { capitalised, counted, secondsText } from "../../pure/format.js";
 import { CrashTester } from "../../state/analysis/crash-tester.js";
 import { Examiner } from "../../state/analysis/examiner.js";
 import { emptyField, resultField } from "./field.js";
-import { Form, jobForm } from "./form.js";
-import "./selected-run.js";
-import { Task, thisRun } from "./task.js";
+import { Form } from "./form.js";
 
 /** @import { Case, Crashes } from "../../pure/figure/crash-grid.js" */
 /** @import { CrashTest } from "../../state/analysis/crash-tester.js" */
-/** @import { State } from "../panel.js" */
+/** @import { App } from "../panel.js" */
 
 /** A second of free play has several hundred cases, and each is simulated from tick 0. */
 const RANGE_TICKS = 100;
@@ -22,79 +20,78 @@ const VICTIMS = [
   ["all", "All replicas at once"],
 ];
 
-export class CrashPoints extends Task {
-  /** The range ends at the shown tick, until the visitor types another. */
-  get #form() {
-    const to = Math.max(RANGE_TICKS, this.state.run.shown.tick);
-    return new Form(this.app.store, "crashes", { from: String(to - RANGE_TICKS + 1), to: String(to), victims: "writer" });
-  }
+/** The range ends at the shown time, until the visitor types another. @param {App} app */
+function formOf({ store }) {
+  const to = Math.max(RANGE_TICKS, store.state.run.shown.tick);
+  const range = { from: secondsText(to - RANGE_TICKS + 1), to: secondsText(to) };
+  return new Form(store, "crashes", { ...range, victims: "writer" });
+}
 
-  /** @override */
-  get isRunning() {
-    return this.state.jobs.crashes?.isRunning ?? false;
-  }
+/** Nothing is written before tick 1. @param {Form} form */
+const firstTick = (form) => Math.max(1, form.ticks("from") ?? 1);
 
-  /** @override @param {Readonly<State>} state */
-  watched({ jobs, run }) {
-    return [jobs.crashes, jobs.forms, jobs.selected.crashes?.number, run.frame];
-  }
+/** @type {import("./fuzz-run.js").Choice} */
+export const crashPoints = {
+  label: "Crash point",
+  hint: "Crash at every write and fsync",
+  verb: "Try every crash",
+  job: "crashes",
+  isRunning: ({ crashes }) => crashes?.isRunning ?? false,
+  stop: ({ jobs }) => jobs.get(CrashTester).stop(),
 
-  /** @override */
-  render() {
-    const { app, isRunning } = this;
-    const { crashes } = this.state.jobs;
+  start(app) {
+    const form = formOf(app);
+    const range = { from: firstTick(form), to: form.ticks("to") ?? 1 };
+    const onFirstFailure = (/** @type {Case} */ result) => {
+      if (!app.store.state.jobs.selected.crashes) select(app, result.case, result);
+    };
+    void app.jobs.get(Examiner).select("crashes", null);
+    app.jobs.get(CrashTester).start(range, { together: form.values.victims === "all", onFirstFailure });
+  },
+
+  parts(app) {
+    const { crashes } = app.store.state.jobs;
     const results = crashes?.results ?? NO_CRASHES;
-    const form = this.#form;
-    const fields = html`${thisRun(app, crashes)}
-      ${form.number("from", "From tick", 1, TICK_MAX)} ${form.number("to", "To tick", Number(form.values.from), TICK_MAX)}
-      ${form.menu("victims", "What crashes", VICTIMS)}`;
-    const stop = () => app.jobs.get(CrashTester).stop();
-    return this.layout({
+    const form = formOf(app);
+    const invitation = "Each square is this run with one kill or power cut, from which the cluster must recover.";
+    return {
       name: "Crash points",
       headline: crashes ? headline(crashes) : "Crash at every write and fsync.",
-      explanation: crashes ? explanation(crashes) : "Each square is this run with one kill or power cut, from which the cluster must recover.",
+      explanation: crashes ? explanation(crashes) : invitation,
       progress: results.cases.length / Math.max(1, results.count),
-      options: jobForm(fields, { verb: "Try every crash", isRunning, start: () => this.#start(), stop, error: crashes?.error }),
-      results: results.count > 0 ? this.#field(results) : emptyField(),
-      details: html`<vsr-selected-run .app=${app} task="crashes"></vsr-selected-run>`,
-    });
-  }
-
-  /** @param {Crashes} results */
-  #field({ count, cases }) {
-    const finished = new Map(cases.map((result) => [result.case, result]));
-    return resultField({
-      nouns: ["Crash", "Crashes"],
-      first: 1,
-      count,
-      failures: cases.filter((result) => !hasPassed(result)).map((result) => result.case),
-      outcomeOf: (number) => (finished.has(number) ? "passed" : "not run"),
-      selected: this.state.jobs.selected.crashes?.number,
-      select: (number) => this.#select(number, finished.get(number)),
-    });
-  }
-
-  #start() {
-    const { jobs } = this.app;
-    const { from, to, victims } = this.#form.values;
-    const onFirstFailure = (/** @type {Case} */ result) => {
-      if (!this.state.jobs.selected.crashes) this.#select(result.case, result);
+      fields: html`${form.time("from", "From", { min: 0, max: TICK_MAX, format: secondsText })}
+        ${form.time("to", "To", { min: firstTick(form), max: TICK_MAX, format: secondsText })}
+        ${form.menu("victims", "What crashes", VICTIMS)}`,
+      error: crashes?.error,
+      results: results.count > 0 ? crashField(app, results) : emptyField(),
     };
-    void jobs.get(Examiner).select("crashes", null);
-    jobs.get(CrashTester).start({ from: Number(from), to: Number(to) }, { together: victims === "all", onFirstFailure });
-  }
+  },
+};
 
-  /** @param {number} number @param {Case | undefined} result */
-  #select(number, result) {
-    void this.app.jobs.get(Examiner).select("crashes", {
-      name: `crash ${number}`,
-      number,
-      link: result?.link ?? "",
-      hasFailed: result !== undefined && !hasPassed(result),
-      invariant: result?.property ?? undefined,
-      text: result ? `${capitalised(result.description)}. ${outcomeText(result)}` : "It has not been tried.",
-    });
-  }
+/** @param {App} app @param {Crashes} results */
+function crashField(app, { count, cases }) {
+  const finished = new Map(cases.map((result) => [result.case, result]));
+  return resultField({
+    nouns: ["Crash", "Crashes"],
+    first: 1,
+    count,
+    failures: cases.filter((result) => !hasPassed(result)).map((result) => result.case),
+    outcomeOf: (number) => (finished.has(number) ? "passed" : "not run"),
+    selected: app.store.state.jobs.selected.crashes?.number,
+    select: (number) => select(app, number, finished.get(number)),
+  });
+}
+
+/** @param {App} app @param {number} number @param {Case | undefined} result */
+function select({ jobs }, number, result) {
+  void jobs.get(Examiner).select("crashes", {
+    name: `crash ${number}`,
+    number,
+    link: result?.link ?? "",
+    hasFailed: result !== undefined && !hasPassed(result),
+    invariant: result?.property ?? undefined,
+    text: result ? `${capitalised(result.description)}. ${outcomeText(result)}` : "It has not been tried.",
+  });
 }
 
 /** @param {Case} result */
@@ -115,14 +112,12 @@ function headline({ results, isRunning }) {
 function explanation({ range, results, failsAnyway, isRunning }) {
   const losses = results.cases.filter((result) => hasPassed(result) && result.lost_acknowledged).length;
   const sentences = [
-    `Ticks ${range.from} to ${range.to}.`,
+    `From ${secondsText(range.from)} to ${secondsText(range.to)}.`,
     !isRunning && results.cases.length < results.count && "Stopped.",
     failsAnyway && "The run also fails without a crash.",
     losses > 0 && `${counted(losses, "crash", "crashes")} lost an acknowledged write, which these settings allow.`,
     results.count > 0 && "Press a square to see its crash.",
-    results.count === 0 && results !== NO_CRASHES && "Choose other ticks, or send a write first.",
+    results.count === 0 && results !== NO_CRASHES && "Choose another range, or send a write first.",
   ];
   return sentences.filter(Boolean).join(" ");
 }
-
-customElements.define("vsr-crash-points", CrashPoints);

@@ -7,7 +7,7 @@ import { SEEDS_DEFAULT } from "../../pure/analysis/experiment.js";
 import { CLUSTER_CHOICES, METRICS, suggestedValues } from "../../pure/analysis/experiment-text.js";
 import { findReady, READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
 import { drawDistribution, measureError, plottedMetric } from "../../pure/figure/distribution.js";
-import { capitalised } from "../../pure/format.js";
+import { capitalised, durationText } from "../../pure/format.js";
 import { runOf } from "../../pure/link.js";
 import { rowOf } from "../../pure/settings/rows.js";
 import { Experimenter } from "../../state/analysis/experimenter.js";
@@ -21,7 +21,8 @@ import { Task, thisRun } from "./task.js";
 /** @import { ReadyExperiment } from "../../pure/analysis/ready-experiments.js" */
 /** @import { State } from "../panel.js" */
 
-const DEFAULTS = { key: "replicas", values: "3, 5", seeds: SEEDS_DEFAULT, ticks: "" };
+const DEFAULTS = { key: "replicas", values: "3, 5", seeds: SEEDS_DEFAULT, length: "" };
+const LENGTH_TICKS_MAX = 1_000_000;
 
 export class ExperimentView extends Task {
   /** @override */
@@ -170,6 +171,8 @@ export class ExperimentView extends Task {
     const option = (/** @type {string} */ key, /** @type {string} */ label) => html`<option value=${key} .selected=${live(key === chosen)}>${label}</option>`;
     const topics = [...new Set(this.#settings.map(({ topic }) => topic))];
     const isListed = [...CLUSTER_CHOICES.map(([key]) => key), ...this.#settings.map(({ key }) => key)].includes(chosen);
+    const isTimed = this.#settings.some(({ key, unit }) => key === chosen && unit === "ticks");
+    const hasBareTicks = isTimed && /(^|,)\s*[1-9]\d*\s*(,|$)/.test(form.values.values);
     const isResult = this.#experimenter.base !== runOf(linkShown(this.state));
     const fields = html`${thisRun(this.app, null)}
       ${isResult ? html`<p class="soft small">It is one of these results, so Compare repeats the run that they came from.</p>` : nothing}
@@ -178,8 +181,9 @@ export class ExperimentView extends Task {
         ${CLUSTER_CHOICES.map(([key = "", label = ""]) => option(key, label))}
         ${topics.map((topic) => html`<optgroup label=${topic}>${this.#settings.filter((each) => each.topic === topic).map((each) => option(each.key, rowOf(each).label))}</optgroup>`)}
       </select></label>
-      ${form.text("values", "Values")} ${form.text("seeds", "Seeds", { placeholder: SEEDS_DEFAULT, isNarrow: true })}
-      ${form.text("ticks", "Run length", { placeholder: "auto", isNarrow: true })}`;
+      ${form.text("values", hasBareTicks ? "Values (a bare number is ticks of 10 ms)" : "Values")}
+      ${form.text("seeds", "Seeds", { placeholder: SEEDS_DEFAULT, isNarrow: true })}
+      ${form.time("length", "Run length", { min: 1, max: LENGTH_TICKS_MAX, placeholder: "auto" })}`;
     const stop = () => this.#experimenter.cancel();
     return jobForm(fields, { verb: "Compare", isRunning: this.isRunning, start: () => this.#start(), stop, error: this.#error });
   }
@@ -194,13 +198,14 @@ export class ExperimentView extends Task {
   #start() {
     this.app.audience.touch();
     this.app.store.takeOver();
-    const { key, values, seeds, ticks } = this.#form.values;
+    const { key, values, seeds } = this.#form.values;
+    const ticks = this.#form.ticks("length");
     this.app.store.jobs.fillForm("experiment", { distribution: "" });
     void this.#experimenter.start({
       base: this.#experimenter.base,
       vary: `${key}=${values.trim().replace(/\s*,\s*/g, ",")}`,
       seeds: seeds.trim() || SEEDS_DEFAULT,
-      ticks: ticks.trim(),
+      ticks: ticks === null ? "" : durationText(ticks).replace(" ", ""),
     });
   }
 }

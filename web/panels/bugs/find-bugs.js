@@ -1,28 +1,29 @@
 /** Find bugs: everything about many runs, with one tab for each task. */
 
 import { css, html } from "lit";
-import { ALL_RULES, FIRST_EXERCISE } from "../../pure/rule/exercise.js";
+import { openBugTask } from "../../state/navigation/places.js";
 import { tabList, tabStyles } from "../controls/tab-list.js";
 import { Panel, shared } from "../panel.js";
 import { RENDER } from "../shell/views.js";
-import "./crash-points.js";
 import "./experiment.js";
-import "./fuzz.js";
+import { CHOICES } from "./fuzz-run.js";
 import "./plant.js";
-import "./search.js";
 
-/** @import { BugTask } from "../../pure/routes.js" */
 /** @import { App, State } from "../panel.js" */
+/** @import { ChoiceName } from "./fuzz-run.js" */
 
-/** @type {Record<BugTask, { label: string, render: (app: App) => unknown }>} */
-const TASKS = {
+/** @typedef {"bug" | "rule" | "fuzz" | "experiment"} Tab */
+
+/** @type {Record<Tab, { label: string, render: (app: App, choice: ChoiceName) => unknown }>} */
+const TABS = {
   bug: { label: "Plant a bug", render: (app) => html`<vsr-plant .app=${app}></vsr-plant>` },
   rule: { label: "Write a rule", render: (app) => RENDER.rule(app, null) },
-  fuzz: { label: "Fuzz this run", render: (app) => html`<vsr-fuzz .app=${app}></vsr-fuzz>` },
-  search: { label: "Search from here", render: (app) => html`<vsr-search .app=${app}></vsr-search>` },
-  crashes: { label: "Crash at every step", render: (app) => html`<vsr-crash-points .app=${app}></vsr-crash-points>` },
+  fuzz: { label: "Fuzz this run", render: (app, choice) => html`<vsr-fuzz .app=${app} .choice=${choice}></vsr-fuzz>` },
   experiment: { label: "Compare settings", render: (app) => html`<vsr-experiment .app=${app}></vsr-experiment>` },
 };
+
+/** @param {string} task @returns {task is ChoiceName} */
+const isChoice = (task) => task in CHOICES;
 
 export class FindBugs extends Panel {
   /** @override */
@@ -64,24 +65,23 @@ export class FindBugs extends Panel {
     `,
   ];
 
+  /** The choice to which Fuzz this run returns. @type {ChoiceName} */
+  #choice = "fuzz";
+
   /** @override @param {Readonly<State>} state */
   watched(state) {
     return [state.route.task];
-  }
-
-  /** A tab leaves the check of three rules or the finale, which borrow the rule editor. @param {BugTask} task */
-  #show(task) {
-    const { jobs, route } = this.app.store;
-    if (jobs.value.exercise.rule === ALL_RULES) jobs.openExercise(FIRST_EXERCISE);
-    route.showView(task);
   }
 
   /** @override */
   render() {
     const { app } = this;
     const { task } = this.state.route;
-    return html`${tabList("Find bugs", TASKS, task, (name) => this.#show(name))}
-      <div role="tabpanel" aria-label=${TASKS[task].label}>${TASKS[task].render(app)}</div>`;
+    if (isChoice(task)) this.#choice = task;
+    const tab = isChoice(task) ? "fuzz" : task;
+    const show = (/** @type {Tab} */ name) => openBugTask(app.store, name === "fuzz" ? this.#choice : name);
+    return html`${tabList("Find bugs", TABS, tab, show)}
+      <div role="tabpanel" aria-label=${TABS[tab].label}>${TABS[tab].render(app, this.#choice)}</div>`;
   }
 }
 

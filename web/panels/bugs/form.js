@@ -2,6 +2,9 @@
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
+import { ref } from "lit/directives/ref.js";
+import { durationText } from "../../pure/format.js";
+import { parseTime } from "../../pure/settings/values.js";
 
 /** @import { BugTask } from "../../pure/routes.js" */
 /** @import { Store } from "../../state/store.js" */
@@ -93,6 +96,39 @@ export class Form {
       <input name=${name} type="text" autocapitalize="off" autocomplete="off" spellcheck="false" ?required=${isRequired}
         placeholder=${placeholder} .value=${live(this.values[name])} @input=${this.#remember} />
     </label>`;
+  }
+
+  /**
+   * A time or a duration. Leaving the field rewrites it, which shows that a bare number was read as seconds.
+   * @param {string} name
+   * @param {string} label
+   * @param {{ min: number, max: number, format?: (ticks: number) => string, placeholder?: string }} options
+   *   the limits are in ticks; a placeholder makes it optional
+   */
+  time(name, label, { min, max, format = durationText, placeholder = "" }) {
+    const typed = this.values[name];
+    const ticks = this.ticks(name);
+    const parsed = parseTime(typed);
+    const isOmitted = placeholder !== "" && ["", placeholder].includes(typed.trim());
+    const rangeError = ticks !== null && (ticks < min || ticks > max) ? `Expected ${format(min)} to ${format(max)}.` : "";
+    const error = "error" in parsed && !isOmitted ? parsed.error : rangeError;
+    const validate = (/** @type {Element | undefined} */ input) => {
+      if (input instanceof HTMLInputElement) input.setCustomValidity(error);
+    };
+    const rewrite = (/** @type {Event} */ { target }) => {
+      const time = parseTime(/** @type {HTMLInputElement} */ (target).value);
+      if ("value" in time) this.fill({ [name]: format(Number(time.value)) });
+    };
+    return html`<label class="narrow"><span>${label}</span>
+      <input name=${name} type="text" autocapitalize="off" autocomplete="off" spellcheck="false" ${ref(validate)}
+        placeholder=${placeholder} .value=${live(typed)} @input=${this.#remember} @change=${rewrite} />
+    </label>`;
+  }
+
+  /** @param {string} name of a `time` field @returns {number | null} null unless it holds a time */
+  ticks(name) {
+    const parsed = parseTime(this.values[name]);
+    return "value" in parsed ? Number(parsed.value) : null;
   }
 }
 

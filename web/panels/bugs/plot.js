@@ -3,6 +3,7 @@
 import { css, html, LitElement, nothing, svg } from "lit";
 import { axisValues } from "../../pure/analysis/axis.js";
 import { round } from "../../pure/stage/geometry.js";
+import { axisTicks } from "../../pure/strip/time.js";
 
 /** @typedef {(value: number) => number} ToPixels */
 
@@ -18,9 +19,9 @@ import { round } from "../../pure/stage/geometry.js";
  * @property {(tick: number) => void} seek
  */
 
-const MARGIN = { left: 50, right: 14, top: 18, bottom: 34 };
-/** Minimum pixels between axis labels. */
-const SPACING = { x: 48, y: 20 };
+const MARGIN = { left: 50, right: 20, top: 18, bottom: 34 };
+/** Minimum pixels between the labels of the y axis. */
+const SPACING = 20;
 
 export class Plot extends LitElement {
   /** @override */
@@ -104,8 +105,8 @@ export class Plot extends LitElement {
     const [right, bottom] = [this.#size.width - MARGIN.right, this.#size.height - MARGIN.bottom];
     if (!this.chart || right <= left || bottom <= top) return nothing;
     const { summary, unit, max, end, now, draw, read, seek } = this.chart;
-    const times = axisValues(end, (right - left) / SPACING.x).filter((tick) => tick <= end);
-    const values = axisValues(max, Math.min(5, (bottom - top) / SPACING.y));
+    const times = axisTicks(0, end, right - left);
+    const values = axisValues(max, Math.min(5, (bottom - top) / SPACING));
     const x = (/** @type {number} */ tick) => round(left + Math.min(1, tick / end) * (right - left));
     const y = (/** @type {number} */ value) => round(bottom - (value / (values.at(-1) ?? 1)) * (bottom - top));
     const tickAt = (/** @type {MouseEvent} */ { clientX }) => {
@@ -121,9 +122,9 @@ export class Plot extends LitElement {
     >
       ${values.map((value) => svg`<path class="grid" d="M${left} ${y(value)}H${right}"/><text class="y" x=${left - 6} y=${y(value) + 4} text-anchor="end">${value}</text>`)}
       ${draw(x, y)}
-      <path class="axis" d="M${left} ${top}V${bottom}H${right}${times.map((tick) => `M${x(tick)} ${bottom}v4`).join("")}" />
-      ${times.map((tick) => svg`<text class="x" x=${x(tick)} y=${bottom + 16} text-anchor="middle">${tick}</text>`)}
-      <text x=${(left + right) / 2} y=${bottom + 30} text-anchor="middle">tick (10 ms)</text>
+      <path class="axis" d="M${left} ${top}V${bottom}H${right}${times.map(({ tick }) => `M${x(tick)} ${bottom}v4`).join("")}" />
+      ${times.map(({ tick, text }) => svg`<text class="x" x=${x(tick)} y=${bottom + 16} text-anchor="middle">${text}</text>`)}
+      <text x=${(left + right) / 2} y=${bottom + 30} text-anchor="middle">simulated time</text>
       <text transform="translate(11 ${(top + bottom) / 2}) rotate(-90)" text-anchor="middle">${unit}</text>
       ${now > end ? nothing : svg`<path class="now" d="M${x(now)} ${top}V${bottom}"/>`}
       <text x=${right} y=${top - 6} text-anchor="end">${this.#hovered === null ? nothing : read(this.#hovered)}</text>

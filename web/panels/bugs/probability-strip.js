@@ -1,6 +1,7 @@
 /** The failure probability chart above the timeline, on the same time axis. */
 
 import { css, html, nothing, svg } from "lit";
+import { secondsText } from "../../pure/format.js";
 import { round } from "../../pure/stage/geometry.js";
 import { answerOf, samplesText, shareOf, statusOf } from "../../pure/analysis/probability.js";
 import { endOf } from "../../state/scale.js";
@@ -101,7 +102,7 @@ export class ProbabilityStrip extends Panel {
     const { moments, jumps, isRunning } = estimate;
     const { at } = answerOf(estimate);
     return html`<section aria-label="Failure probability">
-      <p class="small" role="status">${statusOf(estimate)} ${at && html`<button class="link" @click=${() => commands.seek(at)}>Go to tick ${at.tick}</button>`}</p>
+      <p class="small" role="status">${statusOf(estimate)} ${at && html`<button class="link" @click=${() => commands.seek(at)}>Go to ${secondsText(at.tick)}</button>`}</p>
       ${isRunning ? html`<button class="quiet" @click=${() => estimator.stop()}>Stop</button>` : html`<button class="quiet" aria-label="Close the estimate" @click=${() => estimator.close()}>×</button>`}
       <div class="strip ${(jumps[0]?.before ?? 0) > endOf(this.state) / 2 ? "left" : ""}">
         <svg viewBox="0 0 ${SIZE.width} ${SIZE.height}" preserveAspectRatio="none" role="img" aria-label=${samplesText(moments)}>${this.#strip(moments, jumps)}</svg>

@@ -2,6 +2,7 @@
 
 import { css, html, nothing, svg } from "lit";
 import { answerOf, countsOf, QUESTIONS, samplesText, shareOf, statusOf } from "../../pure/analysis/probability.js";
+import { secondsText } from "../../pure/format.js";
 import { mergeLink, positionText } from "../../pure/link.js";
 import { lastTick } from "../../state/analysis/examiner.js";
 import { estimateFor, FailureEstimator } from "../../state/analysis/failure-estimator.js";
@@ -72,14 +73,14 @@ export class Probability extends Panel {
       <header class="row">
         <div>
           <h3>Failure probability over time</h3>
-          <p class="soft small">Reseeds the run at many ticks, without its later actions, to find when an outcome became inevitable.</p>
+          <p class="soft small">Reseeds the run at many times, without its later actions, to find when an outcome became inevitable.</p>
         </div>
         <form class="row" @submit=${this.#submit}>
           <label>Outcome <select name="outcome">
             ${Object.entries(QUESTIONS).map(([value, { name }]) => html`<option value=${value} ?selected=${value === estimate.of}>${name}</option>`)}
           </select></label>
           <button>${estimate.isRunning ? "Stop" : "Estimate"}</button>
-          <button type="button" ?hidden=${!this.#isShown} title="Continue from the current tick with a new seed" @click=${this.#reseed}>Reseed and play</button>
+          <button type="button" ?hidden=${!this.#isShown} title="Continue from here with a new seed" @click=${this.#reseed}>Reseed and play</button>
           <button type="button" class="quiet" aria-label="Close the estimate" @click=${() => this.#estimator.close()}>Close</button>
         </form>
       </header>
@@ -102,7 +103,7 @@ export class Probability extends Panel {
       seek: (tick) => (this.#isShown ? commands.seek({ tick, step: 0 }) : this.#show({ tick, step: 0 })),
       read: (tick) => {
         const [nearest] = moments.toSorted((a, b) => Math.abs(a.tick - tick) - Math.abs(b.tick - tick));
-        return nearest ? `tick ${nearest.tick}: ${countsOf(nearest)}` : "";
+        return nearest ? `${secondsText(nearest.tick)}: ${countsOf(nearest)}` : "";
       },
       draw: (x, y) => {
         const points = (/** @type {(moment: Sample) => number} */ share) => moments.map((moment) => `${x(moment.tick)},${y(100 * share(moment))}`);
@@ -113,9 +114,9 @@ export class Probability extends Panel {
           ${moments.map((moment) => svg`<circle class="bar" cx=${x(moment.tick)} cy=${y(100 * shareOf(moment))} r="3"/>`)}`;
       },
     };
-    return html`<p role="status">${statusOf(estimate)} ${at && html`<button class="link" @click=${() => this.#show(at)}>Go to tick ${at.tick}</button>`}</p>
+    return html`<p role="status">${statusOf(estimate)} ${at && html`<button class="link" @click=${() => this.#show(at)}>Go to ${secondsText(at.tick)}</button>`}</p>
       <vsr-plot .chart=${chart}></vsr-plot>
-      <p class="soft small">Each point is the share of runs, reseeded at that tick, that reached the outcome. The band is the 95% confidence interval (CI).</p>`;
+      <p class="soft small">Each point is the share of runs, reseeded at that time, that reached the outcome. The band is the 95% confidence interval (CI).</p>`;
   }
 
   /** @param {import("../../pure/link.js").Position} position */

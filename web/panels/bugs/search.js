@@ -1,20 +1,17 @@
-/** "Search from here": takes a goal and tools, and lists the actions that reach the goal from the shown position. */
+/** A choice of “Fuzz this run”: searches for actions that lead from the shown position to a goal. */
 
-import { css, html, nothing } from "lit";
+import { html, nothing } from "lit";
 import { SQUARES_MAX } from "../../pure/bugs/field.js";
-import { counted } from "../../pure/format.js";
-import { positionText } from "../../pure/link.js";
+import { counted, secondsText } from "../../pure/format.js";
 import { hasUnsafeQuorums } from "../../pure/stage/deployment.js";
 import { openResult, Searcher } from "../../state/analysis/search.js";
 import { resultField } from "./field.js";
-import { Form, jobForm } from "./form.js";
-import "./selected-run.js";
-import { copyButtons, stepList, stepStyles } from "./steps.js";
-import { Task, thisRun } from "./task.js";
+import { Form } from "./form.js";
+import { copyButtons, stepList } from "./steps.js";
 
 /** @import { Continuation, Frame } from "../../pure/types.js" */
 /** @import { SearchState } from "../../state/analysis/search.js" */
-/** @import { State } from "../panel.js" */
+/** @import { App, State } from "../panel.js" */
 
 const GOALS = [
   ["violation", "A violation"],
@@ -34,126 +31,94 @@ const GENERAL_TOOLS = Object.entries({ partition: "Partition", heal: "Heal", sen
 
 const DEFAULTS = { condition: "", budget: "", seconds: "10", tools: "crash,restart,partition,clog,heal,send,read" };
 
-export class Search extends Task {
-  /** @override */
-  static styles = [
-    ...Task.styles,
-    stepStyles,
-    css`
-      details {
-        font-size: 14px;
-      }
-      summary {
-        padding: 2px 0;
-        cursor: pointer;
-      }
-      details div {
-        display: grid;
-        grid-template-columns: repeat(auto-fill, minmax(135px, 1fr));
-        gap: 2px 8px;
-        margin-top: 4px;
-      }
-    `,
-  ];
+/** Until the visitor chooses, the goal is one that the run can reach. @param {App} app */
+function formOf({ store }) {
+  const { frame } = store.state.run;
+  return new Form(store, "search", { ...DEFAULTS, goal: frame && isUnsafe(frame) ? "violation" : "two-primaries" });
+}
 
-  /** @type {SearchState["result"] | undefined} */
-  #shownResult;
+/** @param {State["jobs"]} jobs */
+const isRunning = (jobs) => jobs.search?.phase === "searching" || jobs.search?.phase === "shrinking";
 
-  /** Until the visitor chooses, the goal is one that the run can reach. */
-  get #form() {
-    const { frame } = this.state.run;
-    return new Form(this.app.store, "search", { ...DEFAULTS, goal: frame && isUnsafe(frame) ? "violation" : "two-primaries" });
-  }
+/** @type {import("./fuzz-run.js").Choice} */
+export const actionSearch = {
+  label: "Next actions",
+  hint: "Search from here for a goal",
+  verb: "Search",
+  job: "search",
+  isRunning,
+  stop: ({ jobs }) => jobs.get(Searcher).stop(),
 
-  /** @override */
-  get isRunning() {
-    const phase = this.state.jobs.search?.phase;
-    return phase === "searching" || phase === "shrinking";
-  }
-
-  /** @override @param {Readonly<State>} state */
-  watched({ jobs, run }) {
-    return [jobs.search, jobs.forms, run.frame];
-  }
-
-  /** Scrolls a new result into view, since on a phone it is below the fold. @override */
-  updated() {
-    const result = this.state.jobs.search?.result ?? null;
-    if (result && this.#shownResult === null) this.renderRoot.querySelector(".actions")?.scrollIntoView({ block: "nearest" });
-    this.#shownResult = result;
-  }
-
-  /** @returns {string[][]} the name and label of each tool */
-  get #tools() {
-    const faults = this.state.run.frame?.tools.filter(({ name }) => name !== "cut") ?? [];
-    return [...GENERAL_TOOLS, ...faults.map(({ name, label }) => [name, label])];
-  }
-
-  get #chosenTools() {
-    const names = this.#form.values.tools.split(",");
-    return this.#tools.filter(([name]) => names.includes(name));
-  }
-
-  /** @override */
-  render() {
-    const { jobs, run } = this.state;
-    const search = jobs.search?.error ? null : jobs.search;
-    const invitation = `Keeps this run up to tick ${positionText(run.shown)}, and tries random actions from there. Each square is an attempt.`;
-    const result = search?.result;
-    return this.layout({
-      name: "Search from here",
-      headline: search ? headline(search) : "Search for actions that reach a goal.",
-      explanation: search ? `${effortText(search)} ${this.isRunning ? "" : advice(search)}` : invitation,
-      progress: search ? search.elapsed / search.seconds : 0,
-      options: this.#options(),
-      results: result && result.tick > search.from.tick ? this.#result(result, search) : attemptField(search?.attempts ?? 0),
-      details: html`<vsr-selected-run .app=${this.app} task="search"></vsr-selected-run>`,
-    });
-  }
-
-  #options() {
-    const { app, isRunning } = this;
-    const { search } = this.state.jobs;
-    const form = this.#form;
-    const chosen = new Map(this.#chosenTools.map(([name, label]) => [name, label]));
-    const checkbox = (/** @type {string[]} */ [name, label]) =>
-      html`<label class="check"><input type="checkbox" .checked=${chosen.has(name)} @change=${() => this.#toggle(name)} />${label}</label>`;
-    const fields = html`${thisRun(app, search)} ${form.menu("goal", "Goal", GOALS)}
-      ${form.values.goal ? nothing : form.text("condition", "Condition", { placeholder: "r2-primary and view-2 for 3 s", isRequired: true })}
-      ${form.number("budget", "Max actions", 1, 1000, "any")} ${form.menu("seconds", "Time limit", LIMITS, { isNarrow: true })}
-      <details>
-        <summary>Tools: <span class="soft">${[...chosen.values()].join(", ") || "none"}</span></summary>
-        <div role="group" aria-label="Allowed tools">${this.#tools.map(checkbox)}</div>
-      </details>`;
-    const error = chosen.size === 0 ? "Choose at least one tool." : search?.error;
-    return jobForm(fields, { verb: "Search", isRunning, start: () => this.#start(), stop: () => app.jobs.get(Searcher).stop(), error });
-  }
-
-  /** @param {Continuation} result @param {SearchState} search */
-  #result({ link, steps, failure }, { from, notes }) {
-    return html`${stepList("Actions found", steps)}
-      ${failure && html`<p class="bad">At tick ${failure.tick}: ${failure.words}</p>`}
-      ${notes.map((note) => html`<p class="soft small">${note}</p>`)}
-      <p class="row actions">
-        <button class="main" @click=${() => openResult(this.app, false)}>Open as branch</button>
-        <button @click=${() => openResult(this.app, true)}>Play from tick ${from.tick}</button>
-        ${copyButtons(link)}
-      </p>`;
-  }
-
-  /** @param {string} tool */
-  #toggle(tool) {
-    const tools = new Set(this.#form.values.tools.split(","));
-    if (!tools.delete(tool)) tools.add(tool);
-    this.#form.fill({ tools: [...tools].join() });
-  }
-
-  #start() {
-    const { goal, condition, budget, seconds } = this.#form.values;
-    const tools = this.#chosenTools.map(([name]) => name).join();
+  start(app) {
+    const { goal, condition, budget, seconds } = formOf(app).values;
+    const tools = [...chosenTools(app).keys()].join();
     const limit = budget ? { budget: String(Number(budget)) } : {};
-    if (tools) this.app.jobs.get(Searcher).start({ goal: goal || condition, tools, ...limit, seconds: Number(seconds) });
-  }
+    if (tools) app.jobs.get(Searcher).start({ goal: goal || condition, tools, ...limit, seconds: Number(seconds) });
+  },
+
+  parts(app) {
+    const { jobs, run } = app.store.state;
+    const job = jobs.search?.error ? null : jobs.search;
+    const kept = `Keeps this run up to ${secondsText(run.shown.tick)}`;
+    const invitation = `${kept}, and tries random actions from there. Each square is an attempt.`;
+    const result = job?.result;
+    const hasSteps = result && result.tick > job.from.tick;
+    return {
+      name: "Search from here",
+      headline: job ? headline(job) : "Search for actions that reach a goal.",
+      explanation: job ? `${effortText(job)} ${isRunning(jobs) ? "" : advice(job)}` : invitation,
+      progress: job ? job.elapsed / job.seconds : 0,
+      fields: fields(app),
+      error: chosenTools(app).size === 0 ? "Choose at least one tool." : jobs.search?.error,
+      results: hasSteps ? foundActions(app, result, job) : attemptField(job?.attempts ?? 0),
+    };
+  },
+};
+
+/** @param {App} app @returns {[string, string][]} the name and label of each tool */
+function allTools({ store }) {
+  const faults = store.state.run.frame?.tools.filter(({ name }) => name !== "cut") ?? [];
+  return [...GENERAL_TOOLS, ...faults.map(({ name, label }) => /** @type {[string, string]} */ ([name, label]))];
+}
+
+/** @param {App} app */
+function chosenTools(app) {
+  const names = formOf(app).values.tools.split(",");
+  return new Map(allTools(app).filter(([name]) => names.includes(name)));
+}
+
+/** @param {App} app */
+function fields(app) {
+  const [form, chosen] = [formOf(app), chosenTools(app)];
+  const toggle = (/** @type {string} */ tool) => {
+    const tools = new Set(formOf(app).values.tools.split(","));
+    if (!tools.delete(tool)) tools.add(tool);
+    form.fill({ tools: [...tools].join() });
+  };
+  const checkbox = (/** @type {string[]} */ [name, label]) => html`<label class="check">
+    <input type="checkbox" .checked=${chosen.has(name)} @change=${() => toggle(name)} />${label}
+  </label>`;
+  const condition = { placeholder: "r2-primary and view-2 for 3 s", isRequired: true };
+  return html`${form.menu("goal", "Goal", GOALS)}
+    ${form.values.goal ? nothing : form.text("condition", "Condition", condition)}
+    ${form.number("budget", "Max actions", 1, 1000, "any")}
+    ${form.menu("seconds", "Time limit", LIMITS, { isNarrow: true })}
+    <details>
+      <summary>Tools: <span class="soft">${[...chosen.values()].join(", ") || "none"}</span></summary>
+      <div role="group" aria-label="Allowed tools">${allTools(app).map(checkbox)}</div>
+    </details>`;
+}
+
+/** @param {App} app @param {Continuation} result @param {SearchState} search */
+function foundActions(app, { link, steps, failure }, { from, notes }) {
+  return html`${stepList("Actions found", steps)}
+    ${failure && html`<p class="bad">At ${secondsText(failure.tick)}: ${failure.words}</p>`}
+    ${notes.map((note) => html`<p class="soft small">${note}</p>`)}
+    <p class="row actions">
+      <button class="main" @click=${() => openResult(app, false)}>Open as branch</button>
+      <button @click=${() => openResult(app, true)}>Play from ${secondsText(from.tick)}</button>
+      ${copyButtons(link)}
+    </p>`;
 }
 
 /** A search has no fixed number of attempts, so the field grows whenever it is full. @param {number} attempts */
@@ -168,11 +133,12 @@ const isUnsafe = (frame) => frame.mutations.some(({ on }) => on) || Boolean(fram
 
 /** @param {SearchState} search */
 function headline({ phase, goal, from, result }) {
-  if (phase === "searching") return `Searching from tick ${positionText(from)}…`;
+  if (phase === "searching") return `Searching from ${secondsText(from.tick)}…`;
   if (phase === "shrinking") return "Found. Shrinking the actions…";
-  if (!result) return `${phase === "stopped" ? "Stopped. " : ""}Nothing found from tick ${positionText(from)}.`;
-  if (result.tick === from.tick) return `Already true at tick ${result.tick}: ${goal}.`;
-  return `Goal reached at tick ${result.tick} ${result.steps.length === 0 ? "without any action" : `in ${counted(result.steps.length, "step")}`}: ${goal}.`;
+  if (!result) return `${phase === "stopped" ? "Stopped. " : ""}Nothing found from ${secondsText(from.tick)}.`;
+  if (result.tick === from.tick) return `Already true at ${secondsText(result.tick)}: ${goal}.`;
+  const steps = result.steps.length === 0 ? "without any action" : `in ${counted(result.steps.length, "step")}`;
+  return `Goal reached at ${secondsText(result.tick)} ${steps}: ${goal}.`;
 }
 
 /** @param {SearchState} search */
@@ -188,5 +154,3 @@ function advice({ result, from }) {
   if (result.tick === from.tick) return "Rewind, then search again.";
   return result.minimal ? "" : "Shrinking stopped early, so fewer actions may do.";
 }
-
-customElements.define("vsr-search", Search);

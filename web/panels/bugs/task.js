@@ -1,7 +1,7 @@
 /** What the tasks of Find bugs share: a headline, a progress bar, options beside the results, and the selected run below. */
 
 import { html, nothing } from "lit";
-import { counted, durationText } from "../../pure/format.js";
+import { counted, secondsText } from "../../pure/format.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import { formStyles } from "./form.js";
@@ -69,7 +69,7 @@ export function thisRun({ store }, job) {
     branch.acts.length > 0 && counted(branch.acts.length, "action"),
     disabled.length > 0 && `${disabled.join(" and ")} disabled`,
     ...(frame.written_rules ?? []).map(({ name }) => `a written ${name} rule`),
-    shown.tick === 0 ? "at the start" : `paused at ${durationText(shown.tick)}`,
+    shown.tick === 0 ? "at the start" : `paused at ${secondsText(shown.tick)}`,
   ];
   return html`<div class="this-run">
     <p>

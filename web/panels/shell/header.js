@@ -46,7 +46,7 @@ export class Header extends Panel {
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
-    return [state.preferences.theme, state.route.screen, hasVerdict(state), branchOf(state)?.telling];
+    return [state.preferences.theme, state.route.screen, placeOf(state), hasVerdict(state), branchOf(state)?.telling];
   }
 
   get #menu() {

@@ -2,6 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import "../../browser/printing.js";
+import { showsFinale } from "../../pure/rule/exercise.js";
 import { short, upright, wide } from "../controls/sizes.js";
 import "../guided/guided.js";
 import { lazy } from "../lazy.js";
@@ -9,7 +10,7 @@ import { Panel, shared } from "../panel.js";
 import "./dialog-host.js";
 import "./header.js";
 import "./overlays.js";
-import { freePlayScreen } from "./secondary.js";
+import { freePlayScreen, writeRule } from "./secondary.js";
 
 /** @import { Screen } from "../../pure/routes.js" */
 /** @import { App, State } from "../panel.js" */
@@ -25,7 +26,10 @@ const COMPONENTS = {
   library: (app) => library(html`<vsr-library .app=${app}></vsr-library>`),
   editor: (app) => editor(html`<vsr-editor-screen .app=${app}></vsr-editor-screen>`),
   free: (app) => freePlayScreen(html`<vsr-free-play .app=${app}></vsr-free-play>`),
-  bugs: (app) => findBugs(html`<vsr-find-bugs .app=${app}></vsr-find-bugs>`),
+  bugs(app) {
+    if (showsFinale(app.store.state)) return writeRule(html`<vsr-write-rule .app=${app}></vsr-write-rule>`);
+    return findBugs(html`<vsr-find-bugs .app=${app}></vsr-find-bugs>`);
+  },
 };
 
 export class Page extends Panel {
@@ -93,8 +97,9 @@ export class Page extends Panel {
   #screen = null;
 
   /** @override @param {Readonly<State>} state */
-  watched({ run, route }) {
-    return [run.phase, run.frame?.replica_count, route.screen, route.isPresenting];
+  watched(state) {
+    const { run, route } = state;
+    return [run.phase, run.frame?.replica_count, route.screen, route.isPresenting, showsFinale(state)];
   }
 
   /** @override */

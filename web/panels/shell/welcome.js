@@ -3,6 +3,7 @@
 import { css, html, nothing } from "lit";
 import { FRONT_PAGE } from "../../browser/site.js";
 import { SITE_LINE } from "../../pure/help/site-line.js";
+import { showsFinale } from "../../pure/rule/exercise.js";
 import { FINALE_ID, isInCourse, LESSONS, lessonNumber } from "../../pure/story/course.js";
 import { hasProgress } from "../../state/course/progress-keys.js";
 import { branchOf } from "../../state/store.js";
@@ -13,7 +14,7 @@ import { Panel, shared } from "../panel.js";
 /** @param {Readonly<State>} state @returns {string} a name for the lesson on screen; empty if it needs no welcome */
 function lessonOn(state) {
   const { route, jobs } = state;
-  if (route.screen === "bugs" && route.task === "rule" && jobs.exercise.review !== undefined) return FINALE_ID;
+  if (showsFinale(state) && jobs.exercise.review !== undefined) return FINALE_ID;
   const story = branchOf(state)?.telling;
   if (route.screen !== "guided" || !story || lessonNumber(story) === 1) return "";
   return isInCourse(story) || story.lesson ? (story.name ?? story.title) : "";

@@ -99,6 +99,6 @@ export function notesOf({ label, unsafe_quorums, seeds, runs_with_lost_ops, runs
   return [
     unsafe_quorums && `unsafe. A replication quorum and a view change quorum can miss each other, so a view change can lose acknowledged ops, ${losses}`,
     runs_with_missed_actions > 0 && `in ${runsText(runs_with_missed_actions)}, an action could not be applied`,
-    retimed_runs > 0 && `in ${runsText(retimed_runs)}, the story's actions ran at their original ticks instead of on their triggers`,
+    retimed_runs > 0 && `in ${runsText(retimed_runs)}, the story's actions ran at their original times instead of on their triggers`,
   ].flatMap((note) => (note ? [`${label}: ${note}.`] : []));
 }

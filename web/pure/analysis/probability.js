@@ -1,5 +1,7 @@
 /** Describes a failure probability estimate. */
 
+import { secondsText } from "../format.js";
+
 /** @typedef {import("../types.js").Sample} Sample */
 /** @typedef {{ of: string, moments: Sample[], jumps: import("../types.js").Jump[] }} Estimate */
 
@@ -30,11 +32,13 @@ export function answerOf({ of, moments, jumps }) {
     const total = `${outcome} in ${moments.flatMap(({ came }) => came).length} of ${moments.reduce((sum, { futures }) => sum + futures, 0)} reseeded runs`;
     if (Math.min(...shares) >= LIKELY) return { text: `Almost certain from the start: ${total}.`, at: null };
     if (Math.max(...shares) <= UNLIKELY) return { text: `Unlikely throughout: ${total}.`, at: null };
-    return { text: `No single tick is decisive. Reseeded at tick ${last.tick}, ${outcome} in ${countsOf(last)}.`, at: null };
+    const lastSample = `Reseeded at ${secondsText(last.tick)}, ${outcome} in ${countsOf(last)}.`;
+    return { text: `No single moment is decisive. ${lastSample}`, at: null };
   }
   const [before, after] = [jump.before, jump.after].map((tick) => countsOf(moments.find((moment) => moment.tick === tick) ?? last));
   const [event] = jump.events;
-  const when = jump.after - jump.before === 1 ? `at tick ${jump.after}` : `between ticks ${jump.before} and ${jump.after}`;
+  const [from, until] = [jump.before, jump.after].map(secondsText);
+  const when = jump.after - jump.before === 1 ? `at ${until}` : `between ${from} and ${until}`;
   return {
     text: `The probability jumps ${when}${event ? ` (${event.text})` : ""}: ${outcome} in ${before} before, and in ${after} after.`,
     at: event ?? { tick: jump.after, step: 0 },
@@ -62,5 +66,6 @@ export function countsOf({ came, futures, interval }) {
  * @returns {string} the text alternative of the chart
  */
 export function samplesText(moments) {
-  return moments.map(({ tick, came, futures }) => `tick ${tick}: ${came.length} of ${futures} runs`).join(", ") || "No samples yet";
+  const samples = moments.map(({ tick, came, futures }) => `${secondsText(tick)}: ${came.length} of ${futures} runs`);
+  return samples.join(", ") || "No samples yet";
 }

@@ -63,7 +63,7 @@ export function cellText({ result, words }, invariants) {
 export function crashesText({ count, cases }) {
   const failed = cases.filter((result) => !hasPassed(result)).length;
   if (cases.length < count) return `${cases.length} of ${count} crashes tried`;
-  return count === 0 ? "Nothing is written in these ticks" : `${count} crashes: ${failed === 0 ? "all recovered" : `${failed} failed`}`;
+  return count === 0 ? "Nothing is written in this range" : `${count} crashes: ${failed === 0 ? "all recovered" : `${failed} failed`}`;
 }
 
 /** @param {Crashes} crashes @returns {Row[]} by replica, then by tick */

@@ -25,6 +25,14 @@ export const FIRST_EXERCISE = exerciseOf("commit");
 export const ALL_RULES = "all";
 export const RULE_NAMES = /** @type {const} */ (["commit", "new-request", "log"]);
 
+/**
+ * The finale and the plain check of all rules have the route of “Write a rule”, but belong to the course.
+ * @param {{ route: { screen: string, task: string }, jobs: { exercise: Exercise } }} state
+ */
+export function showsFinale({ route, jobs }) {
+  return route.screen === "bugs" && route.task === "rule" && jobs.exercise.rule === ALL_RULES;
+}
+
 /** @param {Exercise} exercise @returns {Exercise[]} one for each of its rules */
 export function singleRules(exercise) {
   if (exercise.rule !== ALL_RULES) return [exercise];

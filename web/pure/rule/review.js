@@ -3,7 +3,7 @@
  * Shared URLs hold only the seed, so the order and the length of these lists must not change.
  */
 
-import { RULE_NAMES, writeExercise } from "./exercise.js";
+import { RULE_NAMES, showsFinale, writeExercise } from "./exercise.js";
 
 /** @import { RuleName } from "../types.js" */
 /** @import { Exercise } from "./exercise.js" */
@@ -71,7 +71,8 @@ export function exerciseQuery(exercise, drafts = new Map()) {
  * @param {{ route: { screen: string, task: string }, jobs: { exercise: Exercise } }} state
  * @returns {string | null} the query of the review on screen, without its answer
  */
-export function reviewPuzzleQuery({ route, jobs: { exercise } }) {
-  const isShown = route.screen === "bugs" && route.task === "rule" && exercise.review !== undefined;
+export function reviewPuzzleQuery(state) {
+  const { exercise } = state.jobs;
+  const isShown = showsFinale(state) && exercise.review !== undefined;
   return isShown ? exerciseQuery(puzzleOf(exercise)) : null;
 }

@@ -1,5 +1,6 @@
 /** Runs an experiment in workers, without changing the shown run. An engine in the page summarises what they measure. */
 
+import { durationText } from "../../pure/format.js";
 import { runOf } from "../../pure/link.js";
 import { Engine } from "../../sim/engine.js";
 import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
@@ -57,7 +58,9 @@ export class Experimenter {
     if (!experiment || experiment === this.#seen) return;
     this.#seen = experiment;
     const [, key = "", values = ""] = /^([^=]*)=?(.*)$/s.exec(experiment.vary) ?? [];
-    this.#store.jobs.fillForm("experiment", { key, values, seeds: experiment.seeds, ticks: experiment.ticks });
+    // A bare number is ticks in a URL, but seconds in the form.
+    const length = /^\s*\d+\s*$/.test(experiment.ticks) ? durationText(Number(experiment.ticks)) : experiment.ticks;
+    this.#store.jobs.fillForm("experiment", { key, values, seeds: experiment.seeds, length });
     void this.start(experiment);
   }
 

@@ -1,6 +1,7 @@
 /** "Search from here": looks for actions in workers and shrinks the best hit. The shown run changes only when the result is opened. */
 
-import { actsOf, positionText } from "../../pure/link.js";
+import { secondsText } from "../../pure/format.js";
+import { actsOf } from "../../pure/link.js";
 import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
@@ -131,7 +132,7 @@ export async function openResult({ store, commands }, isPlayed) {
   if (!search?.result) return;
   const { branch, from, goal, result } = search;
   store.route.showView("overview");
-  const continuation = { parent: branch, at: from, acts: actsOf(result.link), name: `search from tick ${positionText(from)}: ${goal}` };
+  const continuation = { parent: branch, at: from, acts: actsOf(result.link), name: `search from ${secondsText(from.tick)}: ${goal}` };
   await commands.send("edit", async ({ actions }) => {
     const isShown = await actions.continueWith(continuation, isPlayed ? from : { tick: result.tick, step: 0 });
     if (isShown && isPlayed) store.playback.play();

@@ -3,13 +3,14 @@
 import { actsOf, runOf, valueIn } from "../../pure/link.js";
 import { freePlayLink } from "../../pure/new-run.js";
 import { FREE_PLAY_SEED, SCREENS, timelineView } from "../../pure/routes.js";
+import { ALL_RULES, FIRST_EXERCISE, showsFinale } from "../../pure/rule/exercise.js";
 import { plantedBugOf } from "../../pure/story/library.js";
 import { splitChallenge, withSource } from "../../pure/story/url.js";
 import { isFinished } from "../challenge/lesson-result.js";
 import { branchOf, linkShown } from "../store.js";
 import { goToCard } from "../story/moves.js";
 
-/** @import { Place, UrlView } from "../../pure/routes.js" */
+/** @import { BugTask, Place, UrlView } from "../../pure/routes.js" */
 /** @import { Now } from "../now.js" */
 /** @import { Commands } from "../run/commands.js" */
 /** @import { State, Store } from "../store.js" */
@@ -30,8 +31,17 @@ const STORAGE_KEY = "vsr-places-1";
 
 /** A found bug's replay is a story, but belongs to Find bugs. @param {State} state @returns {Place} */
 export function placeOf(state) {
+  if (showsFinale(state)) return "learn";
   const { screen } = state.route;
   return screen === "guided" && plantedBugOf(branchOf(state)?.telling) ? "bugs" : SCREENS[screen].place;
+}
+
+/** The finale may still hold the rule editor, and Find bugs never leads to it. @param {Store} store @param {BugTask} task */
+export function openBugTask(store, task) {
+  store.batch(() => {
+    if (store.state.jobs.exercise.rule === ALL_RULES) store.jobs.openExercise(FIRST_EXERCISE);
+    store.route.showView(task);
+  });
 }
 
 /** Several cards can share a tick, so a position alone does not name one. @param {State} state @returns {number | null} the card at which the story is paused */
@@ -75,8 +85,10 @@ export class Places {
 
   /** Within Learn, its button leads to the course. @param {Place} place */
   async go(place) {
-    const { route, state } = this.#app.store;
-    if (place === "bugs") route.showView(state.route.task);
+    const { store } = this.#app;
+    const { route, state } = store;
+    const wasFinale = state.route.task === "rule" && state.jobs.exercise.rule === ALL_RULES;
+    if (place === "bugs") openBugTask(store, wasFinale ? "bug" : state.route.task);
     else if (place === "learn" && (placeOf(state) === "learn" || !this.#bookmarks.learn)) route.showView("stories");
     else await this.resume(place);
   }

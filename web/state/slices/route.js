@@ -14,7 +14,7 @@ import { Slice } from "./slice.js";
  * @property {Range | null} range the ticks that it shows; null follows the playhead
  * @property {{ span: Range | null } | null} opening set until the level has found the range to show
  * @property {boolean} charts whether Overview has its throughput and latency lanes
- * @property {BugTask} task the tab of Find bugs
+ * @property {BugTask} task the tab of Find bugs, or a choice within Fuzz this run
  * @property {"stories" | "topics" | "challenges"} section the course alone, or the list that is open under it
  * @property {PanelName | null} panel
  * @property {"share" | "keys" | "members" | null} dialog
