@@ -38,6 +38,18 @@ async function makeFaultsAndRewind(visitor) {
   assert.equal(rewound.checkpoints[0], 0, "the page found its checkpoints damaged, and dropped them");
 }
 
+async function pauseAfterAClick(visitor) {
+  await visitor.open(`${site.url}#v=1&seed=7&at=200`);
+  await visitor.restsAt(200);
+  await visitor.press("Send");
+  for (const button of ["Pause", "Play"]) {
+    await visitor.type(" ");
+    await visitor.sees(button);
+  }
+  const { link } = await visitor.restsAt(201, 100_000);
+  assert.equal(link.match(/\.send\./g).length, 1, link);
+}
+
 async function findABug(visitor) {
   await visitor.open(`${site.url}?bug=early-reply&first=1`);
   await visitor.sees(/^\d+ of [\d ]+ clusters? lost an acknowledged write/, HEADING);
@@ -53,10 +65,11 @@ async function watchAFigure(visitor) {
 }
 
 for (const browser of [FIREFOX, WEBKIT]) {
-  test(`${browser.name}: the opening, a crash, a partition, a clog, a rewind, a search and a figure`, { skip: browser.skip }, async (t) => {
+  test(`${browser.name}: the opening, a crash, a partition, a clog, a rewind, Space, a search and a figure`, { skip: browser.skip }, async (t) => {
     const visitor = await Visitor.start(browser, t);
     await readTheOpening(visitor);
     await makeFaultsAndRewind(visitor);
+    await pauseAfterAClick(visitor);
     await findABug(visitor);
     await watchAFigure(visitor);
   });
