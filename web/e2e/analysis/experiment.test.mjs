@@ -145,3 +145,11 @@ test("Charts and the status line show the outage that Compare measured, and the 
   await page.getByText(/^Cannot compare.*pause/).waitFor();
   await person.close();
 });
+
+test("a comparison of fault profiles says which of them crash replicas", async () => {
+  const person = await Person.calm(host.site);
+  await person.page.goto(`${person.url}?view=experiment#v=1`);
+  await person.page.getByRole("combobox", { name: "Vary" }).selectOption("faults");
+  await expect(person.page.getByText(/chaos: crashes replicas.*heavy: no crashes/)).toBeVisible();
+  await person.close();
+});

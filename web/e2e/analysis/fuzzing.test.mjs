@@ -198,7 +198,7 @@ test("two branches are compared on one time axis, with their first difference de
   await page.getByRole("button", { name: /^Side by side with branch \d+/ }).click();
   const told = page.getByText(/^The runs diverge at 5\.01 s: “Action: crash R0” in the first run, .+ in the second/);
   await told.waitFor();
-  await told.getByRole("button", { name: "tick 501" }).click();
+  await told.getByRole("button", { name: "5.01 s" }).click();
   await person.stands();
   await person.listEvents();
   await page.locator("vsr-events li.parts").waitFor();

@@ -9,6 +9,7 @@ import { findReady, READY_EXPERIMENTS } from "../../pure/analysis/ready-experime
 import { drawDistribution, measureError, plottedMetric } from "../../pure/figure/distribution.js";
 import { capitalised, durationText } from "../../pure/format.js";
 import { runOf } from "../../pure/link.js";
+import { PROFILES } from "../../pure/new-run.js";
 import { rowOf } from "../../pure/settings/rows.js";
 import { Experimenter } from "../../state/analysis/experimenter.js";
 import { linkShown } from "../../state/store.js";
@@ -22,6 +23,7 @@ import { Task, thisRun } from "./task.js";
 /** @import { State } from "../panel.js" */
 
 const DEFAULTS = { key: "replicas", values: "3, 5", seeds: SEEDS_DEFAULT, length: "" };
+const PROFILE_LINES = Object.entries(PROFILES).map(([name, text]) => html`<b>${name}</b>: ${text}<br />`);
 const LENGTH_TICKS_MAX = 1_000_000;
 
 export class ExperimentView extends Task {
@@ -182,6 +184,7 @@ export class ExperimentView extends Task {
         ${topics.map((topic) => html`<optgroup label=${topic}>${this.#settings.filter((each) => each.topic === topic).map((each) => option(each.key, rowOf(each).label))}</optgroup>`)}
       </select></label>
       ${form.text("values", hasBareTicks ? "Values (a bare number is ticks of 10 ms)" : "Values")}
+      ${chosen === "faults" ? html`<p class="soft small">${PROFILE_LINES}</p>` : nothing}
       ${form.text("seeds", "Seeds", { placeholder: SEEDS_DEFAULT, isNarrow: true })}
       ${form.time("length", "Run length", { min: 1, max: LENGTH_TICKS_MAX, placeholder: "auto" })}`;
     const stop = () => this.#experimenter.cancel();

@@ -13,7 +13,7 @@ export const FAULT_MODES = {
   storm: "Crashes and network faults",
   here: "This run’s random faults",
   all: "Every strategy, any cluster",
-  swarm: "Swarm: random faults, any cluster",
+  swarm: "Swarm: crashes and more, any cluster",
 };
 
 /** The heavy fault profile, plus what it lacks: crashes and client load. */
