@@ -51,16 +51,19 @@ export const taskStyles = css`
     padding: 0 var(--gutter) 12px;
   }
   .this-run {
-    display: flex;
-    gap: 10px;
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    gap: 0 10px;
     align-items: start;
-    justify-content: space-between;
     padding: 7px 12px;
     border: 1px solid var(--rule);
     border-radius: 10px;
     background: var(--paper);
     font-size: 14px;
     overflow-wrap: anywhere;
+  }
+  .this-run p {
+    grid-column: 1 / -1;
   }
   .this-run button {
     padding: 0 0 4px;

@@ -69,15 +69,15 @@ export function thisRun({ store }, job) {
     branch.acts.length > 0 && counted(branch.acts.length, "action"),
     disabled.length > 0 && `${disabled.join(" and ")} disabled`,
     ...(frame.written_rules ?? []).map(({ name }) => `a written ${name} rule`),
-    shown.tick === 0 ? "at the start" : `paused at ${secondsText(shown.tick)}`,
+    shown.tick === 0 ? "at the start" : `paused at ${secondsText(shown.tick).replace(" ", "\u00a0")}`,
   ];
   return html`<div class="this-run">
+    <b>This run: ${branch.telling?.title ?? "free play"}</b>
+    <button type="button" class="link" @click=${() => store.route.showRun()}>Back to the run</button>
     <p>
-      <b>This run: ${branch.telling?.title ?? "free play"}</b><br />
       <span class="soft num">${facts.filter(Boolean).join(", ")}.</span>
       ${job && job.branch !== branch.id ? "The results are from another run." : nothing}
     </p>
-    <button type="button" class="link" @click=${() => store.route.showRun()}>Back to the run</button>
   </div>`;
 }
 
