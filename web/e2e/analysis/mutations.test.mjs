@@ -66,7 +66,7 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   await person.replica(1, ".*involved in a violation").waitFor();
   await person.button("Play").waitFor();
   const said = await page.getByTestId("live").getByText(/^Op 3 \(C0's write, request #2\) was acknowledged and then lost: .* Paused at \d+\.\d\d s\.$/).innerText();
-  const [, time] = /Paused at (.+)\.$/.exec(said);
+  const tick = Math.round(Number(/Paused at (\S+) s/.exec(said)?.[1]) * 100);
   await expect(page.locator("vsr-timeline .bad")).toHaveCount(1);
   await person.view("Logs");
   await person.logs.getByRole("cell", { name: "an invariant is violated here" }).first().waitFor();
@@ -74,7 +74,7 @@ test("a violation stops the run, stands in red wherever it belongs, and the run 
   await person.panel("Invariants");
   const panel = person.card;
   await panel.getByText("R1 started view 1 with its head at op 2, but view 0 committed op 3").first().waitFor();
-  const row = person.log.getByRole("button", { name: new RegExp(`^${time}.* I3 monotonic commits: R1 started view 1`) });
+  const row = person.log.getByRole("button", { name: new RegExp(`^${(tick / 100).toFixed(2)} s.* I3 monotonic commits: R1 started view 1`) });
   await person.panel("Events");
   await person.button("Filter").click();
   await page.getByRole("textbox", { name: "Search events" }).fill("monotonic");
