@@ -34,7 +34,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          # Needed only to build an epoch that the live site serves without a list of files.
+          # Needed only to build an epoch that the live site serves without a list of files, or behind a login.
           fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
@@ -46,10 +46,6 @@ jobs:
           key: vsr-playground-site-${{ hashFiles('Cargo.lock', 'engine/epochs.txt', 'xtask/src/epochs/*') }}
           # The builds of earlier epochs stay valid when a dependency changes.
           restore-keys: vsr-playground-site-
-      # Building epoch 1 needs Trunk, which conda-forge has prebuilt.
-      - uses: mamba-org/setup-micromamba@v3
-        with:
-          init-shell: none
       - id: pages
         uses: actions/configure-pages@v6
       - name: Build the site, and keep the live site's epochs

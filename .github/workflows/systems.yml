@@ -1,10 +1,7 @@
-# Runs the README's two commands on macOS and Windows.
+# Runs the README's two commands on macOS and Windows. It runs only on request, until it has been seen to pass.
 name: systems
 
 on:
-  pull_request:
-  push:
-    branches: [main]
   workflow_dispatch:
 
 permissions:

@@ -11,7 +11,7 @@ import { existsSync } from "node:fs";
 import { cp, readFile, rm, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { dist as site } from "./server.mjs";
-import { EMBEDS_ZIP, FILE_LIST } from "./site/file-list.mjs";
+import { EMBEDS_ZIP, FILE_ARCHIVE, FILE_LIST } from "./site/file-list.mjs";
 
 const LICENCES = ["LICENSE", "THIRD-PARTY-NOTICES.txt"];
 
@@ -32,7 +32,7 @@ if (missing) fail(`the site is not built (${join(site, missing)} is missing). Ru
 
 await rm("build/site", { recursive: true, force: true });
 // `copy --embeds-only` replaces the zip, and `copy` changes the manual, so that no list of hashes would hold.
-const filter = (/** @type {string} */ path) => ![EMBEDS_ZIP, FILE_LIST].includes(basename(path));
+const filter = (/** @type {string} */ path) => ![EMBEDS_ZIP, FILE_ARCHIVE, FILE_LIST].includes(basename(path));
 await cp(site, "build/site", { recursive: true, dereference: true, filter });
 const front = await readFile("build/site/index.html", "utf8");
 await writeFile("build/site/index.html", front.replace(` data-embeds-zip="${EMBEDS_ZIP}"`, ""));

@@ -20,8 +20,9 @@ Each is built once from its own commit and cached.
   --epoch N          build only epoch N, into dist/v/N/
   --address URL      the URL where the site will be hosted; link previews need it for their image
   --epochs-from URL  include only the earlier epochs that the live site at URL serves. They are
-                     copied from it, or built if it has no list of their files. Only a 404 means
-                     absent. A first publication builds none, and needs no git history";
+                     copied from it, or built if it has no list of their files. A first
+                     publication builds none, and needs no git history. Behind a login, it
+                     builds every epoch that this repository may have published";
 
 /// The pages at the top of the site that have a link preview.
 const PREVIEW_PAGES: [&str; 3] = ["index.html", "article.html", "simulation.html"];

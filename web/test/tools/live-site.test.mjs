@@ -11,7 +11,7 @@ import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { serve } from "../../tools/server.mjs";
-import { EMBEDS_ZIP, FILE_LIST, sha256 } from "../../tools/site/file-list.mjs";
+import { EMBEDS_ZIP, FILE_ARCHIVE, FILE_LIST, sha256 } from "../../tools/site/file-list.mjs";
 import { LiveSite } from "../../tools/site/live.mjs";
 
 const TOOL = fileURLToPath(new URL("../../tools/site/live.mjs", import.meta.url));
@@ -50,9 +50,10 @@ async function hostOf(context, files, otherwise = status(404)) {
 }
 
 /** Does what a deployment of epoch 11 does, and returns the epochs that it keeps. */
-async function deploy(address, { target = newFolder(), timeoutMs } = {}) {
-  const site = new LiveSite(address, { retryDelaysMs: [0], timeoutMs });
+async function deploy(address, { target = newFolder(), ...options } = {}) {
+  const site = new LiveSite(address, { retryDelaysMs: [0], ...options });
   const kept = await site.epochsToKeep(11);
+  if (!kept) return "unknown";
   for (const { epoch, folder, list } of kept) if (list) await site.copy(folder, list, join(target, `${epoch}`));
   return kept.map(({ epoch, list }) => `${list ? "copy" : "build"} ${epoch}`);
 }
@@ -84,9 +85,9 @@ test("epochs under v/ survive a rollback by hand, and a missing front page", asy
   assert.deepEqual(await deploy(await hostOf(context, files)), ["copy 4", "copy 11", "copy 12", "copy 13"]);
 });
 
-test("any answer but 200 and 404 stops the deployment, whichever request gets it", async (context) => {
+test("an error stops the deployment, whichever request gets it", async (context) => {
   const sites = [{}, unlisted(9), { ...listed(10), ...under("v/2/", listed(2)) }];
-  const failures = [status(500), status(403), status(429), status(204), (response) => response.destroy()];
+  const failures = [status(500), status(502), status(403), status(204), (response) => response.destroy()];
   for (const files of sites) {
     const asked = new Set();
     let broken = null;
@@ -122,8 +123,79 @@ test("one failed request is repeated, and none can be answered from a cache", as
   assert.notEqual(queries[1], queries[2]);
 });
 
-test("a page in place of a missing file, or a site of unknown epoch, stops the deployment", async (context) => {
-  await assert.rejects(deploy(await hostOf(context, unlisted(9), "<html>Home</html>")), /Make it answer 404/);
+test("the epochs are unknown behind a login, and where a missing file gets a page", async (context) => {
+  const toLogin = (response) => response.writeHead(302, { Location: "/vsr/login?back=/vsr/v/0/" }).end();
+  for (const answer of [status(401), status(403), toLogin, "<html>Home</html>"]) {
+    // A login page that answers 404 must not pass for an empty site.
+    assert.equal(await deploy(await hostOf(context, { login: status(404) }, answer)), "unknown");
+  }
+  assert.equal(await runTool("copy", await hostOf(context, {}, status(401)), "11", newFolder()), "unknown\n");
+});
+
+test("a site that has moved is read at its new address", async (context) => {
+  const moved = await hostOf(context, listed(10));
+  const redirect = (response, request) => response.writeHead(301, { Location: new URL(request.url, moved).href }).end();
+  assert.deepEqual(await deploy(await hostOf(context, {}, redirect)), ["copy 10"]);
+});
+
+test("a rate limit is waited out, for as long as the host asks", async (context) => {
+  const files = listed(10);
+  const inSeconds = () => ({ "Retry-After": "1" });
+  const asDate = () => ({ "Retry-After": new Date(Date.now() + 2000).toUTCString() });
+  for (const [code, headers] of [
+    [429, inSeconds],
+    [403, inSeconds],
+    [503, asDate],
+  ]) {
+    let [opens, refusals] = [null, 0];
+    const limited = (response) => {
+      opens ??= Date.now() + 900;
+      refusals += Number(Date.now() < opens);
+      if (Date.now() < opens) response.writeHead(code, headers()).end();
+      else response.end(files["embed.js"]);
+    };
+    assert.deepEqual(await deploy(await hostOf(context, { ...files, "embed.js": limited })), ["copy 10"]);
+    assert.equal(refusals, 1);
+  }
+});
+
+test("a rate limit without a stated wait uses up no attempts, and one without end stops", async (context) => {
+  let requests = 0;
+  const everyFifth = (response) => response.writeHead(++requests % 5 === 0 ? 404 : 429).end();
+  assert.deepEqual(await deploy(await hostOf(context, {}, everyFifth)), []);
+  const tomorrow = (response) => response.writeHead(429, { "Retry-After": "86400" }).end();
+  await assert.rejects(deploy(await hostOf(context, {}, tomorrow)), /rate limit lasts over 900 s/);
+  await assert.rejects(deploy(await hostOf(context, {}, status(429)), { rateLimitMs: 50 }), /rate limit/);
+});
+
+test("an epoch is copied from its archive, and file by file if that is damaged or outdated", async (context) => {
+  const archiveOf = async (files) => {
+    const site = newFolder();
+    for (const [path, text] of Object.entries(files)) writeFileSync(join(site, path), text);
+    await runTool("list", site, "10", "0");
+    return readFileSync(join(site, FILE_ARCHIVE));
+  };
+  const files = unlisted(10);
+  const archive = await archiveOf(files);
+  for (const [served, expected] of [
+    [archive, []],
+    [await archiveOf({ ...files, "embed.js": "older", "other.js": "" }), ["embed.js"]],
+    [archive.subarray(0, 99), Object.keys(files)],
+  ]) {
+    const [asked, target] = [[], newFolder()];
+    const answer = (path) => (response) => {
+      asked.push(path);
+      response.end(files[path]);
+    };
+    const host = Object.fromEntries(Object.keys(files).map((path) => [path, answer(path)]));
+    await deploy(await hostOf(context, { ...listed(10), ...host, [FILE_ARCHIVE]: (it) => it.end(served) }), { target });
+    assert.deepEqual(asked.sort(), expected.sort());
+    assert.deepEqual(readdirSync(join(target, "10")).sort(), [...Object.keys(files), FILE_ARCHIVE, FILE_LIST].sort());
+    assert.equal(readFileSync(join(target, "10/embed.js"), "utf8"), files["embed.js"]);
+  }
+});
+
+test("a site of unknown epoch stops the deployment", async (context) => {
   for (const [files, error] of [
     [{ [FILE_LIST]: "<html>Home</html>" }, /site-files.json is not valid/],
     [{ [FILE_LIST]: listed(10)[FILE_LIST].slice(0, -9) }, /site-files.json is not valid/],

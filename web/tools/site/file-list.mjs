@@ -5,15 +5,16 @@
  */
 
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 export const FILE_LIST = "site-files.json";
+export const FILE_ARCHIVE = "site-files.zip";
 /** The copy for embeds only. Share links to it, except in an earlier epoch and in the npm package, which lack it. */
 export const EMBEDS_ZIP = "vsr-embeds.zip";
 
 /** An earlier epoch needs none of these, and some hosts do not serve the last two as files. */
-const UNLISTED = ["v", FILE_LIST, EMBEDS_ZIP, "_headers", "404.html"];
+const UNLISTED = ["v", FILE_LIST, FILE_ARCHIVE, EMBEDS_ZIP, "_headers", "404.html"];
 
 /**
  * @typedef {object} FileList
@@ -34,12 +35,17 @@ function isListable(path) {
   return !UNLISTED.includes(names[0]) && names.every((name) => /^[^.\\:\p{Cc}][^\\:\p{Cc}]*$/u.test(name));
 }
 
-/** @param {string} site a built one, which must not change afterwards @param {number} epoch @param {number} patches */
-export function writeFileList(site, epoch, patches) {
+/**
+ * @param {string} site a built one, which must not change afterwards
+ * @param {number} epoch
+ * @param {number} patches
+ * @returns {FileList}
+ */
+export function listFiles(site, epoch, patches) {
   const all = readdirSync(site, { recursive: true, encoding: "utf8" }).map((path) => path.replaceAll("\\", "/"));
   const paths = all.filter((path) => isListable(path) && statSync(join(site, path)).isFile()).sort();
   const files = Object.fromEntries(paths.map((path) => [path, sha256(readFileSync(join(site, path)))]));
-  writeFileSync(join(site, FILE_LIST), JSON.stringify({ epoch, patches, files }));
+  return { epoch, patches, files };
 }
 
 /** @param {string} text from a host, and so not trusted @returns {FileList} */

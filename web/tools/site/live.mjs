@@ -6,59 +6,42 @@
  *        node web/tools/site/live.mjs list FOLDER EPOCH PATCHES
  *
  * `copy` prints a line per epoch to keep: `EPOCH PATCHES` if it is now in `FOLDER/EPOCH/`, or only `EPOCH` if it must
- * be built. `list` writes the list of a built site.
+ * be built. It prints only `unknown` if the host does not answer a missing file with 404, as behind a login.
+ * `list` writes the list and the archive of a built site.
  */
 
-import { randomUUID } from "node:crypto";
 import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { valueIn } from "../../pure/link.js";
-import { FILE_LIST, parseFileList, sha256, writeFileList } from "./file-list.mjs";
+import { unpack, writeArchive } from "./file-archive.mjs";
+import { FILE_ARCHIVE, FILE_LIST, listFiles, parseFileList, sha256 } from "./file-list.mjs";
+import { Host, messageOf } from "./host.mjs";
 
 /** @typedef {import("./file-list.mjs").FileList} FileList */
 /** @typedef {{ epoch: number, folder: string, list: FileList | null }} HostedEpoch */
 
 const PARALLEL_DOWNLOADS = 8;
-/** A copy makes thousands of requests, so one failure must not end it. */
-const RETRY_DELAYS_MS = [1000, 5000];
-const TIMEOUT_MS = 120_000;
-
-/** @param {unknown} error @returns {string} */
-function messageOf(error) {
-  if (!(error instanceof Error)) return String(error);
-  // `fetch` has the reason, such as a refused connection, only in the cause.
-  return (error.cause ? messageOf(error.cause) : "") || error.message;
-}
 
 export class LiveSite {
-  #root;
-  #retryDelaysMs;
-  #timeoutMs;
-  /** A query that no CDN has cached an answer for. */
-  #query = `?fresh=${randomUUID()}`;
+  #host;
 
-  /** @param {string} address @param {{ retryDelaysMs?: number[], timeoutMs?: number }} [options] */
-  constructor(address, { retryDelaysMs = RETRY_DELAYS_MS, timeoutMs = TIMEOUT_MS } = {}) {
-    const { origin, pathname } = new URL(address);
-    this.#root = origin + pathname.replace(/\/(index\.html)?$/, "").concat("/");
-    this.#retryDelaysMs = retryDelaysMs;
-    this.#timeoutMs = timeoutMs;
+  /** @param {string} address @param {import("./host.mjs").HostOptions} [options] */
+  constructor(address, options) {
+    this.#host = new Host(address, options);
   }
 
   /**
    * @param {number} newEpoch that of the site that will replace this one
-   * @returns {Promise<HostedEpoch[]>} what the new site must have under `v/`, in ascending order
+   * @returns {Promise<HostedEpoch[] | null>} what the new site must have under `v/`, in ascending order, or null if
+   *   the host does not tell
    */
   async epochsToKeep(newEpoch) {
     // There is no epoch 0.
-    if (await this.#read("v/0/index.html")) {
-      throw new Error(`${this.#root} answers a missing file with a page. Make it answer 404, without a login.`);
-    }
+    if (!(await this.#host.reportsMissing("v/0/"))) return null;
     const front = await this.#frontEpoch();
     if (front && front.epoch > newEpoch) {
-      const problem = `${this.#root} serves epoch ${front.epoch}, and these sources have epoch ${newEpoch}`;
+      const problem = `${this.#host.root} serves epoch ${front.epoch}, and these sources have epoch ${newEpoch}`;
       throw new Error(`${problem}. Update them, or the newer URLs would no longer replay.`);
     }
     /** @type {HostedEpoch[]} */
@@ -72,18 +55,19 @@ export class LiveSite {
   }
 
   /**
-   * Downloads an epoch with its list, and checks every file's hash.
+   * Downloads an epoch, and checks every file's hash. Only what its archive lacks takes a request of its own.
    * @param {string} folder on the host
    * @param {FileList} list
    * @param {string} target
    */
   async copy(folder, list, target) {
+    const archived = unpack(await this.#host.read(folder + FILE_ARCHIVE), list);
     const pending = Object.entries(list.files);
     const download = async () => {
       for (let next = pending.pop(); next; next = pending.pop()) {
         const [path, hash] = next;
-        const bytes = await this.#read(folder + path, hash);
-        if (!bytes) throw new Error(`${this.#root}${folder}${path} is in ${FILE_LIST}, but the host answers 404.`);
+        const bytes = archived.get(path) ?? (await this.#host.read(folder + path, (it) => checkHash(it, hash)));
+        if (!bytes) throw new Error(`${this.#host.root}${folder}${path} is in ${FILE_LIST}, but the host answers 404.`);
         await mkdir(dirname(join(target, path)), { recursive: true });
         await writeFile(join(target, path), bytes);
       }
@@ -94,7 +78,7 @@ export class LiveSite {
     };
     const downloads = Array.from({ length: PARALLEL_DOWNLOADS }, () => download().catch(stopOthers));
     for (const result of await Promise.allSettled(downloads)) if (result.status === "rejected") throw result.reason;
-    await writeFile(join(target, FILE_LIST), JSON.stringify(list));
+    await saveList(target, list);
   }
 
   /** @returns {Promise<HostedEpoch | null>} null if the host has no playground yet */
@@ -105,15 +89,15 @@ export class LiveSite {
   }
 
   async #unlistedFrontEpoch() {
-    const hasEmbeds = Boolean(await this.#read("embed.js"));
-    const hasEngine = Boolean(await this.#read("sim-wasm.js"));
+    const hasEmbeds = Boolean(await this.#host.read("embed.js"));
+    const hasEngine = Boolean(await this.#host.read("sim-wasm.js"));
     if (hasEngine) {
       // Epoch 3 added the story library, and epoch 2 the embeds.
       return (await this.#parsed("stories.json", epochOfStories)) ?? (hasEmbeds ? 2 : 1);
     }
-    if (hasEmbeds) throw new Error(`${this.#root} has embed.js but no sim-wasm.js, so its epoch is unknown.`);
+    if (hasEmbeds) throw new Error(`${this.#host.root} has embed.js but no sim-wasm.js, so its epoch is unknown.`);
     // The front page may be a placeholder, but it must not be an error.
-    await this.#read("index.html");
+    await this.#host.read("index.html");
     return null;
   }
 
@@ -121,38 +105,30 @@ export class LiveSite {
   async #archivedEpoch(epoch) {
     const folder = `v/${epoch}/`;
     const list = await this.#parsed(folder + FILE_LIST, parseFileList);
-    if (list && list.epoch !== epoch) throw new Error(`${this.#root}${folder} has the files of epoch ${list.epoch}.`);
-    return list || (await this.#read(`${folder}index.html`)) ? { epoch, folder, list } : null;
+    if (list && list.epoch !== epoch) throw new Error(`${this.#host.root}${folder} has the files of epoch ${list.epoch}.`);
+    return list || (await this.#host.read(`${folder}index.html`)) ? { epoch, folder, list } : null;
   }
 
   /** @template T @param {string} path @param {(text: string) => T} parse @returns {Promise<T | null>} */
   async #parsed(path, parse) {
-    const bytes = await this.#read(path);
+    const bytes = await this.#host.read(path);
     try {
       return bytes && parse(bytes.toString());
     } catch (error) {
-      throw new Error(`${this.#root}${path} is not valid: ${messageOf(error)}.`);
+      throw new Error(`${this.#host.root}${path} is not valid: ${messageOf(error)}.`);
     }
   }
+}
 
-  /** @param {string} path @param {string} [hash] @returns {Promise<Buffer | null>} null only for a 404 */
-  async #read(path, hash) {
-    const url = this.#root + path.split("/").map(encodeURIComponent).join("/");
-    for (let attempt = 0; ; attempt += 1) {
-      try {
-        const options = { headers: { "Cache-Control": "no-cache" }, signal: AbortSignal.timeout(this.#timeoutMs) };
-        const response = await fetch(url + this.#query, options);
-        const bytes = Buffer.from(await response.arrayBuffer());
-        if (response.status === 404) return null;
-        if (response.status !== 200) throw new Error(`the host answers ${response.status}`);
-        if (hash !== undefined && sha256(bytes) !== hash) throw new Error(`it differs from its hash in ${FILE_LIST}`);
-        return bytes;
-      } catch (error) {
-        if (attempt === this.#retryDelaysMs.length) throw new Error(`cannot read ${url}: ${messageOf(error)}.`);
-        await sleep(this.#retryDelaysMs[attempt]);
-      }
-    }
-  }
+/** Writes what a later deployment copies a site by. @param {string} site @param {FileList} list */
+async function saveList(site, list) {
+  writeArchive(site, list);
+  await writeFile(join(site, FILE_LIST), JSON.stringify(list));
+}
+
+/** @param {Uint8Array} bytes @param {string} hash */
+function checkHash(bytes, hash) {
+  if (sha256(bytes) !== hash) throw new Error(`it differs from its hash in ${FILE_LIST}`);
 }
 
 /** @param {string} text a site's `stories.json` */
@@ -164,8 +140,10 @@ function epochOfStories(text) {
 
 /** @param {string} address @param {number} newEpoch @param {string} target */
 async function copyEpochs(address, newEpoch, target) {
-  const site = new LiveSite(address);
-  for (const { epoch, folder, list } of await site.epochsToKeep(newEpoch)) {
+  const site = new LiveSite(address, { log: console.error });
+  const epochs = await site.epochsToKeep(newEpoch);
+  if (!epochs) return console.log("unknown");
+  for (const { epoch, folder, list } of epochs) {
     if (list) {
       console.error(`copying epoch ${epoch} from the live site ...`);
       await site.copy(folder, list, join(target, String(epoch)));
@@ -176,8 +154,9 @@ async function copyEpochs(address, newEpoch, target) {
 
 /** @param {string[]} words */
 async function main([command, ...words]) {
-  if (command === "copy" && words.length === 3) await copyEpochs(words[0], Number(words[1]), words[2]);
-  else if (command === "list" && words.length === 3) writeFileList(words[0], Number(words[1]), Number(words[2]));
+  const [place, epoch, last] = words.length === 3 ? words : [];
+  if (command === "copy" && last) await copyEpochs(place, Number(epoch), last);
+  else if (command === "list" && last) await saveList(place, listFiles(place, Number(epoch), Number(last)));
   else throw new Error("usage: node web/tools/site/live.mjs copy URL NEW_EPOCH FOLDER | list FOLDER EPOCH PATCHES");
 }
 

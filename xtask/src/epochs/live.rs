@@ -5,15 +5,19 @@
 use super::{Build, Missing, patches, publish, released_epochs};
 use crate::failure::Failure;
 use crate::files::{self, io_failure};
-use crate::process;
+use crate::process::{self, stdout_of};
 use crate::project::Project;
 use crate::setup::ToolPaths;
 use crate::site::EPOCHS;
 use std::fs;
 use std::path::Path;
+use std::process::Command;
 
 const TOOL: &str = "web/tools/site/live.mjs";
 const EPOCH_SOURCE: &str = "engine/src/scenario/epoch.rs";
+const EPOCH_DEFINITION: &str = "pub const EPOCH: u32 = ";
+/// The tool's output if the host does not tell which epochs it serves.
+const UNKNOWN: &str = "unknown";
 
 /// An epoch that the live site serves.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,9 +52,18 @@ pub(crate) fn collect(
     let folder = stage.join(EPOCHS);
     files::remove(stage)?;
     files::create_dir(&folder)?;
-    let hosted = download(project, tools, address, &folder)?;
+    let (hosted, why_built) = match download(project, tools, address, &folder)? {
+        Some(hosted) => (hosted, "serves it without a list of files"),
+        None => {
+            eprintln!(
+                "{address} needs a login, or does not answer a missing file with 404, so its epochs are unknown. \
+                 The site gets every earlier epoch that this repository may have published."
+            );
+            (possibly_published(project)?, "may serve it")
+        }
+    };
     if hosted.is_empty() {
-        eprintln!("{address} serves no earlier epoch, so the site needs none");
+        eprintln!("the site needs no earlier epoch");
     }
     for epoch in hosted.into_iter().filter(|epoch| epoch.needs_build()) {
         let number = epoch.number;
@@ -64,13 +77,36 @@ pub(crate) fn collect(
             }
             Err(Missing::History(reason)) => {
                 return Err(Failure::work(format!(
-                    "{address} serves epoch {number} without a list of files, so it must be built, but {reason}"
+                    "epoch {number} must be built, because {address} {why_built}, but {reason}"
                 )));
             }
             Err(Missing::Broken(failure)) => return Err(failure),
         }
     }
     Ok(())
+}
+
+/// The released epochs that these sources have ever had. A copy from a template began with a later one.
+fn possibly_published(project: &Project) -> Result<Vec<Hosted>, Failure> {
+    let released = released_epochs(project)?.into_iter();
+    let possible = released.filter(|epoch| may_have_had(project.root(), epoch.number));
+    Ok(Vec::from_iter(possible.map(|epoch| Hosted {
+        number: epoch.number,
+        copied_patches: None,
+    })))
+}
+
+/// False only if the repository's whole history is there, and has no commit of that epoch or an earlier one.
+fn may_have_had(root: &Path, epoch: u32) -> bool {
+    let git = |arguments: &[&str]| stdout_of(Command::new("git").args(arguments).current_dir(root));
+    let first_epoch = || {
+        git(&["rev-parse", "--is-shallow-repository"]).filter(|it| it == "false")?;
+        let first_commits = git(&["rev-list", "--max-parents=0", "HEAD"])?;
+        let epoch_at = |commit| epoch_in(&git(&["show", &format!("{commit}:./{EPOCH_SOURCE}")])?);
+        // `None` is the least, so a first commit without the file counts as older than any epoch.
+        first_commits.lines().map(epoch_at).min()?
+    };
+    first_epoch().is_none_or(|first| first <= epoch)
 }
 
 /// Replaces the earlier epochs in `dist/` with the collected ones, and lists the site's own files.
@@ -83,17 +119,18 @@ pub(crate) fn install(project: &Project, tools: &ToolPaths, stage: &Path) -> Res
     list_files(project, tools, &dist, current_epoch(project)?, 0)
 }
 
+/// Returns `None` if the host does not tell which epochs it serves.
 fn download(
     project: &Project,
     tools: &ToolPaths,
     address: &str,
     folder: &Path,
-) -> Result<Vec<Hosted>, Failure> {
+) -> Result<Option<Vec<Hosted>>, Failure> {
     let mut command = tools.node(project);
     command.args([TOOL, "copy", address, &current_epoch(project)?.to_string()]);
-    let mut hosted = Vec::new();
+    let mut lines = Vec::new();
     let outcome = process::run_reading(TOOL, command.arg(folder), |line| {
-        hosted.push(Hosted::parse(line));
+        lines.push(line.to_owned());
     });
     outcome.map_err(|failure| {
         Failure::work(format!(
@@ -101,7 +138,11 @@ fn download(
              Try again, or leave out --epochs-from to build every epoch from the git history."
         ))
     })?;
-    Option::from_iter(hosted)
+    if lines == [UNKNOWN] {
+        return Ok(None);
+    }
+    Option::from_iter(lines.iter().map(|line| Hosted::parse(line)))
+        .map(Some)
         .ok_or_else(|| Failure::work(format!("{TOOL} printed an invalid line")))
 }
 
@@ -134,12 +175,14 @@ fn list_files(
 fn current_epoch(project: &Project) -> Result<u32, Failure> {
     let path = project.root().join(EPOCH_SOURCE);
     let source = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
-    let parse = |line: &str| {
-        let value = line.strip_prefix("pub const EPOCH: u32 = ")?;
+    epoch_in(&source).ok_or_else(|| Failure::work(format!("{EPOCH_SOURCE} does not define EPOCH")))
+}
+
+fn epoch_in(source: &str) -> Option<u32> {
+    source.lines().find_map(|line| {
+        let value = line.strip_prefix(EPOCH_DEFINITION)?;
         value.strip_suffix(';')?.parse().ok()
-    };
-    let epoch = source.lines().find_map(parse);
-    epoch.ok_or_else(|| Failure::work(format!("{EPOCH_SOURCE} does not define EPOCH")))
+    })
 }
 
 #[cfg(test)]
@@ -152,6 +195,31 @@ mod tests {
         let released = released_epochs(&project).expect("well formed");
         let newest = released.last().expect("a release").number;
         assert_eq!(current_epoch(&project), Ok(newest + 1));
+    }
+
+    #[test]
+    fn a_copy_from_a_template_never_had_the_epochs_before_its_first_commit() {
+        let root = std::env::temp_dir().join(format!("vsr-template-{}", std::process::id()));
+        let source = root.join("whole").join(EPOCH_SOURCE);
+        files::create_dir(source.parent().expect("a folder")).expect("writable");
+        let git = |line: &str| {
+            let mut git = Command::new("git");
+            git.args(["-c", "user.name=a", "-c", "user.email=a@example.org"]);
+            git.args(["-c", "commit.gpgsign=false"]);
+            stdout_of(git.args(line.split(' ')).current_dir(&root)).expect(line)
+        };
+        let had = |copy: &str| [9, 10].map(|epoch| may_have_had(&root.join(copy), epoch));
+        git("-C whole init");
+        assert_eq!(had("whole"), [true, true], "nothing is known yet");
+        for epoch in [10, 11] {
+            fs::write(&source, format!("{EPOCH_DEFINITION}{epoch};\n")).expect("writable");
+            git("-C whole add .");
+            git("-C whole commit --message=epoch");
+            assert_eq!(had("whole"), [false, true]);
+        }
+        git("clone --no-local --depth=1 whole shallow");
+        assert_eq!(had("shallow"), [true, true]);
+        files::remove(&root).expect("removable");
     }
 
     #[test]
