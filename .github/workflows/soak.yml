@@ -15,7 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          # Earlier epochs are built from their own commits.
+          # Earlier epochs are built from their own commits. A copy from a template lacks those, and skips their tests.
           fetch-depth: 0
       - uses: actions/setup-node@v6
         with:

@@ -23,9 +23,12 @@ export const NEWEST_EPOCH = released.at(-1);
 /** The earlier epochs that this tier builds into `dist/v/`. */
 export const BUILT_EPOCHS = sized([NEWEST_EPOCH], released);
 
+/** Starts the reason for a skip that a copy without the git history is allowed, as in `xtask/src/test/history.rs`. */
+export const NO_HISTORY = "no-history: ";
+
 /** A test that needs the archived builds of these epochs. */
 export function epochTest(epochs, name, body) {
   if (!epochs.every((epoch) => BUILT_EPOCHS.includes(epoch))) return;
   const missing = epochs.find((epoch) => !existsSync(`${dist}v/${epoch}/index.html`));
-  sweep(name, { skip: missing !== undefined && `dist/v/${missing} is not built` }, body);
+  sweep(name, { skip: missing !== undefined && `${NO_HISTORY}dist/v/${missing} is not built` }, body);
 }

@@ -11,11 +11,12 @@ use crate::process;
 use crate::program;
 use crate::project::Project;
 use crate::tally::Tally;
+use crate::test::history;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-const RELEASES: [&str; 8] = [
+pub(crate) const RELEASES: [&str; 8] = [
     "74866c6", "990ed43c", "a8d6c22b", "1548e669", "98a744f2", "611d0f4d", "2c8519a3", "8be19705",
 ];
 const RUSTDOC_FILES: [&str; 2] = ["engine.json", "sim_wasm.json"];
@@ -36,8 +37,8 @@ pub(crate) fn check_newest(project: &Project) -> Result<Tally, Failure> {
 
 fn check_release(project: &Project, release: &str) -> Result<Tally, Failure> {
     let Some(commit) = program::resolve_commit(project, release) else {
-        let reason = "the commit is missing: run `git fetch --unshallow`";
-        return Ok(Tally::skip(&format!("the API of {release}"), reason));
+        let name = format!("the API of {release}");
+        return Ok(history::skip(&name, "its commit is missing"));
     };
     let is_complete = |folder: &Path| RUSTDOC_FILES.iter().all(|it| folder.join(it).is_file());
     let rustdoc = cache::folder("api", &commit, is_complete, |source| {

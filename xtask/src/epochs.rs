@@ -15,6 +15,7 @@ use crate::project::Project;
 use crate::setup::bindgen;
 use crate::site::{EMBEDS_ZIP, EPOCHS};
 use crate::tally::Tally;
+use crate::test::history;
 use crate::trunk;
 use std::env;
 use std::fs;
@@ -98,7 +99,7 @@ fn publish_each(
             Ok(()) => Tally::ONE_PASSED,
             Err(Missing::History(sentence)) => {
                 eprintln!("skipped: {sentence}");
-                Tally::skip(&format!("epoch {}", epoch.number), "its commit is missing")
+                history::skip(&format!("epoch {}", epoch.number), "its commit is missing")
             }
             Err(Missing::Broken(failure)) => return Err(failure),
         };

@@ -16,7 +16,7 @@ import { promisify } from "node:util";
 import { build } from "esbuild";
 import { figureCode } from "../../pure/figure/snippet.js";
 import { codeFor } from "../../pure/share/snippets.js";
-import { isSoak, soakTest, sweep, test } from "../../test/soak.mjs";
+import { isSoak, NO_HISTORY, soakTest, sweep, test } from "../../test/soak.mjs";
 import { NOTICES, notices } from "../../tools/notices.mjs";
 import { dist } from "../../tools/server.mjs";
 import { expect, poll } from "../expect.mjs";
@@ -255,7 +255,7 @@ test("the third-party notices match the dependencies", async () => {
   assert.ok(committed === notices(), "run `node web/tools/notices.mjs`");
 });
 
-const needsGit = { skip: !existsSync(join(repository, ".git")) && "this is not a git checkout" };
+const needsGit = { skip: !existsSync(join(repository, ".git")) && `${NO_HISTORY}this is not a git checkout` };
 
 // The soak installs it as users do, which compiles the site. The short case packs `dist/` instead.
 sweep(`the package installs from a git URL${isSoak ? ", and builds the site" : ", given a built site"}`, needsGit, async (t) => {

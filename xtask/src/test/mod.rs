@@ -1,5 +1,6 @@
 //! `test`: runs every check and test in parallel, and ends with a report even if some fail.
 
+pub(crate) mod history;
 mod native_tests;
 mod node_tests;
 mod only;
@@ -15,7 +16,7 @@ use crate::process::{format_duration, run_captured};
 use crate::project::Project;
 use crate::setup::{self, Needs};
 use crate::tally::Tally;
-use report::{Ending, Entry};
+use report::{Ending, Entry, Skips};
 use std::env;
 use std::process::Command;
 use std::sync::OnceLock;
@@ -63,7 +64,8 @@ No test is retried. The last line is `N passed, N failed, N skipped`.
 
   --only NAME  run the tests with NAME in their Rust name, JavaScript title or JavaScript file's
                path, after updating only the builds that they need
-  --strict     fail if a test is skipped that .ci/allowed-skips does not list";
+  --strict     fail if a test is skipped that .ci/allowed-skips does not list. In a copy from a
+               template or a ZIP, the tests that need the git history may be skipped too";
 
 /// Runs one step on behalf of a parent process, which captures its output.
 const CHILD_FLAG: &str = "--child";
@@ -99,10 +101,15 @@ fn run_and_report(
     is_strict: bool,
 ) -> Result<(), Failure> {
     let commit = soak::clean_commit(project);
+    let skips = match is_strict {
+        true if history::is_absent(project) => Skips::ListedOrNoHistory,
+        true => Skips::Listed,
+        false => Skips::Any,
+    };
     let started = Instant::now();
     let entries = run_all(steps, project, started);
     soak::record(project, commit, &entries)?;
-    report::print(&entries, started.elapsed(), is_strict)
+    report::print(&entries, started.elapsed(), skips)
 }
 
 fn select_steps(names: &[String], arguments: &Arguments) -> Result<Vec<&'static Step>, Failure> {
@@ -251,7 +258,8 @@ mod tests {
             true => (Tally::ONE_FAILED, Ending::Ran),
             false => (Tally::ONE_PASSED, Ending::Ran),
         });
-        let failure = report::print(&entries, Duration::ZERO, false).expect_err("a step failed");
+        let failure =
+            report::print(&entries, Duration::ZERO, Skips::Any).expect_err("a step failed");
         failure.to_string()
     }
 

@@ -1,5 +1,6 @@
 //! The summary of a test run: the duration and the counts of each step, and the skipped tests.
 
+use super::history;
 use super::steps::Step;
 use crate::failure::Failure;
 use crate::process::format_duration;
@@ -27,8 +28,27 @@ pub(super) struct Entry {
 /// The tests that `--strict` may skip: a name per line, with `#` before a comment.
 const ALLOWED_SKIPS: &str = include_str!("../../../.ci/allowed-skips");
 
-/// Prints the summary, and fails if a step did. If `is_strict`, so does a skip that is not allowed.
-pub(super) fn print(entries: &[Entry], elapsed: Duration, is_strict: bool) -> Result<(), Failure> {
+/// Which skipped tests do not fail a run.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Skips {
+    Any,
+    Listed,
+    /// Also those that need the commit of a release.
+    ListedOrNoHistory,
+}
+
+impl Skips {
+    fn allow(self, skip: &str) -> bool {
+        match self {
+            Self::Any => true,
+            Self::Listed => is_listed(skip),
+            Self::ListedOrNoHistory => is_listed(skip) || history::is_skip(skip),
+        }
+    }
+}
+
+/// Prints the summary, and fails if a step did, or if a skip is not allowed.
+pub(super) fn print(entries: &[Entry], elapsed: Duration, skips: Skips) -> Result<(), Failure> {
     println!(
         "\n== report\n{:<14} {:>12} {:>12}   passed   failed  skipped",
         "step", "start", "duration"
@@ -52,7 +72,10 @@ pub(super) fn print(entries: &[Entry], elapsed: Duration, is_strict: bool) -> Re
         println!("{name:<14} {start:>12} {took:>12} {passed:>8} {failed:>8} {skipped:>8}{mark}");
     }
     println!("{:<27} {:>12}\n", "total", format_duration(elapsed));
-    let total = total(entries, is_strict);
+    let total = total(entries, skips);
+    if skips == Skips::ListedOrNoHistory && total.skipped.iter().any(|it| history::is_skip(it)) {
+        history::warn();
+    }
     println!("{total}");
     if total.failed == 0 {
         return Ok(());
@@ -67,7 +90,9 @@ fn explain_failure(entries: &[Entry]) -> String {
     };
     let failed = names(|entry| entry.tally.failed > 0);
     if failed.is_empty() {
-        return "a test was skipped that .ci/allowed-skips does not list".to_owned();
+        return "a test was skipped that .ci/allowed-skips does not list; \
+                if it needs the git history, run `git fetch --unshallow`"
+            .to_owned();
     }
     let mut text = format!("failed: {failed}");
     let blocked = names(|entry| entry.ending == Ending::Blocked);
@@ -82,14 +107,14 @@ fn explain_failure(entries: &[Entry]) -> String {
     text
 }
 
-/// Adds up the steps. If `is_strict`, a skip that is not allowed also counts as a failure.
-pub(super) fn total(entries: &[Entry], is_strict: bool) -> Tally {
+/// Adds up the steps. A skip that is not allowed also counts as a failure.
+pub(super) fn total(entries: &[Entry], skips: Skips) -> Tally {
     let mut total = Tally::default();
     for entry in entries {
         let mut tally = entry.tally.clone();
         // The cause of a blocked step is already counted.
         for skip in &mut tally.skipped {
-            if is_strict && entry.ending != Ending::Blocked && !is_allowed(skip) {
+            if entry.ending != Ending::Blocked && !skips.allow(skip) {
                 *skip += ", which .ci/allowed-skips does not list";
                 tally.failed += 1;
             }
@@ -99,7 +124,7 @@ pub(super) fn total(entries: &[Entry], is_strict: bool) -> Tally {
     total
 }
 
-fn is_allowed(skip: &str) -> bool {
+fn is_listed(skip: &str) -> bool {
     ALLOWED_SKIPS
         .lines()
         .filter(|name| !name.is_empty() && !name.starts_with('#'))
@@ -124,16 +149,26 @@ mod tests {
 
     #[test]
     fn a_strict_run_fails_on_a_skip_that_is_not_listed() {
-        let report = |name, is_strict| {
+        let report = |name, skips| {
             let entries = [entry("format", Tally::skip(name, "a reason"))];
-            print(&entries, Duration::ZERO, is_strict)
+            print(&entries, Duration::ZERO, skips)
         };
         let listed = ALLOWED_SKIPS.lines().last().expect("a name");
-        assert_eq!(report(listed, true), Ok(()));
-        assert_eq!(report("epoch 4", false), Ok(()));
+        assert_eq!(report(listed, Skips::Listed), Ok(()));
+        assert_eq!(report("epoch 4", Skips::Any), Ok(()));
         for unlisted in ["epoch 4", &format!("{listed} too"), ""] {
-            assert!(report(unlisted, true).is_err(), "{unlisted}");
+            for skips in [Skips::Listed, Skips::ListedOrNoHistory] {
+                assert!(report(unlisted, skips).is_err(), "{unlisted}");
+            }
         }
+    }
+
+    #[test]
+    fn only_a_copy_without_the_history_may_skip_the_tests_that_need_it() {
+        let entries = [entry("epochs", history::skip("epoch 4", "a reason"))];
+        let report = |skips| print(&entries, Duration::ZERO, skips);
+        assert_eq!(report(Skips::ListedOrNoHistory), Ok(()));
+        assert!(report(Skips::Listed).is_err());
     }
 
     #[test]
@@ -142,7 +177,7 @@ mod tests {
             entry("format", Tally::ONE_PASSED),
             entry("lints", Tally::ONE_FAILED),
         ];
-        let failure = print(&entries, Duration::ZERO, false).expect_err("lints failed");
+        let failure = print(&entries, Duration::ZERO, Skips::Any).expect_err("lints failed");
         assert_eq!(failure.to_string(), "failed: lints");
     }
 }

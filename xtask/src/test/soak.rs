@@ -1,6 +1,6 @@
 //! `soak`: the slowest tier of tests, and the record of the commit on which it last passed.
 
-use super::report::{self, Entry};
+use super::report::{self, Entry, Skips};
 use super::steps::{STEPS, Step};
 use crate::arguments::Arguments;
 use crate::failure::Failure;
@@ -15,7 +15,8 @@ pub(crate) const HELP: &str = "\
 cargo xtask soak
 
 Runs the tests that are too slow for .ci/run. It fails if a test is skipped that .ci/allowed-skips
-does not list. `cargo xtask test STEP` runs one step.
+does not list. In a copy from a template or a ZIP, it skips the tests that need the git history, and
+names them. `cargo xtask test STEP` runs one step.
 
   native-sweeps   the exhaustive models, and the sweeps of the engine, the CLI and vsr-node
   script-sweeps   the truth test and the other sweeps in Node
@@ -81,7 +82,7 @@ pub(super) fn record(
     let path = record_path(project);
     files::remove(&path)?;
     match commit.filter(|it| clean_commit(project).as_ref() == Some(it)) {
-        Some(commit) if report::total(entries, true).failed == 0 => {
+        Some(commit) if report::total(entries, Skips::Listed).failed == 0 => {
             fs::write(&path, commit).map_err(|error| io_failure("write", &path, &error))
         }
         _ => Ok(()),

@@ -1,0 +1,46 @@
+//! The tests that build earlier releases, in a copy of the sources whose history has none of them.
+
+use crate::api::RELEASES;
+use crate::process::stdout_of;
+use crate::program;
+use crate::project::Project;
+use crate::tally::Tally;
+use std::env;
+use std::process::Command;
+
+/// Starts the reason of such a test's skip, also in `web/test/soak.mjs`.
+const TAG: &str = "no-history: ";
+
+const NOTICE: &str = "The git history has no release, as in a copy made from a template or a ZIP. \
+    So nothing checks the earlier epochs, their URLs and embeds, or the public API against a release. \
+    A fork or a `git clone` has the history.";
+
+/// Skips a test because the commit of a release is missing.
+pub(crate) fn skip(name: &str, reason: &str) -> Tally {
+    Tally::skip(name, &format!("{TAG}{reason}"))
+}
+
+/// Whether an entry of [`Tally::skipped`] is such a skip.
+pub(super) fn is_skip(skip: &str) -> bool {
+    skip.contains(&format!(" ({TAG}"))
+}
+
+/// Whether no release can be built here. A shallow clone does not count, since it can fetch them.
+pub(super) fn is_absent(project: &Project) -> bool {
+    let mut git = Command::new("git");
+    git.args(["rev-parse", "--is-shallow-repository"]);
+    let is_shallow = stdout_of(git.current_dir(project.root())).as_deref() == Some("true");
+    let is_missing = |release: &&str| program::resolve_commit(project, release).is_none();
+    !is_shallow && RELEASES.iter().all(is_missing)
+}
+
+/// Says what goes unchecked. On GitHub, it also appears on the run's summary page.
+pub(super) fn warn() {
+    let is_on_github = env::var_os("GITHUB_ACTIONS").is_some();
+    let prefix = if is_on_github {
+        "::warning::"
+    } else {
+        "warning: "
+    };
+    println!("{prefix}{NOTICE}");
+}
