@@ -1,10 +1,14 @@
 //! The text around the flags in the help. `-h` fits a screen or two, and `--help` has everything, examples first.
 
+use clap::Command;
 use engine::command::Flag;
 
 /// clap's default layout, with the examples below the usage line.
 pub(super) const TEMPLATE: &str =
     "{about-with-newline}\n{usage-heading} {usage}\n\n{before-help}{all-args}{after-help}";
+
+/// The commands that most people need. Both helps list them first, and `-h` describes no other.
+const MAIN_COMMANDS: [&str; 5] = ["replay", "sweep", "shrink", "test", "rule"];
 
 /// The run flags that `-h` lists.
 pub(super) const COMMON_FLAGS: [Flag; 6] = [
@@ -100,6 +104,23 @@ const EXAMPLES: &[(&str, &str)] = &[
         "Replay a share link, and verify its hash if it has one",
     ),
 ];
+
+/// Puts the main commands first. For `-h`, it only names the others.
+pub(super) fn arrange(command: Command, is_short: bool) -> Command {
+    let rank = |it: &Command| MAIN_COMMANDS.iter().position(|name| *name == it.get_name());
+    let others = command.get_subcommands().filter(|it| rank(it).is_none());
+    let others = Vec::from_iter(others.map(Command::get_name)).join(", ");
+    let command = command.mut_subcommands(|it| match rank(&it) {
+        Some(rank) => it.display_order(rank),
+        None => {
+            let order = MAIN_COMMANDS.len() + it.get_display_order();
+            it.display_order(order).hide(is_short)
+        }
+    });
+    command
+        .disable_help_subcommand(is_short)
+        .after_help(format!("Other commands: {others}.\n{SEE_LONG_HELP}"))
+}
 
 /// Lists the examples whose arguments start with `prefix`.
 pub(super) fn examples(prefix: &str) -> String {

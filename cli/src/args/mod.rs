@@ -10,10 +10,11 @@ pub(crate) mod search;
 pub(crate) mod shape;
 pub(crate) mod values;
 
+use std::env;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use clap::{Args, Parser, Subcommand, ValueEnum};
+use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use engine::digest::mix;
 use engine::error::InputError;
 use engine::fuzz::Strategy;
@@ -34,7 +35,6 @@ use shape::RunConfigArgs;
     args_conflicts_with_subcommands = true,
     help_template = help::TEMPLATE,
     before_long_help = help::examples(""),
-    after_help = help::SEE_LONG_HELP,
     after_long_help = help::EXIT_CODES,
 )]
 pub(crate) struct Arguments {
@@ -53,9 +53,19 @@ pub(crate) struct Arguments {
     pub(crate) command: Option<Command>,
 }
 
+impl Arguments {
+    pub(crate) fn from_command_line() -> Result<Self, clap::Error> {
+        // clap cannot hide a subcommand from `-h` alone.
+        let is_short_help = env::args_os().any(|it| it == "-h");
+        let mut command = help::arrange(Self::command(), is_short_help);
+        let matches = command.try_get_matches_from_mut(env::args_os())?;
+        Self::from_arg_matches(&matches).map_err(|error| error.format(&mut command))
+    }
+}
+
 #[derive(Subcommand)]
 pub(crate) enum Command {
-    /// Replay a share link or URL, and verify its hash if it has one
+    /// Replay a share URL, tell what happened, and verify its hash if it has one
     Replay(ReplayArgs),
     /// Fuzz many seeds on all cores and count the verdicts
     #[command(

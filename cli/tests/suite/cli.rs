@@ -407,6 +407,26 @@ fn short_help_is_short_and_long_help_starts_with_examples() {
 }
 
 #[test]
+fn short_help_describes_five_commands_and_names_the_others() {
+    let commands = |help: &str| {
+        let (_, list) = help.split_once("Commands:\n").unwrap();
+        let lines = list.lines().take_while(|line| !line.is_empty());
+        let names = lines.filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
+        Vec::from_iter(names.filter(|it| !it.is_empty()).map(str::to_owned))
+    };
+    let [short, long] = ["-h", "--help"].map(|flag| stdout(&run_cli(flag)));
+    let (main, all) = (commands(&short), commands(&long));
+    assert_eq!(main, ["replay", "sweep", "shrink", "test", "rule"]);
+    assert_eq!(all[..5], main);
+    let (_, others) = short.split_once("Other commands:").unwrap();
+    for name in all[5..].iter().filter(|name| *name != "help") {
+        assert!(others.contains(name), "{name} in:\n{short}");
+        let own = stdout(&run_cli(&format!("{name} -h")));
+        assert!(own.contains(&format!("workload-fuzz {name}")), "{own}");
+    }
+}
+
+#[test]
 fn subcommand_help_shows_its_own_defaults() {
     let trace = stdout(&run_cli("trace --help"));
     assert!(trace.contains("no quiesce phase follows"), "{trace}");
