@@ -268,9 +268,9 @@ fn gradebook_keeps_input_columns_and_marks_duplicates() {
     grade(&[&list_name, "--gradebook", &book_name]);
     let expected = [
         "\u{feff}Name;Email;Note;URL;outcome;actions used;reason;resubmission;identical solution",
-        "'=1+1;a@x.org;'@b;WRONG;out-of-time;1;Time ran out at tick 100, before the goal was reached.;1 of 2;",
-        "'=1+1;A@x.org;'-2;RIGHT;solved;1;Goal reached at tick 10 with 1 action.;2 of 2;group 1",
-        "Zoë;b@x.org;a\n;b;RIGHT&at=50;solved;1;Goal reached at tick 10 with 1 action.;;group 1\r\n",
+        "'=1+1;a@x.org;'@b;WRONG;out-of-time;1;Time ran out at 1.00 s, before the goal was reached.;1 of 2;",
+        "'=1+1;A@x.org;'-2;RIGHT;solved;1;Goal reached at 0.10 s with 1 action.;2 of 2;group 1",
+        "Zoë;b@x.org;a\n;b;RIGHT&at=50;solved;1;Goal reached at 0.10 s with 1 action.;;group 1\r\n",
     ];
     assert_eq!(
         book.text().replace('"', ""),

@@ -30,7 +30,7 @@ fn failure_without_a_topic_partition_shrinks_and_is_described() {
     assert_accepted_by_other_commands(&shrink(link));
     assert_eq!(run_cli(&format!("test {link}")).status.code(), Some(0));
     let text = stdout(&run_cli(&format!("shrink {link} --invariant I4")));
-    assert!(text.contains("At tick "), "{text}");
+    assert!(text.contains(" s: "), "{text}");
     assert!(report_value(&text, "failure").starts_with("Durability (I4) violated at tick "));
 }
 

@@ -237,7 +237,7 @@ mod tests {
             (
                 "Tools: ",
                 "Budget: 1 action\n\nTools: ",
-                "too small for Show me (Over budget at tick 130",
+                "too small for Show me (Over budget at 1.30 s",
             ),
             (
                 "Tools: ",

@@ -24,6 +24,7 @@ use crate::ids::{GroupId, Tick};
 use crate::run::Simulation;
 use crate::scenario::Verb;
 use crate::scenario::duration::duration_text;
+use crate::scenario::duration::time_text;
 use crate::scenario::fault::Impact;
 use crate::sim::faults::incidents::Incident;
 use crate::trace::course::Step;
@@ -351,7 +352,7 @@ impl<'a> Search<'a> {
         });
         let name = stepped_down.unwrap_or(label);
         match has_twin {
-            true => format!("{name} at tick {}", incident.from),
+            true => format!("{name} at {}", time_text(incident.from)),
             false => name,
         }
     }

@@ -8,6 +8,7 @@ use crate::diagnosis::{GroupPhase, diagnose};
 use crate::ids::Tick;
 use crate::run::VerdictKind;
 use crate::scenario::GroupName;
+use crate::scenario::duration::time_text;
 use crate::testing::{simulate, simulation_from_url};
 
 const FREE_PLAY: &str = "clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
@@ -564,7 +565,7 @@ fn an_outage_lists_every_fault_that_began_or_ended_in_it() {
     for cause in &card.causes {
         assert_eq!(
             cause.removal.label,
-            format!("R0 cut from R1, R2 at tick {}", cause.removal.start)
+            format!("R0 cut from R1, R2 at {}", time_text(cause.removal.start))
         );
     }
     for (url, expected) in [

@@ -9,6 +9,7 @@ use super::quorum::QuorumLosses;
 use crate::collections::sort_by_key;
 use crate::ids::{Process, ReplicaId, Tick};
 use crate::run::Simulation;
+use crate::scenario::duration::time_text;
 use crate::sim::faults::incidents::Incident;
 use crate::sim::faults::spans::Span;
 use crate::trace::course::{Course, Step};
@@ -134,9 +135,9 @@ pub(super) fn facts(
 fn abridge(facts: &mut Vec<Fact>) {
     let omitted = FIRST_FACTS_MAX..facts.len().saturating_sub(LAST_FACTS_MAX);
     if omitted.len() > 1 {
-        let until = facts[omitted.end - 1].tick;
+        let until = time_text(facts[omitted.end - 1].tick);
         let text = format!(
-            "{} more events, up to tick {until}, are not listed",
+            "{} more events, up to {until}, are not listed",
             omitted.len()
         );
         facts.drain(omitted.start + 1..omitted.end);

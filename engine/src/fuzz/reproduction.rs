@@ -5,8 +5,9 @@ use crate::error::InputError;
 use crate::frame::{ViolationFrame, violations};
 use crate::fuzz::Goal;
 use crate::run::Simulation;
-use crate::scenario::{Action, Run, StoryAction, TimedAction, Trigger, Verb};
-use crate::trace::{Recorder, Recording, describe_packet_action, story_step};
+use crate::scenario::duration::time_text;
+use crate::scenario::{Action, Run, TimedAction, Verb};
+use crate::trace::{Recorder, Recording, describe_action, describe_packet_action, story_step};
 
 /// A shrunk run in plain language.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -47,7 +48,8 @@ impl Reproduction {
             let (id, tick) = (before.violation.property.id(), before.violation.tick);
             notes.push(format!(
                 "The failure changed while shrinking. The original run violated {id} differently, \
-                 at tick {tick}: {}",
+                 at {}: {}",
+                time_text(tick),
                 before.words
             ));
         }
@@ -57,7 +59,10 @@ impl Reproduction {
             if !stated.contains(&invariant) {
                 stated.push(invariant);
                 let (name, id) = (invariant.name(), invariant.id());
-                notes.push(format!("{name} ({id}) is also violated, at tick {tick}."));
+                notes.push(format!(
+                    "{name} ({id}) is also violated, at {}.",
+                    time_text(tick)
+                ));
             }
         }
         let random_faults = sim.totals().injected;
@@ -77,16 +82,13 @@ impl Reproduction {
     }
 }
 
-/// Describes actions of the run that are still to come, and advances to just before the last.
+/// Describes actions of the run that are still to come, each after its time, and advances to just before the last.
 pub(super) fn describe_actions(sim: &mut Simulation, actions: &[TimedAction]) -> Vec<String> {
     let mut steps = Vec::new();
     for act in actions {
         advance_to_tick(sim, act.tick.0.saturating_sub(1));
-        let (trigger, action) = (Trigger::At(act.tick), act.action);
-        steps.push(match packet_step(sim, action) {
-            Some(text) => format!("At tick {}: {text}", act.tick),
-            None => story_step(&StoryAction { trigger, action }),
-        });
+        let text = packet_step(sim, act.action).unwrap_or_else(|| describe_action(act.action));
+        steps.push(format!("At {}: {text}", time_text(act.tick)));
     }
     steps
 }

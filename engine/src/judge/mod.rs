@@ -10,9 +10,11 @@ mod text;
 use serde::Serialize;
 
 use crate::error::InputError;
+use crate::ids::Tick;
 use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use crate::scenario::challenge::{ATTEMPT_TICKS_MAX, Challenge};
+use crate::scenario::duration::time_text;
 use crate::trace::action_summary;
 pub(crate) use goal_tracker::GoalTracker;
 use parts::PartLog;
@@ -175,8 +177,9 @@ impl Judge {
         self.acts_done += actions.len();
         let used = self.ruling.used() + budget.cost(actions, tools);
         self.ruling.spent.push((tick, used));
+        let time = time_text(Tick(tick));
         if self.attempt.start.is_none() {
-            let reason = format!("The action at tick {tick} comes before the setup has finished.");
+            let reason = format!("The action at {time} comes before the setup has finished.");
             return Some((Outcome::ChangedSetup, reason));
         }
         if let Some(timed) = actions
@@ -184,14 +187,13 @@ impl Judge {
             .find(|timed| !tools.allows(timed.action.verb))
         {
             let (what, names) = (action_summary(timed.action), tools.names().join(", "));
-            let reason = format!(
-                "The action at tick {tick} is not allowed: {what}. Allowed tools: {names}."
-            );
+            let reason =
+                format!("The action at {time} is not allowed: {what}. Allowed tools: {names}.");
             return Some((Outcome::ForbiddenTool, reason));
         }
         let max = budget.max.filter(|&max| used > max)?;
         let reason = format!(
-            "Over budget at tick {tick}: {} used, {max} allowed.",
+            "Over budget at {time}: {} used, {max} allowed.",
             budget.label(used)
         );
         Some((Outcome::OverBudget, reason))
@@ -221,7 +223,8 @@ impl Judge {
         };
         if is_reached_anyway {
             let reason = format!(
-                "This challenge is solved by doing nothing: its goal is reached at tick {tick} without any action."
+                "This challenge is solved by doing nothing: its goal is reached at {} without any action.",
+                time_text(Tick(tick))
             );
             return Some((Outcome::InvalidChallenge, reason));
         }
@@ -229,7 +232,7 @@ impl Judge {
             let used = self.challenge.budget.label(self.ruling.used());
             (
                 Outcome::Solved,
-                format!("Goal reached at tick {tick} with {used}."),
+                format!("Goal reached at {} with {used}.", time_text(Tick(tick))),
             )
         })
     }
@@ -257,7 +260,10 @@ impl Judge {
         } else if tick >= deadline {
             (
                 Outcome::OutOfTime,
-                format!("Time ran out at tick {tick}, before the goal was reached."),
+                format!(
+                    "Time ran out at {}, before the goal was reached.",
+                    time_text(Tick(tick))
+                ),
             )
         } else {
             (

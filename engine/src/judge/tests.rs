@@ -214,7 +214,7 @@ fn budget_counts_each_ui_action_or_affected_link() {
     let packed = judge(&built_in("fewest-cuts"), "100.mute.c0c1c2c3-012");
     assert_eq!(
         packed.reason,
-        "Over budget at tick 100: 12 links used, 3 allowed."
+        "Over budget at 1.00 s: 12 links used, 3 allowed."
     );
 }
 

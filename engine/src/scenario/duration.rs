@@ -2,6 +2,7 @@
 
 use super::problem::Problem;
 use crate::error::InputError;
+use crate::ids::Tick;
 
 /// The length of a unit in ticks, as a fraction.
 pub(crate) fn ticks_per_unit(unit: &str) -> Option<(u64, u64)> {
@@ -61,6 +62,11 @@ where
     T: Copy + Into<u64> + TryFrom<u64>,
 {
     parse_duration(text, low, high).map_err(|problem| problem.at(what))
+}
+
+/// Formats a position in a run, as the page does: `7.30 s`.
+pub(crate) fn time_text(tick: Tick) -> String {
+    format!("{}.{:02} s", tick.0 / 100, tick.0 % 100)
 }
 
 /// Formats ticks as simulated time, such as `500 ms` or `5.1 s`.

@@ -76,9 +76,7 @@ impl Job for Shrink {
                 ));
             }
             Err(ShrinkError::Never | ShrinkError::NotAsScript) => {
-                return Err(JsError::new(
-                    "This run has no invariant violation up to this tick.",
-                ));
+                return Err(JsError::new("This run has no invariant violation so far."));
             }
         }
         Ok(true)

@@ -100,7 +100,7 @@ test("the verdict follows hints, undo, rewind, reload and cheating", async () =>
   await isClean(person, "a failed challenge", { part: "vsr-card" });
   await press(person, "Undo");
   await skipToSolution(person);
-  await shows(person, /^Goal reached at tick \d+ with 1 action\.$/);
+  await shows(person, /^Goal reached at [\d.]+ s with 1 action\.$/);
   const solution = await copySolution(person);
 
   await person.seconds(-1);

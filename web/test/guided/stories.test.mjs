@@ -301,7 +301,7 @@ test("a challenge pauses at its verdict, which follows a rewind and a changed UR
   await visitor.after(visitor.commands.act("crash.0"));
   await visitor.after(visitor.commands.togglePlay());
   await visitor.waitUntil(() => !visitor.isPlaying);
-  assert.equal(verdictOf(visitor).reason, `Goal reached at tick ${visitor.tick} with 1 action.`);
+  assert.equal(verdictOf(visitor).reason, `Goal reached at ${(visitor.tick / 100).toFixed(2)} s with 1 action.`);
   const solution = visitor.link;
   await visitor.after(visitor.commands.stepTicks(-100));
   assert.equal(verdictOf(visitor), null);

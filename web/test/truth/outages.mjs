@@ -26,7 +26,7 @@ const IDLE_TICKS = 100;
 /** A cause must hold with at least half of these seeds, which the engine does not try. */
 const SALTS = [101, 102, 103, 104];
 /** Stands for the middle of a very long list of facts. */
-const ABRIDGED = /^\d+ more events, up to tick (\d+), are not listed$/;
+const ABRIDGED = /^\d+ more events, up to ([\d.]+) s, are not listed$/;
 
 /** For each kind of fact, the trace row that it needs. The captures fill in `$1` and so on. */
 const FACTS = [
@@ -163,7 +163,7 @@ export function isInTrace({ tick, text }, rows) {
  * @returns {string[]} the beginnings and ends of faults in the outage that no fact tells
  */
 export function missingFaults(facts, spans, { from, until }) {
-  const isAbridged = (tick) => facts.some((fact) => fact.tick <= tick && tick <= Number(ABRIDGED.exec(fact.text)?.[1]));
+  const isAbridged = (tick) => facts.some((fact) => fact.tick <= tick && tick <= Math.round(100 * ABRIDGED.exec(fact.text)?.[1]));
   const isDue = (tick) => tick !== null && from <= tick && tick <= until && !isAbridged(tick);
   const textsAt = (tick) => facts.filter((fact) => fact.tick === tick).map(({ text }) => text);
   const isEnd = (text) => /^(Healed|Ended): |^R\d (restarted|resumed)$/.test(text);

@@ -7,6 +7,7 @@ use super::{HistoryLine, sentence};
 use crate::digest::Field;
 use crate::ids::{GroupId, Op, REPLICAS_MAX, ReplicaId};
 use crate::run::Simulation;
+use crate::scenario::duration::time_text;
 use crate::trace::{Event, EventKind};
 use crate::vsr::entry::Prepare;
 use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
@@ -93,8 +94,8 @@ impl Divergence {
         let restore = restore.filter(|_| snapshot > Op(0));
         let source = match &restore {
             Some(line) => format!(
-                "last restored the snapshot of op {snapshot}, at tick {}",
-                line.tick
+                "last restored the snapshot of op {snapshot}, at {}",
+                time_text(line.tick)
             ),
             None => "has restored no snapshot".to_owned(),
         };

@@ -5,6 +5,7 @@ use crate::ids::{
     CLIENTS_MAX, ClientId, GroupId, Op, Process, REPLICAS_MAX, ReplicaId, RequestNumber, Tick, View,
 };
 use crate::run::Simulation;
+use crate::scenario::duration::time_text;
 use crate::trace::labels::{self, count};
 use crate::trace::{Event, EventKind, PacketOutcome};
 use crate::vsr::events::host::HostEvent;
@@ -158,19 +159,22 @@ impl Requests {
             ));
         }
         let decision = match &handling.decision {
-            Some((tick, text)) => format!("At tick {tick}, {text}"),
+            Some((tick, text)) => format!("At {}, {text}", time_text(*tick)),
             None => "The event log has no decision on it".to_owned(),
         };
         let answer = match &handling.answer {
             Some((tick, text)) => {
-                format!("R{primary}'s last message to C{client}, at tick {tick}: {text}")
+                format!(
+                    "R{primary}'s last message to C{client}, at {}: {text}",
+                    time_text(*tick)
+                )
             }
             None => format!("R{primary} has sent C{client} nothing since the first copy arrived"),
         };
-        let tick = handling.last_received;
+        let time = time_text(handling.last_received);
         let copies = match handling.received {
-            1 => format!("{request} at tick {tick}"),
-            copies => format!("{copies} copies of {request}, the last at tick {tick}"),
+            1 => format!("{request} at {time}"),
+            copies => format!("{copies} copies of {request}, the last at {time}"),
         };
         Some(format!("{subject} received {copies}. {decision}. {answer}"))
     }

@@ -414,7 +414,7 @@ fn a_stalled_request_is_followed_to_the_primary() {
             "a20.mute.0-c0_a1.send.c0.hi",
             &[
                 "copies of C0's request #2",
-                "At tick",
+                ". At ",
                 "last message to C0",
                 "Reply",
             ],

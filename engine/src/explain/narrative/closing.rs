@@ -3,7 +3,6 @@
 use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
 use super::harm::Harm;
 use super::requests::Request;
-use super::text::seconds;
 use super::types::{SentenceKind, WaitPartKind};
 use super::waits::LONG_TICKS;
 use crate::collections::sort_by_key;
@@ -12,6 +11,7 @@ use crate::diagnosis::{Blocker, Obstacle};
 use crate::ids::{Process, Tick};
 use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
+use crate::scenario::duration::time_text;
 use crate::scenario::words::join_with_and;
 use crate::trace::labels::process;
 use crate::trace::outage::Wait;
@@ -203,7 +203,7 @@ impl Findings<'_> {
             .filter(|_| self.other_reply().is_none());
         let longest = untold.map(|wait| {
             let (client, waited, from) =
-                (wait.client, duration_text(wait.ticks), seconds(wait.from));
+                (wait.client, duration_text(wait.ticks), time_text(wait.from));
             match (wait.is_answered, times) {
                 (true, 1) => format!("Client C{client} waited {waited} for a reply, from {from}."),
                 (true, _) => format!("The longest wait was C{client}’s, of {waited} from {from}."),
@@ -242,7 +242,7 @@ impl Findings<'_> {
                 });
             let is_apart = own.is_none_or(|own| own.tick.0.abs_diff(harm.tick.0) > MOMENT_TICKS);
             if is_apart {
-                format!("{name} at {}", seconds(harm.tick))
+                format!("{name} at {}", time_text(harm.tick))
             } else {
                 name
             }

@@ -4,9 +4,9 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use super::candidate::MOMENT_TICKS;
-use super::text::seconds;
 use crate::ids::{Op, Process, ReplicaId, Tick};
 use crate::run::Simulation;
+use crate::scenario::duration::time_text;
 use crate::trace::{Event, EventKind, PacketOutcome, labels};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::Frame;
@@ -147,9 +147,9 @@ fn describe(packet: &Packet, now: Tick) -> String {
         _ if packet.sent.0 + MOMENT_TICKS >= now.0 => text,
         Process::Replica(_) => format!(
             "{text}, sent at {} in view {}",
-            seconds(packet.sent),
+            time_text(packet.sent),
             frame.view
         ),
-        Process::Client(_) => format!("{text}, sent at {}", seconds(packet.sent)),
+        Process::Client(_) => format!("{text}, sent at {}", time_text(packet.sent)),
     }
 }

@@ -3,15 +3,11 @@
 use std::fmt;
 
 use super::types::WhatHappened;
-use crate::ids::Tick;
+use crate::scenario::duration::time_text;
 
 /// The width of a time, and of the gap after it.
 const TIME_WIDTH: usize = 9;
 const INDENT: usize = TIME_WIDTH + 2;
-
-pub(super) fn seconds(tick: Tick) -> String {
-    format!("{}.{:02} s", tick.0 / 100, tick.0 % 100)
-}
 
 impl fmt::Display for WhatHappened {
     /// The headline, the setup, and a line for each wait and step. It does not end in a line break.
@@ -21,7 +17,7 @@ impl fmt::Display for WhatHappened {
             for wait in &step.waits {
                 write!(f, "\n{:INDENT$}{wait}", "")?;
             }
-            write!(f, "\n{:>TIME_WIDTH$}  {}", seconds(step.tick), step.text)?;
+            write!(f, "\n{:>TIME_WIDTH$}  {}", time_text(step.tick), step.text)?;
         }
         match &self.folded_label {
             Some(label) => write!(f, "\n{:INDENT$}Not shown: {label}.", ""),

@@ -3,12 +3,12 @@
 use std::ops::Range;
 
 use super::candidate::MOMENT_TICKS;
-use super::text::seconds;
 use super::types::WaitPartKind;
 use super::waits::{Interval, LONG_TICKS};
 use super::words::with_curly_apostrophes;
 use crate::ids::Tick;
 use crate::scenario::duration::duration_text;
+use crate::scenario::duration::time_text;
 
 /// Waits without a primary are one wait if they are at most this far apart, or from the step that ends them.
 const GAP_TICKS_MAX: u64 = 60;
@@ -118,7 +118,7 @@ pub(super) fn between(
         }
         let since =
             match previous.is_some_and(|it| first.ticks.start.0.abs_diff(it.0) > MOMENT_TICKS) {
-                true => format!(", from {} on", seconds(first.ticks.start)),
+                true => format!(", from {} on", time_text(first.ticks.start)),
                 false => String::new(),
             };
         let is_elsewhere = |it: &&&MergedWait| {

@@ -171,8 +171,8 @@ impl Experiment {
         };
         let last_action = original.acts.last().map_or(0, |timed| timed.tick.0);
         if last_action > TICKS_MAX {
-            let expected = format!("a run whose actions end by tick {TICKS_MAX}");
-            let found = format!("an action at tick {last_action}");
+            let expected = format!("a run whose actions end by {}", duration_text(TICKS_MAX));
+            let found = format!("an action at {}", duration_text(last_action));
             return Err(InputError::new("act", found, expected));
         }
         let (mut script, notes) = (Script::record(&original, monitor)?, &mut experiment.notes);
@@ -201,7 +201,7 @@ impl Experiment {
             enough.max(original.at.map_or(unscripted, |at| at.tick.0))
         });
         if !(least..=TICKS_MAX).contains(&experiment.ticks) {
-            return Err(ticks_error(experiment.ticks.to_string(), least));
+            return Err(ticks_error(duration_text(experiment.ticks), least));
         }
         experiment.script = script;
         Ok(experiment)
@@ -406,7 +406,8 @@ fn failover_allowance(run: &Run) -> u64 {
 }
 
 fn ticks_error(found: String, least: u64) -> InputError {
-    let expected = format!("a run length from {least} to {TICKS_MAX} ticks, such as 3000 or 30s");
+    let [least, most] = [least, TICKS_MAX].map(duration_text);
+    let expected = format!("a run length from {least} to {most}, such as 30s");
     InputError::new("ticks", found, expected)
 }
 

@@ -37,6 +37,20 @@ pub struct Point {
 pub struct MetricDifference {
     pub metric: Metric,
     pub difference: Difference,
+    /// Whether every seed that has the metric in both variants differs in the same direction.
+    pub unanimous: bool,
+}
+
+impl MetricDifference {
+    /// The verdict in words, which is empty for equal variants.
+    pub(super) fn text(self) -> &'static str {
+        match self.difference {
+            Difference::Same => "",
+            Difference::Lower if self.unanimous => "always lower",
+            Difference::Higher if self.unanimous => "always higher",
+            other => other.text(),
+        }
+    }
 }
 
 /// The figures of one variant, over the runs so far. Percentiles are `None` without samples.
@@ -193,10 +207,11 @@ impl Results {
                 if let Some(first) = all.first()
                     && let Some(by_seed) = self.difference(variant, metric)
                 {
-                    let difference = metric.reconcile(by_seed, first, &summary);
-                    summary
-                        .versus_first
-                        .push(MetricDifference { metric, difference });
+                    let difference = metric.reconcile(by_seed.difference, first, &summary);
+                    summary.versus_first.push(MetricDifference {
+                        difference,
+                        ..by_seed
+                    });
                 }
             }
             all.push(summary);
@@ -266,7 +281,7 @@ impl Results {
         }
     }
 
-    fn difference(&self, variant: usize, metric: Metric) -> Option<Difference> {
+    fn difference(&self, variant: usize, metric: Metric) -> Option<MetricDifference> {
         let (mut pairs, mut lower, mut higher) = (0, 0, 0);
         for runs in self.runs.chunks(self.variants.len()) {
             let value = |variant: usize| metric.of(runs[variant].as_ref()?);
@@ -276,7 +291,11 @@ impl Results {
                 higher += u64::from(own > first);
             }
         }
-        (pairs > 0).then(|| Difference::from_signs(lower, higher, pairs))
+        (pairs > 0).then(|| MetricDifference {
+            metric,
+            difference: Difference::from_signs(lower, higher, pairs),
+            unanimous: lower.max(higher) == pairs,
+        })
     }
 
     /// One row per run. No field can contain a comma or a quote, because a URL cannot.

@@ -257,11 +257,8 @@ impl Figure {
             .versus_first
             .iter()
             .find(|it| Self::Of(it.metric) == self);
-        let verdict = verdict
-            .map(|it| it.difference)
-            .filter(|&it| it != Difference::Same);
         let mut cell = Cell {
-            note: verdict.map_or("", Difference::text).to_owned(),
+            note: verdict.map_or("", |it| it.text()).to_owned(),
             bar: narrow((u64::from(value) * 1_000).div_ceil(largest.max(1))),
             is_bad: value == NEVER,
             text: String::new(),

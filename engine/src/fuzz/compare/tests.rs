@@ -35,6 +35,22 @@ const QUICK: &str =
     "v=1&load=0.1&retry=30&heartbeat=6&heartbeat-wait=40&view-change-wait=60&abdicate=120";
 
 #[test]
+fn a_difference_in_every_seed_is_not_called_usual() {
+    let failover_note = |vary| {
+        let results = run_all(&format!("{QUICK}&act=100.crash.0"), vary, "40");
+        let points = results.points(Metric::Failover);
+        let overlaps = points[1][0].value <= points[0].last().unwrap().value;
+        let mut rows = results.table().rows.into_iter();
+        let row = rows.find(|it| it.metric == Metric::Failover).unwrap();
+        (overlaps, row.cells[1].note.clone())
+    };
+    let apart = failover_note("heartbeat-wait=40,400");
+    assert_eq!(apart, (false, "always higher".to_owned()));
+    let close = failover_note("loss=0,10%");
+    assert_eq!(close, (true, "usually higher".to_owned()));
+}
+
+#[test]
 fn values_are_read_as_people_type_them() {
     for (vary, expected) in [
         (" Replicas = 3, 5 ,7, ", "replicas=3 replicas=5 replicas=7"),
@@ -159,9 +175,9 @@ fn bad_input_says_what_is_wrong() {
             "loss=0,1%",
             "9",
             "2s",
-            "ticks: 200; expected a run length from 300",
+            "ticks: 2 s; expected a run length from 3 s",
         ),
-        ("v=1&at=2000000", "loss=0,1%", "9", "", "ticks: 2000000"),
+        ("v=1&at=2000000", "loss=0,1%", "9", "", "ticks: 20000 s"),
     ] {
         let error = error_of(link, vary, seeds, ticks);
         assert!(error.contains(expected), "{vary} {seeds}: {error}");

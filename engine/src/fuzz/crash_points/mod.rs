@@ -23,6 +23,7 @@ use crate::ids::{ClientId, ReplicaId, Tick};
 use crate::oracle::Invariant;
 use crate::run::monitor::Monitor;
 use crate::run::{Simulation, VerdictKind};
+use crate::scenario::duration::time_text;
 use crate::scenario::{Action, Run, TimedAction, Verb};
 use crate::trace::{Recorder, Recording};
 use listing::Point;
@@ -70,7 +71,7 @@ pub enum ListError {
     #[error(transparent)]
     Input(#[from] InputError),
     /// The cases up to the tick before `tick` are within the limit.
-    #[error("more than {cases_max} cases by tick {tick}; choose fewer ticks")]
+    #[error("more than {cases_max} cases by {} (tick {tick}); choose a shorter range", time_text(Tick((*tick).into())))]
     TooManyCases { cases_max: u32, tick: u32 },
 }
 

@@ -3,9 +3,10 @@
 use serde::Serialize;
 
 use super::count;
-use crate::ids::ReplicaId;
+use crate::ids::{ReplicaId, Tick};
 use crate::prng::{Seeds, Stream};
 use crate::scenario::Verb;
+use crate::scenario::duration::time_text;
 use crate::scenario::fault::FaultKind;
 use crate::sim::Simulator;
 use crate::sim::disk::page_cache::Unsynced;
@@ -148,7 +149,8 @@ impl Way {
             CrashKind::TornPowerCut => ("power cut", Some("torn")),
         };
         let names = Vec::from_iter(self.affected(victims).map(|it| format!("R{}", it.replica)));
-        let mut text = format!("{crash} of {} at tick {tick}, {place}", names.join(", "));
+        let time = time_text(Tick(tick.into()));
+        let mut text = format!("{crash} of {} at {time}, {place}", names.join(", "));
         if let Some(fate) = fate.filter(|_| self.unsynced > 0) {
             let (kept, others) = (self.written_back, self.unsynced - self.written_back);
             text += &format!("; unsynced writes: {kept} written back, {others} {fate}");

@@ -26,6 +26,7 @@ use crate::judge::{GRACE_TICKS, Judge, Outcome, goal_with_names};
 use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::challenge::{ATTEMPT_TICKS_MAX, Challenge, Term};
+use crate::scenario::duration::time_text;
 use crate::scenario::{
     Action, Cursor, EPOCH, GroupName, LINK_BYTES_MAX, Predicate, Run, TimedAction, Verb, encode,
 };
@@ -110,6 +111,7 @@ impl Search {
         let mut notes = Vec::new();
         let sim = replay_past(run, &mut notes, stop, monitor)?;
         let (start, simulator) = (sim.now(), sim.simulator());
+        let start_time = time_text(start);
         let group = terms.goal.iter().find_map(|term| match term {
             Term::Script(condition) => condition.group,
             _ => None,
@@ -119,7 +121,7 @@ impl Search {
             && !terms.tools.names().contains(&"create")
             && !is_challenge
         {
-            let found = format!("group {name} does not exist at tick {start}");
+            let found = format!("group {name} does not exist at {start_time}");
             return Err(InputError::new("goal", found, "a group such as g0 or meta"));
         }
         let mut past = Run {
@@ -130,11 +132,11 @@ impl Search {
         };
         past.acts.retain(|it| it.tick <= start);
         if past.acts.len() < run.acts.len() {
-            notes.push(format!("The run's actions after tick {start} are dropped."));
+            notes.push(format!("The run's actions after {start_time} are dropped."));
         }
         let ends_story = !is_challenge && simulator.is_story_active();
         if ends_story {
-            notes.push(format!("The story's script stops after tick {start}."));
+            notes.push(format!("The story's script stops after {start_time}."));
         }
         if encode(&past).len() + POSITION_BYTES + CONTINUATION_BYTES_MIN > LINK_BYTES_MAX {
             let found = "no room for more actions";
@@ -274,8 +276,9 @@ fn replay_past(
         sim.advance_to(at);
         if run.expected_hash.is_some_and(|hash| hash != sim.hash()) {
             notes.push(format!(
-                "The URL's hash does not match at tick {tick}. The search continues the run as \
-                 this build replays it."
+                "The URL's hash does not match at {}. The search continues the run as \
+                 this build replays it.",
+                time_text(tick)
             ));
         }
     }
@@ -291,7 +294,10 @@ fn replay_past(
         true => ("the simulator failed", "an earlier position"),
         false => ("time ran out", "an earlier position or more time"),
     };
-    let found = format!("{why} at tick {}, before the search could start", sim.now());
+    let found = format!(
+        "{why} at {}, before the search could start",
+        time_text(sim.now())
+    );
     Err(InputError::new("position", found, expected))
 }
 

@@ -56,7 +56,7 @@ fn the_past_keeps_its_hash_wherever_the_search_starts() {
         ("v=1&act=60.pause.2_60.resume.2_60.clog.0to1.9&at=60.1", ""),
         (
             "v=1&act=20.crash.2_90.restart.2_400.cut.0-12&at=100",
-            "actions after tick 100",
+            "actions after 1.00 s",
         ),
         ("v=1&story=a9&at=62", "story's script stops"),
         (
