@@ -71,10 +71,10 @@ export class FreePlay extends Screen {
       "with-given-card": this.#side.isBesideCard,
       "with-pair": state.run.beside !== null,
       "with-lanes": this.#time.hasLanes,
+      "with-charts": state.route.charts,
       "with-steps": state.whatHappened.sharedLink !== null,
       reading: this.#side.isReading,
       watching: state.whatHappened.watch !== null,
-      detailed: this.#time.hasLanes && state.route.level !== "overview",
     };
     return html`<div class=${classMap(classes)}>
       ${this.#side.page()} ${watchCaption(state)}

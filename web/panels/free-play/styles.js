@@ -105,17 +105,17 @@ export const freePlayStyles = css`
   vsr-playback {
     container: transport / inline-size;
   }
-  /* The rest of the screen needs --reserved, with the smallest cluster. */
+  /*
+   * One height for all levels and branches, so that neither moves the cluster. It has room for the lanes of Messages,
+   * as far as the cluster can spare it. The rest of the screen needs --reserved, with the smallest cluster.
+   */
   vsr-timeline {
-    height: var(--timeline-height, auto);
-    max-height: max(150px, min(var(--timeline-height, 46dvh), 100dvh - var(--reserved, 405px)));
+    --lanes-height: clamp(26dvh, 140px + var(--replicas) * 27px, var(--spare-height, 55dvh - 200px));
+    height: var(--timeline-height, max(150px, var(--lanes-height)));
+    max-height: max(150px, 100dvh - var(--reserved, 405px));
   }
-  /* Messages and Tasks have one height, so that neither their content nor a change of level moves the controls. */
-  .detailed vsr-timeline {
-    height: var(--timeline-height, min(46dvh, 14dvh + 70px + var(--replicas) * 32px));
-  }
-  .with-pair.detailed vsr-timeline {
-    height: var(--timeline-height, 46dvh);
+  :is(.with-pair, .with-charts) vsr-timeline {
+    --lanes-height: 46dvh;
   }
   .grip {
     position: absolute;
@@ -286,6 +286,7 @@ export const freePlayStyles = css`
     .with-lanes {
       --scene-height: 150px;
       --reserved: 590px;
+      --spare-height: 27dvh;
     }
     vsr-headline {
       margin-top: 4px;
