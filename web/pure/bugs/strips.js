@@ -1,7 +1,7 @@
 /** Draws a failing run and its shrunk form as run strips on one time axis, with the violation and its outcome. */
 
 import { at, BOLD, line, tag, text, textWidth } from "../draw/svg.js";
-import { isBand, isOnLane, TAG_HEIGHT } from "../strip/bands.js";
+import { isBand, isOnLane, TAG_ROW } from "../strip/bands.js";
 import { drawOverview, lanesHeight } from "../strip/draw.js";
 import { KEY_HEIGHT } from "../strip/key.js";
 import { label } from "../strip/marks.js";
@@ -32,7 +32,7 @@ export const runHeight = (replicas, lane, hasKey) => lanesHeight(1 + replicas, l
  */
 export function tagRowsHeight({ faults, replicas }, end = replicas) {
   const lanes = [null, ...Array(end).keys()];
-  return (TAG_HEIGHT + 1) * lanes.filter((id) => faults.some((fault) => isBand(fault) && isOnLane(fault, id))).length;
+  return TAG_ROW * lanes.filter((id) => faults.some((fault) => isBand(fault) && isOnLane(fault, id))).length;
 }
 
 /** @param {Strip} strip @returns {number} crashes, partitions and lost packets */

@@ -2,15 +2,16 @@
 
 import { at, BOLD, textWidth } from "../draw/svg.js";
 import { nodeLabel } from "../stage/sides.js";
-import { faultBox, faultColours, faultIcon, fitLabel, label } from "./marks.js";
+import { box, faultBox, faultIcon, fitLabel, label } from "./marks.js";
 
 /** @import { StripFault } from "../types.js" */
 /** @import { Axis, Lane, Row } from "./lane.js" */
 /** @import { Bar } from "./marks.js" */
 
-export const BAND_HEIGHT = 4;
-/** The height of a band's tag, which a lane reserves under its role if there is room. */
+export const BAND_HEIGHT = 3;
 export const TAG_HEIGHT = 12;
+/** What a lane reserves under its role for its bands and their tags, if there is room. */
+export const TAG_ROW = BAND_HEIGHT + TAG_HEIGHT;
 const TEXT_SIZE = 11;
 const ICON_ROOM = 13;
 /** It allows for an arrow, which is wider than a letter. */
@@ -64,6 +65,7 @@ function textsOf({ links, word, label: sentence }, id) {
 }
 
 /**
+ * Only a band is yellow along the axis. A tag with that fill would read as a shorter fault.
  * @param {Lane["faults"]} bands longest first
  * @param {number | null} id
  * @param {Axis} axis
@@ -77,7 +79,7 @@ export function drawBands(bands, id, axis, row, covers) {
   const taken = [...covers];
   /** @type {Lane["faults"]} */
   const tags = [];
-  let markup = bands.map(({ span, bar }) => faultBox(span.icon, bar, colours)).join("");
+  let markup = "";
   // A short band has the least choice, so it is labelled first.
   for (const band of bands.toReversed()) {
     const { span } = band;
@@ -89,15 +91,14 @@ export function drawBands(bands, id, axis, row, covers) {
     if (!place) continue;
     const width = ICON_ROOM + (worded ? textWidth(place.text, size) + TEXT_PADDING : 0);
     const bar = { ...row, left: place.left, right: place.left + width };
-    markup += faultBox(span.icon, bar, colours);
+    if (worded) markup += box(bar, { fill: colours.sheet });
+    markup += faultBox(span.icon, { ...bar, right: bar.left + ICON_ROOM }, colours);
     markup += at({ x: bar.left + ICON_ROOM / 2, y: row.y }, faultIcon(span.icon, 0, 0, colours), "scale(.85)");
     taken.push(bar);
     tags.push({ span, bar });
-    if (worded) {
-      markup += label(bar.left + ICON_ROOM, row.y, place.text, size, faultColours(span.icon, colours).ink, BOLD);
-    }
+    if (worded) markup += label(bar.left + ICON_ROOM + 3, row.y, place.text, size, colours.ink, BOLD);
   }
-  return { markup, tags };
+  return { markup: bands.map(({ span, bar }) => faultBox(span.icon, bar, colours)).join("") + markup, tags };
 }
 
 /**

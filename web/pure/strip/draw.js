@@ -5,7 +5,7 @@
 
 import { round } from "../stage/geometry.js";
 import { BOLD, line, tag, textWidth } from "../draw/svg.js";
-import { isBand, isOnLane, TAG_HEIGHT } from "./bands.js";
+import { isBand, isOnLane, TAG_ROW } from "./bands.js";
 import { gutterOf } from "./bar.js";
 import { chartScale, drawCharts } from "./charts.js";
 import { drawKey, KEY_HEIGHT, keyRows } from "./key.js";
@@ -47,7 +47,6 @@ import { distinctTimeouts, drawTimeouts } from "./timeouts.js";
 
 /** The heights of a lane. Below `roomy`, the key gives way. */
 const LANE = { min: 11, roomy: 14, max: 32 };
-const TAG_ROW = TAG_HEIGHT + 1;
 const BAR_HEIGHT_MAX = 20;
 /** A chart is as high as this many lanes, or more once they are at their highest. */
 const CHART_LANES = 3;

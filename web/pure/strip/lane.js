@@ -89,15 +89,15 @@ export function drawLane(strip, id, axis, row, covers = []) {
 /** @param {LaneRow} row @returns {Row} */
 function tagRowOf({ y, height, hasTagRow }) {
   const bottom = y + height / 2;
-  if (hasTagRow) return { y: bottom + 1 + TAG_HEIGHT / 2, height: TAG_HEIGHT };
+  if (hasTagRow) return { y: bottom + 1 + BAND_HEIGHT + TAG_HEIGHT / 2, height: TAG_HEIGHT };
   const own = Math.min(TAG_HEIGHT, height);
-  return { y: bottom + 1 - own / 2, height: own };
+  return { y: bottom - 0.5 - own / 2, height: own };
 }
 
-/** @param {LaneRow} row @returns {Row} */
+/** It is never under a tag, so that its whole length shows. @param {LaneRow} row @returns {Row} */
 function bandRowOf({ y, height, hasTagRow }) {
   const bottom = y + height / 2;
-  return hasTagRow ? { y: bottom + 1 + BAND_HEIGHT / 2, height: BAND_HEIGHT } : { y: bottom + 0.5, height: 2.5 };
+  return hasTagRow ? { y: bottom + 1 + BAND_HEIGHT / 2, height: BAND_HEIGHT } : { y: bottom + 0.75, height: 2.5 };
 }
 
 /** @param {Strip["roles"]} roles @param {number | null} id @param {Axis} axis @param {Row} row */

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { engine } from "../../e2e/person.mjs";
-import { PALETTES } from "../../pure/stage/palette.js";
+import { FAULT, PALETTES } from "../../pure/stage/palette.js";
 import { drawRunBar } from "../../pure/strip/bar.js";
 import { drawOverview } from "../../pure/strip/draw.js";
 import { overviewPicture, readOverview } from "../../pure/strip/picture.js";
@@ -27,6 +27,17 @@ function stripOf(link, ticks, from = 0, columns = 600) {
 const draw = (strip, width, height = 200) => drawOverview({ runs: [{ strip, branch: 0 }], range: { from: 0, to: strip.now } }, { width, height, colours });
 
 const labelsOf = ({ markup }) => inspect(markup, { width: 0, height: 0 }).labels;
+
+test("only a fault's band has its colour along the axis, so its label cannot pass for its duration", () => {
+  const strip = stripOf("act=100.cut.1-02_900.heal", 1000);
+  for (const height of [100, 200]) {
+    const drawing = draw(strip, 1000, height);
+    assert.ok(labelsOf(drawing).includes("R1 cut from R0, R2"));
+    const boxes = [...drawing.markup.matchAll(new RegExp(`<rect [^>]*?width="([\\d.]+)"[^>]*fill="${FAULT.fill}"`, "g"))];
+    const widerThanIcons = boxes.map(([, width]) => Math.round(Number(width))).filter((width) => width > 20);
+    assert.deepEqual(widerThanIcons, [Math.round(drawing.xOf({ tick: 900 }) - drawing.xOf({ tick: 100 }))]);
+  }
+});
 
 test("the strip names the outages, the primaries and the faults, and says where two replicas are both primary", () => {
   const strip = stripOf("load=0.1&retry=50&act=300.crash.0_1300.restart.0_1800.cut.1-02_3200.heal_3500.crash.0_3700.crash.1", 4300);
