@@ -2,7 +2,7 @@
 
 import { KINDS } from "../message-kinds.js";
 import { isDownRole } from "../replica-state.js";
-import { columnsOf, trayOf, trayWidth } from "../stage/draw-log.js";
+import { columnsOf, drawSkips, trayOf, trayWidth } from "../stage/draw-log.js";
 import { linkBoxes } from "../stage/draw-network.js";
 import { fullNotes, layersOf, stack, uncached } from "../stage/layers.js";
 import { DIMMED } from "../stage/palette.js";
@@ -110,7 +110,8 @@ function annotate(scene, { you, logs, clients, arrows }) {
         const markup = at({ x: column.x, y: 0 }, drawTile(tile, column, colours, isDown));
         return dimmedIf(isDimmed(id) && !tile.isQuoted, markup);
       });
-      return tiles.join("");
+      const skips = log ? drawSkips(columns, log, colours) : "";
+      return tiles.join("") + (skips && dimmedIf(isDimmed(id), skips));
     },
   };
 }

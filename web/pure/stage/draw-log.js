@@ -22,6 +22,7 @@ import { MEMBER_ROLES } from "./membership.js";
  * @property {number} x of its centre, from the log's centre
  * @property {number} width
  * @property {number} height
+ * @property {number} [skip] the room before it for the mark of skipped ops, if there are any
  */
 
 /** An entry that is at least this high has two lines: its op, and its name. */
@@ -30,6 +31,10 @@ const TWO_LINES = 28;
 const ONE_LINE = 13;
 /** The room for a user's message in an entry of one line. */
 const MESSAGE_WIDTH = 26;
+/** What the mark of skipped ops adds to the gap between two entries. The layout leaves this much around a log. */
+const SKIP_WIDTH = 8;
+/** @type {Cell} */
+const GAP = { state: "", hue: -1, isDamaged: false };
 
 /** @param {Cell} cell */
 const isEmpty = ({ state, isDamaged, isBroken }) => !state && !isDamaged && !isBroken;
@@ -61,27 +66,51 @@ export function columnsOf({ ops, kept, replicas, subject }, log) {
   const hasWord = (/** @type {number} */ index) => replicas.some(({ cells }) => cells[index]?.request?.text);
   const hasDamage = (/** @type {number} */ index) => replicas.some(({ cells }) => cells[index]?.isDamaged);
   const tileOp = subject?.op ?? kept[0] ?? ops[indexes.findLastIndex((index) => hasWord(index) || hasDamage(index))];
-  const chosen = [];
-  let room = log.width - log.gap;
+  /** @type {Omit<Column, "x">[]} */
+  let chosen = [];
   for (const index of new Set([...keptIndexes.slice(0, 1), ...newestFirst.slice(0, 1), ...keptIndexes, ...newestFirst])) {
     const op = ops[index] ?? 0;
     const isMessage = hasWord(index);
     const size = (op === tileOp && log.tile) || entrySize(log, op, kept.includes(op) || (isMessage && !subject), isMessage);
-    room -= size.width + log.gap;
-    if (room < 0) break;
-    chosen.push({ index, op, ...size });
+    const more = withSkips([...chosen, { index, op, ...size }]);
+    const margin = more.some(({ skip }) => skip) ? SKIP_WIDTH : 0;
+    if (trayWidth(more, log) > log.width + margin) break;
+    chosen = more;
   }
   let left = log.gap - trayWidth(chosen, log) / 2;
-  return chosen
-    .sort((a, b) => a.index - b.index)
-    .map((column) => {
-      left += column.width + log.gap;
-      return { ...column, x: left - log.gap - column.width / 2 };
-    });
+  return chosen.map((column) => {
+    left += (column.skip ?? 0) + column.width + log.gap;
+    return { ...column, x: left - log.gap - column.width / 2 };
+  });
 }
 
-/** @param {{ width: number }[]} entries @param {LogSize} log */
-export const trayWidth = (entries, { gap, cell }) => entries.reduce((sum, { width }) => sum + width + gap, gap + (entries.length > 0 ? 0 : cell.width + gap));
+/** @param {Omit<Column, "x">[]} columns @returns {Omit<Column, "x">[]} from left to right */
+function withSkips(columns) {
+  return columns
+    .toSorted((a, b) => a.index - b.index)
+    .map((column, place, all) => ({ ...column, skip: place > 0 && column.op > all[place - 1].op + 1 ? SKIP_WIDTH : 0 }));
+}
+
+/** @param {{ width: number, skip?: number }[]} entries @param {LogSize} log */
+export function trayWidth(entries, { gap, cell }) {
+  if (entries.length === 0) return cell.width + 2 * gap;
+  return entries.reduce((sum, { width, skip = 0 }) => sum + skip + width + gap, gap);
+}
+
+/**
+ * Three dots wherever ops are left out between the entries of a log.
+ * @param {Column[]} columns
+ * @param {LogSize} log
+ * @param {Palette} colours
+ */
+export function drawSkips(columns, log, { ink }) {
+  const marks = columns.map(({ x, width, skip }) => {
+    if (!skip) return "";
+    const centre = x - width / 2 - (skip + log.gap) / 2;
+    return line(`M${round(centre - 3)} 0h0m3 0h0m3 0h0`, ink, 2, { class: "skip" });
+  });
+  return marks.join("");
+}
 
 /**
  * A short log does not fill its room, and stays next to its replica.
@@ -110,22 +139,22 @@ export function drawLog({ replicas, mentions }, id, columns, log, colours) {
   const tray = { width: trayWidth(columns, log), height: log.height };
   const isBlank = columns.every(({ index, op }) => op > (lag?.head ?? op) && isEmpty(cells[index]) && !mentions?.ops.includes(op));
   if (lag && isBlank && log.height >= ONE_LINE) {
-    const label = lag.head > 0 ? `ends at op ${lag.head}` : "empty log";
-    return drawTray({ ...tray, height: Math.min(log.height, 26) }, colours) + fitted(0, label, Math.min(14, log.height - 3), tray.width - 6, colours.ink);
+    const labels = lag.head > 0 ? [`ends at op ${lag.head}`, `to op ${lag.head}`, `≤${lag.head}`] : ["empty log", "empty"];
+    const [size, room] = [Math.min(13, log.height - 5), tray.width - 6];
+    const label = labels.find((each) => textWidth(each, size) <= room * 1.15) ?? labels[labels.length - 1];
+    return drawTray({ ...tray, height: Math.min(log.height, 26) }, colours) + fitted(0, label, size, room, colours.ink);
   }
   const views = new Set(columns.flatMap(({ index }) => replicas.flatMap((replica) => replica.cells[index].view ?? [])));
-  const entries = columns.map((column, place) => {
-    const { index, op, x, width } = column;
+  const entries = columns.map((column) => {
+    const { index, op, x } = column;
     const cell = cells[index];
     const isMissed = replicas.some(
       ({ cells: { [index]: other } }) => other.state === "done" || other.state === "snapshot" || (other.request?.text && other.state !== "truncated"),
     );
     const notes = { op, isDown: isDownRole(role), hasView: views.size > 1, isMissed };
-    const skips = place > 0 && op > columns[place - 1].op + 1;
-    const divider = skips ? line(`M${-(width + log.gap) / 2} ${-log.height / 2}v${log.height}`, colours.ink, 1.2, { "stroke-dasharray": "1 3" }) : "";
-    return at({ x, y: 0 }, divider + drawEntry(cell, column, colours, notes));
+    return at({ x, y: 0 }, drawEntry(cell, column, colours, notes));
   });
-  return (log.tile ? "" : drawTray(tray, colours)) + entries.join("");
+  return (log.tile ? "" : drawTray(tray, colours)) + entries.join("") + drawSkips(columns, log, colours);
 }
 
 /**
@@ -134,9 +163,10 @@ export function drawLog({ replicas, mentions }, id, columns, log, colours) {
  * @param {import("./subject.js").Subject} subject
  * @param {number} id
  * @param {Column[]} columns
+ * @param {LogSize} log
  * @param {Palette} colours
  */
-export function drawTiles({ replicas, mentions }, subject, id, columns, colours) {
+export function drawTiles({ replicas, mentions }, subject, id, columns, log, colours) {
   const { cells, role } = replicas[id];
   const entries = columns.map((column) => {
     const { index, op, x } = column;
@@ -148,7 +178,12 @@ export function drawTiles({ replicas, mentions }, subject, id, columns, colours)
     const entry = drawEntry(tile?.cell ?? cell, column, colours, { op, isDown: isDownRole(role), tile });
     return at({ x, y: 0 }, isNamed || subject.op === 0 || subject.own ? entry : tag("g", { opacity: DIMMED }, entry));
   });
-  return entries.join("");
+  const [first, last] = [entries.findIndex(Boolean), entries.findLastIndex(Boolean)];
+  // Between two entries, an op that it lacks is drawn as missing.
+  const gapAt = (/** @type {Column} */ column) => at({ x: column.x, y: 0 }, drawEntry(GAP, column, colours, column));
+  const shown = columns.slice(0, last + 1);
+  const filled = shown.map((column, place) => entries[place] || (place > first ? gapAt(column) : ""));
+  return filled.join("") + drawSkips(shown, log, colours);
 }
 
 /**

@@ -61,8 +61,10 @@ export function drawReplica({ role, view, commit, lag, isInFirstView, hidesView,
 /** Badges for disk faults, clock skew and violations. @param {Replica} replica @param {number} r @param {Palette} colours */
 export function drawWarnings({ hasDiskTrouble, isClockOff, isBroken }, r, { stage, bad, on }) {
   const s = Math.max(4, r * 0.17);
+  // On a small replica, a badge stands further out, to keep off its name.
+  const [x, y] = [Math.max(12, r * 0.8), Math.max(9, r * 0.66)];
   const corner = (/** @type {number} */ side, /** @type {string} */ d) =>
-    at({ x: side * r * 0.8, y: r * 0.66 }, tag("circle", { r: s * 1.6, fill: FAULT.fill }) + line(d, FAULT.ink, 1.4));
+    at({ x: side * x, y }, tag("circle", { r: s * 1.6, fill: FAULT.fill }) + line(d, FAULT.ink, 1.4));
   const [triangle, mark] = alarmPaths(s * 1.6);
   const parts = [
     isBroken && tag("circle", { r: r + 3, fill: "none", stroke: bad, "stroke-width": 3 }),

@@ -72,7 +72,7 @@ export function stack({ still, layout, colours, memo }, annotate) {
   const notes = annotate({ still, layout, colours, memo, taken, lines: links.lines });
   const quorums = drawQuorums(still, layout, colours, taken);
   const drawEntries = (/** @type {number} */ id, /** @type {import("./layout.js").LogSize} */ size) =>
-    subject ? drawTiles(still, subject, id, columns, colours) : drawLog(still, id, columns, size, colours);
+    subject ? drawTiles(still, subject, id, columns, size, colours) : drawLog(still, id, columns, size, colours);
   const under = [
     drawRegions(still, layout, colours),
     quorums.bands,

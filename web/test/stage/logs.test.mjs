@@ -9,11 +9,12 @@ import { columnsOf, trayOf } from "../../pure/stage/draw-log.js";
 import { layoutOf } from "../../pure/stage/layout.js";
 import { mentionsOf } from "../../pure/stage/mentions.js";
 import { PALETTES } from "../../pure/stage/palette.js";
+import { frameLayout } from "../../pure/stage/regions.js";
 import { entryAt } from "../../pure/stage/stage-motion.js";
 import { sendAction } from "../../pure/data.js";
 import { marksInText } from "../../pure/story/prose-marks.js";
 import { inspect } from "./covered.mjs";
-import { QUICK, SIZES, sceneAt, sceneOf, start } from "./scenes.mjs";
+import { guidedSceneOf, QUICK, SIZES, sceneAt, sceneOf, start } from "./scenes.mjs";
 
 /** R1 misses “hi”, and then becomes primary. */
 const RESCUE = `v=1&load=0&${QUICK}&act=12.send.c0.hi_12.filter.0to1.Prepare-RepairPrepare_40.crash.0`;
@@ -108,6 +109,23 @@ test("a point in an entry finds its op", () => {
       [1, 2, null],
     );
   }
+});
+
+test("every log marks the ops that it skips, with or without a followed write", () => {
+  const run = start("v=1&clients=2&load=0.1&own-client=yes&act=200.send.c0.milk");
+  run.advance_ticks(600);
+  for (const scene of [sceneOf(run), guidedSceneOf(run)]) {
+    for (const size of Object.values(SIZES)) {
+      const { log } = frameLayout({ ...size, isGuided: Boolean(scene.still.subject) }, scene.frame, null);
+      const columns = columnsOf(scene.still, log);
+      const after = columns.filter(({ op }, place) => place > 0 && op > columns[place - 1].op + 1);
+      assert.equal(after.length, 1, `${size.width} px`);
+      const before = columns[columns.indexOf(after[0]) - 1];
+      assert.ok(after[0].x - before.x - (after[0].width + before.width) / 2 >= 10, "the mark has room");
+      assert.equal(scene.draw(size).match(/class="skip"/g)?.length, 3, `${size.width} px`);
+    }
+  }
+  run.free();
 });
 
 test("a poster code keeps the logs, and a user's message stays text", () => {
