@@ -99,21 +99,6 @@ test("an entry in the drawing lights its op and opens its history, and Logs repl
   await person.close();
 });
 
-test("on a phone, fault chips that do not fit can be scrolled to", async () => {
-  const person = await Person.calm(site, { viewport: { width: 390, height: 844 } });
-  await person.open(`v=1&seed=7&${QUICK}&act=205.crash.0_205.pause.1_205.clog.1to2.0&at=206`);
-  const strip = person.page.locator("vsr-active-faults vsr-strip");
-  await strip.locator(".right").waitFor();
-  await expect(strip.locator(".left")).toHaveCount(0);
-  await strip.locator(".right").click();
-  await strip.locator(".right").waitFor({ state: "detached" });
-  await eventually(async () => {
-    const last = await person.button("Unclog: R1 → R2 clogged").boundingBox();
-    assert.ok(last && last.x + last.width <= 390);
-  });
-  await person.close();
-});
-
 test("the stage's legend has only the marks on screen, and Help's has all", async () => {
   const person = await Person.shared(site);
   await person.open(`v=1&seed=7&${QUICK}&act=200.crash.2&at=204`);

@@ -1,34 +1,94 @@
-/** One chip per active fault, which opens its card and has a button that undoes it. The row has a fixed height, so the stage never jumps. */
+/**
+ * One chip per active fault, which opens its card and has a button that ends it. The row has a fixed height, so the
+ * stage never jumps. If not all chips fit, a button opens the list of all.
+ */
 
 import { css, html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { repeat } from "lit/directives/repeat.js";
 import { isDamaged } from "../../pure/replica-state.js";
 import { isStoryOnly } from "../../state/store.js";
-import "../controls/strip.js";
 import { shared } from "../panel.js";
-import { controlStyles, FaultPanel } from "./controls.js";
+import { controlStyles, FaultPanel, placePopover, popoverStyles } from "./controls.js";
+
+/** @import { Fault } from "../../pure/faults.js" */
 
 /** The partition chip's direction button cycles through these. */
 const NEXT_FLOW = /** @type {const} */ ({ both: ["right", "Make one-way"], right: ["left", "Reverse"], left: ["both", "Block both ways"] });
+
+const CHIP_GAP = 6;
+const MORE_WIDTH = 68;
+const LIST_WIDTH = 374;
+/** A lower window has the list in two columns. */
+const LOW_HEIGHT = 520;
+
+/** A partition stays the same chip when its direction changes. @param {Fault} fault */
+const keyOf = ({ split, label }) => (split ? "partition" : label);
 
 export class ActiveFaults extends FaultPanel {
   /** @override */
   static styles = [
     shared,
     controlStyles,
+    popoverStyles,
     css`
       :host {
         min-width: 0;
         font-size: 13.5px;
       }
       [role="group"] {
-        display: grid;
-        grid-template-columns: minmax(0, 1fr);
-        align-content: center;
+        display: flex;
+        gap: ${CHIP_GAP}px;
+        align-items: center;
+        position: relative;
         height: 32px;
         white-space: nowrap;
         outline: none;
+      }
+      .chips {
+        display: flex;
+        gap: inherit;
+        min-width: 0;
+        overflow: clip;
+      }
+      /* A chip keeps its size, which decides whether it fits. */
+      [inert] {
+        visibility: hidden;
+      }
+      .more {
+        position: absolute;
+        right: 0;
+        width: ${MORE_WIDTH}px;
+        min-height: 28px;
+        padding: 0;
+        border-color: var(--edge);
+        border-radius: 14px;
+        font-weight: 600;
+        outline-offset: -1px;
+      }
+      :popover-open {
+        display: grid;
+        grid-template-columns: repeat(auto-fit, minmax(min(100%, 280px), 1fr));
+        gap: 4px;
+        align-content: start;
+        white-space: normal;
+        overscroll-behavior: contain;
+      }
+      [popover] .chip > :first-child {
+        flex: 1;
+        justify-content: start;
+        text-align: left;
+        white-space: normal;
+      }
+      .chip.ended {
+        background: var(--wash);
+        color: var(--soft);
+      }
+      .chip.ended button {
+        background: none;
+        color: inherit;
+        outline-color: var(--ink);
+        cursor: default;
       }
       p {
         overflow: hidden;
@@ -71,6 +131,14 @@ export class ActiveFaults extends FaultPanel {
     `,
   ];
 
+  /** How many chips fit the row. */
+  #fitting = Number.POSITIVE_INFINITY;
+  #resize = new ResizeObserver(() => this.#measure());
+  /** @type {Element[]} */
+  #observed = [];
+  /** While the list is open, a fault that ends keeps its row, so that no button moves. @type {Map<string, Fault> | null} */
+  #listed = null;
+
   /** @override */
   get restMs() {
     return 150;
@@ -91,31 +159,88 @@ export class ActiveFaults extends FaultPanel {
     // Random loss has no chip, so “no active faults” would be false.
     const loss = this.state.run.frame?.faults.loss_per_million ?? 0;
     const network = loss > 0 ? `Links lose ${loss / 10_000}% of packets.` : "No active faults.";
-    return html`<div role="group" aria-label="Active faults" tabindex="-1">
-      ${
-        faults.length === 0
-          ? html`<p class="soft" ?hidden=${!isEmbed && isStoryOnly(this.state)}>${hasDamage ? "A disk has damaged data." : network}${canPartition ? hint : ""}</p>`
-          : html`<vsr-strip>${repeat(
-              faults,
-              ({ split, label }) => (split ? "partition" : label),
-              (fault) => this.#chip(fault),
-            )}</vsr-strip>`
-      }
+    const isHidden = !isEmbed && isStoryOnly(this.state);
+    const none = html`<p class="soft" ?hidden=${isHidden}>${hasDamage ? "A disk has damaged data." : network}${canPartition ? hint : ""}</p>`;
+    const chips = repeat(faults, keyOf, (fault, index) => this.#chip(fault, { isCut: index >= this.#fitting }));
+    return html`<div role="group" aria-label="Active faults" tabindex="-1" @keydown=${this.keepEscape}>
+      ${faults.length === 0 ? none : html`<div class="chips">${chips}</div>`} ${this.#more(faults.length)}
+      <div id="all" popover role="dialog" aria-label="All active faults" @beforetoggle=${this.#toggle}>${this.#list(faults)}</div>
     </div>`;
   }
 
-  /** @param {import("../../pure/faults.js").Fault} fault */
-  #chip({ label, verb, undo, control, split, incident }) {
+  /** @param {string} selector */
+  #part(selector) {
+    return /** @type {HTMLElement} */ (this.renderRoot.querySelector(selector));
+  }
+
+  /** @override */
+  updated() {
+    const parts = [...this.renderRoot.querySelectorAll("[role=group], .chips > .chip")];
+    if (parts.length === this.#observed.length && parts.every((part, index) => part === this.#observed[index])) return;
+    this.#observed = parts;
+    this.#resize.disconnect();
+    for (const part of parts) this.#resize.observe(part);
+  }
+
+  #measure() {
+    const [room, ...widths] = this.#observed.map((part) => part.getBoundingClientRect().width);
+    // Presenter mode scales the page with a transform.
+    const scale = room / this.offsetWidth || 1;
+    let end = -CHIP_GAP;
+    const ends = widths.map((width) => (end += width / scale + CHIP_GAP));
+    const fitsAll = end <= room / scale + 1;
+    const fitting = ends.filter((each) => each + CHIP_GAP + MORE_WIDTH <= room / scale).length;
+    this.#fitting = fitsAll ? Number.POSITIVE_INFINITY : fitting;
+    this.requestUpdate();
+  }
+
+  /** @param {number} count of faults */
+  #more(count) {
+    if (count <= this.#fitting) return nothing;
+    const all = count === 1 ? "1 fault" : `${count} faults`;
+    return html`<button class="more" popovertarget="all">${this.#fitting > 0 ? `${count - this.#fitting} more` : all}</button>`;
+  }
+
+  /** @param {ToggleEvent} event */
+  #toggle({ newState }) {
+    const list = this.#part("#all");
+    this.#listed = newState === "open" ? new Map() : null;
+    this.requestUpdate();
+    if (!this.#listed) {
+      // The button that opened the list may be gone.
+      if (list.matches(":focus-within")) (this.#part(".more") ?? this.#part("[role=group]")).focus({ preventScroll: true });
+      return;
+    }
+    list.style.height = "";
+    placePopover(list, this.#part(".more"), innerHeight < LOW_HEIGHT ? 2 * LIST_WIDTH : LIST_WIDTH);
+    // A list that grew with a new fault would move its rows.
+    requestAnimationFrame(() => list.style.setProperty("height", `${list.offsetHeight}px`));
+  }
+
+  /** @param {Fault[]} faults */
+  #list(faults) {
+    if (!this.#listed) return nothing;
+    for (const fault of faults) this.#listed.set(keyOf(fault), fault);
+    const active = faults.map(keyOf);
+    return [...this.#listed].map(([key, fault]) => this.#chip(fault, { isListed: true, hasEnded: !active.includes(key) }));
+  }
+
+  /** @param {Fault} fault @param {{ isCut?: boolean, isListed?: boolean, hasEnded?: boolean }} place isCut: it does not fit the row */
+  #chip({ label, verb, undo, control, split, incident }, { isCut = false, isListed = false, hasEnded = false }) {
     const [flow, change] = NEXT_FLOW[split?.flow ?? "both"];
-    const remove = () => {
+    const end = () => {
+      if (hasEnded) return;
       // Move the focus first, because the button is about to disappear.
-      /** @type {HTMLElement} */ (this.renderRoot.querySelector("[role=group]")).focus({ preventScroll: true });
+      if (!isListed) this.#part("[role=group]").focus({ preventScroll: true });
       void this.app.commands.act(...undo);
     };
-    return html`<span class="chip">
-      ${incident === null ? html`<b>${label}</b>` : this.#opener(label, incident)}
-      ${split && this.allows(control) ? html`<button @click=${() => this.app.tools.partition({ ...split, flow })}>${change}</button>` : nothing}
-      ${this.allows(control) || this.allows("heal") ? html`<button aria-label="${verb}: ${label}" @click=${remove}>${verb}</button>` : nothing}
+    const turn = () => split && this.app.tools.partition({ ...split, flow });
+    const action = hasEnded ? "Ended" : verb;
+    const ender = html`<button aria-label="${action}: ${label}" aria-disabled=${hasEnded || nothing} @click=${end}>${action}</button>`;
+    return html`<span class="chip ${hasEnded ? "ended" : ""}" ?inert=${isCut}>
+      ${incident === null || hasEnded ? html`<b>${label}</b>` : this.#opener(label, incident)}
+      ${split && this.allows(control) ? html`<button ?inert=${hasEnded} @click=${turn}>${change}</button>` : nothing}
+      ${this.allows(control) || this.allows("heal") ? ender : nothing}
     </span>`;
   }
 
@@ -123,6 +248,7 @@ export class ActiveFaults extends FaultPanel {
   #opener(label, incident) {
     const open = () => {
       const { tick } = this.state.run.shown;
+      if (this.#listed) this.#part("#all").hidePopover();
       // Cuts that began in the same tick can share a span, which names only the first of them.
       const named = this.app.now.strip(tick, tick, 1)?.faults.findLast((fault) => fault.label === label);
       this.app.store.selection.inspect({ kind: "fault", id: named?.id ?? incident, tick, isOpen: true });
