@@ -89,7 +89,8 @@ test("a review without a seed draws one that stays", async () => {
 test("the finale and the check of three rules are part of the course, and Find bugs leads to neither", async () => {
   const person = await Person.calm(host.site);
   const { page } = person;
-  for (const [query, name] of Object.entries({ [REVIEW]: "Finale: a code review", "?rule=all": "Three rules together" })) {
+  const headlines = { [REVIEW]: "Finale: a code review", "?rule=all": "Three rules together" };
+  for (const [query, name] of Object.entries(headlines)) {
     const heading = page.getByRole("heading", { name });
     await person.open("", query);
     await heading.waitFor();

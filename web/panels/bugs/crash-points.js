@@ -1,4 +1,4 @@
-/** A choice of “Fuzz this run”: kills a replica, or cuts its power, before and after each write and fsync of a range. */
+/** A choice of “Fuzz this run”: a kill or a power cut before and after each write and fsync of a range. */
 
 import { html } from "lit";
 import { crashesText, hasPassed, NO_CRASHES } from "../../pure/figure/crash-grid.js";

@@ -110,7 +110,8 @@ export class Form {
     const ticks = this.ticks(name);
     const parsed = parseTime(typed);
     const isOmitted = placeholder !== "" && ["", placeholder].includes(typed.trim());
-    const rangeError = ticks !== null && (ticks < min || ticks > max) ? `Expected ${format(min)} to ${format(max)}.` : "";
+    const isOutOfRange = ticks !== null && (ticks < min || ticks > max);
+    const rangeError = isOutOfRange ? `Expected ${format(min)} to ${format(max)}.` : "";
     const error = "error" in parsed && !isOmitted ? parsed.error : rangeError;
     const validate = (/** @type {Element | undefined} */ input) => {
       if (input instanceof HTMLInputElement) input.setCustomValidity(error);

@@ -36,7 +36,11 @@ export function placeOf(state) {
   return screen === "guided" && plantedBugOf(branchOf(state)?.telling) ? "bugs" : SCREENS[screen].place;
 }
 
-/** The finale may still hold the rule editor, and Find bugs never leads to it. @param {Store} store @param {BugTask} task */
+/**
+ * The finale may still hold the rule editor, and Find bugs never leads to it.
+ * @param {Store} store
+ * @param {BugTask} task
+ */
 export function openBugTask(store, task) {
   store.batch(() => {
     if (store.state.jobs.exercise.rule === ALL_RULES) store.jobs.openExercise(FIRST_EXERCISE);
