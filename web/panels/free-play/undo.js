@@ -1,7 +1,18 @@
 /** Undo, which names its action, Redo and Reset. */
 
 import { css, html } from "lit";
+import { measure } from "../../pure/draw/measure.js";
 import { Panel, shared } from "../panel.js";
+
+/** The room for a line in the Undo button, and the font sizes of one line and of two. */
+const LABEL = { width: 174, size: 15, smallSize: 12 };
+
+/** @param {string} label @returns {string} the class with which none of it is cut off */
+function fitOf(label) {
+  if (measure(label, LABEL.size, true) <= LABEL.width) return "";
+  // A line break wastes some room.
+  return measure(label, LABEL.smallSize, true) <= 1.85 * LABEL.width ? "two-lines" : "bare";
+}
 
 const styles = css`
   :host {
@@ -19,6 +30,15 @@ const styles = css`
     border-color: var(--edge);
     font-weight: 600;
     text-overflow: ellipsis;
+  }
+  .two-lines {
+    padding-block: 0;
+    font-size: ${LABEL.smallSize}px;
+    line-height: 14px;
+    white-space: normal;
+  }
+  .bare span {
+    display: none;
   }
   .undo[aria-disabled="true"] {
     border-color: var(--rule);
@@ -38,6 +58,7 @@ const styles = css`
     }
     .undo {
       flex-basis: 48px;
+      font-size: inherit;
     }
     .undo span {
       display: none;
@@ -60,7 +81,7 @@ export class Undo extends Panel {
     const { commands } = this.app;
     const { undoable, redoable } = commands;
     const action = undoable ? `: ${undoable.words}` : "";
-    return html`<button class="undo" aria-label="Undo${action}" aria-disabled=${!undoable}
+    return html`<button class="undo ${fitOf(`Undo${action}`)}" aria-label="Undo${action}" aria-disabled=${!undoable}
         title="Undo${action}. Rewinds to just before it (Ctrl+Z)" @click=${() => commands.undo()}>Undo<span>${action}</span></button>
       <button class="reset" title="Starts again without your actions. This run stays in Runs and branches"
         @click=${this.#reset}>Reset</button>
