@@ -33,6 +33,8 @@ const ONE_LINE = 13;
 const MESSAGE_WIDTH = 26;
 /** What the mark of skipped ops adds to the gap between two entries. The layout leaves this much around a log. */
 const SKIP_WIDTH = 8;
+/** An entry that is at least this wide can spare that room. */
+const WIDE_ENTRY = 34;
 /** @type {Cell} */
 const GAP = { state: "", hue: -1, isDamaged: false };
 
@@ -67,7 +69,7 @@ export function columnsOf({ ops, kept, replicas, subject }, log) {
   const hasDamage = (/** @type {number} */ index) => replicas.some(({ cells }) => cells[index]?.isDamaged);
   const tileOp = subject?.op ?? kept[0] ?? ops[indexes.findLastIndex((index) => hasWord(index) || hasDamage(index))];
   /** @type {Omit<Column, "x">[]} */
-  let chosen = [];
+  const chosen = [];
   for (const index of new Set([...keptIndexes.slice(0, 1), ...newestFirst.slice(0, 1), ...keptIndexes, ...newestFirst])) {
     const op = ops[index] ?? 0;
     const isMessage = hasWord(index);
@@ -75,10 +77,11 @@ export function columnsOf({ ops, kept, replicas, subject }, log) {
     const more = withSkips([...chosen, { index, op, ...size }]);
     const margin = more.some(({ skip }) => skip) ? SKIP_WIDTH : 0;
     if (trayWidth(more, log) > log.width + margin) break;
-    chosen = more;
+    chosen.push({ index, op, ...size });
   }
-  let left = log.gap - trayWidth(chosen, log) / 2;
-  return chosen.map((column) => {
+  const columns = withSkips(chosen);
+  let left = log.gap - trayWidth(columns, log) / 2;
+  return columns.map((column) => {
     left += (column.skip ?? 0) + column.width + log.gap;
     return { ...column, x: left - log.gap - column.width / 2 };
   });
@@ -86,9 +89,15 @@ export function columnsOf({ ops, kept, replicas, subject }, log) {
 
 /** @param {Omit<Column, "x">[]} columns @returns {Omit<Column, "x">[]} from left to right */
 function withSkips(columns) {
-  return columns
-    .toSorted((a, b) => a.index - b.index)
-    .map((column, place, all) => ({ ...column, skip: place > 0 && column.op > all[place - 1].op + 1 ? SKIP_WIDTH : 0 }));
+  const sorted = columns.toSorted((a, b) => a.index - b.index);
+  const afterSkips = sorted.filter(({ op }, place) => place > 0 && op > sorted[place - 1].op + 1);
+  return sorted.map((column) => {
+    const order = afterSkips.indexOf(column);
+    if (order < 0) return column;
+    // Further marks must not push out a tile that a card is about.
+    const spared = order > 0 && column.width >= WIDE_ENTRY ? SKIP_WIDTH : 0;
+    return { ...column, skip: SKIP_WIDTH, width: column.width - spared };
+  });
 }
 
 /** @param {{ width: number, skip?: number }[]} entries @param {LogSize} log */

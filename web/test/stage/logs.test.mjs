@@ -128,6 +128,18 @@ test("every log marks the ops that it skips, with or without a followed write", 
   run.free();
 });
 
+test("the marks of skipped ops push out none of a card's tiles", () => {
+  const ops = [2, 5, 9];
+  const cells = ops.map(() => ({ state: "done" }));
+  const tile = { width: 50, height: 40 };
+  const log = { width: 3 * 53 + 3, height: 43, cell: tile, tile, gap: 3 };
+  const columns = columnsOf({ ops, kept: ops, replicas: [{ cells }] }, log);
+  assert.deepEqual(
+    columns.map(({ op, skip }) => `${skip ? "… " : ""}${op}`),
+    ["2", "… 5", "… 9"],
+  );
+});
+
 test("a poster code keeps the logs, and a user's message stays text", () => {
   const scene = sceneAt(`v=1&load=0&${QUICK}&act=12.${sendAction(0, "<a>&\u0001")}`, 40);
   const code = codeOf(scene.still);
