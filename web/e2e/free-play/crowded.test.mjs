@@ -112,14 +112,14 @@ const PRESSES = {
 
 /** Ends six faults, and checks that the presses are on the screen and that the list's buttons stay put. */
 async function endAll(press, where) {
-  assert.deepEqual(await cutControls(faults), [], where);
+  await poll(() => cutControls(faults), where).toEqual([]);
   await faults.focus();
   const hasList = await more.isVisible();
   if (hasList) await press(more);
   const chips = (hasList ? list : faults).locator(".chip");
   await expect(chips, where).toHaveCount(6);
   await settle();
-  if (hasList) assert.deepEqual(await cutControls(list), [], where);
+  if (hasList) await poll(() => cutControls(list), where).toEqual([]);
   const rows = await boxesOf(chips);
   for (let ended = 1; ended <= 6; ended += 1) {
     await press(
@@ -129,7 +129,7 @@ async function endAll(press, where) {
         .last(),
     );
     await expect(faults.locator(".chips > .chip"), where).toHaveCount(6 - ended);
-    if (hasList) assert.deepEqual(await boxesOf(chips), rows, where);
+    if (hasList) await poll(() => boxesOf(chips), where).toEqual(rows);
   }
   if (hasList) await page.keyboard.press("Escape");
   await expect(list).toBeHidden();
@@ -147,7 +147,7 @@ sweep("neither a change of the timeline's level nor a first fork moves a replica
       for (const level of ["Messages", "Tasks", "Overview"]) {
         await person.view(level);
         await settle();
-        assert.deepEqual(await clusterBoxes(), before, `${level}, ${where}`);
+        await poll(() => clusterBoxes(), `${level}, ${where}`).toEqual(before);
       }
       const nodes = await boxesOf(page.locator("vsr-stage .node"));
       await page.locator("vsr-timeline .slider").press("ArrowLeft");
@@ -155,7 +155,7 @@ sweep("neither a change of the timeline's level nor a first fork moves a replica
       await person.acts(person.button("Heal"));
       await page.getByRole("group", { name: "Other branches" }).waitFor();
       await settle();
-      assert.deepEqual(await boxesOf(page.locator("vsr-stage .node")), nodes, `a fork, ${where}`);
+      await poll(() => boxesOf(page.locator("vsr-stage .node")), `a fork, ${where}`).toEqual(nodes);
     }
   }
 });

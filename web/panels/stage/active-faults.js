@@ -84,7 +84,7 @@ export class ActiveFaults extends FaultPanel {
         background: var(--wash);
         color: var(--soft);
       }
-      .chip.ended button {
+      [popover] .chip.ended button {
         background: none;
         color: inherit;
         outline-color: var(--ink);
