@@ -98,8 +98,8 @@ test("an error stops the deployment, whichever request gets it", async (context)
       else response.writeHead(path in files ? 200 : 404).end(files[path]);
     });
     await deploy(address);
-    // The requests for the later epochs repeat those for epoch 3.
-    const paths = [...asked].filter((path) => !/^v\/([4-9]|\d\d)\//.test(path));
+    // The requests for the later epochs repeat those for epoch 3, and the archive is optional.
+    const paths = [...asked].filter((path) => !/^v\/([4-9]|\d\d)\//.test(path) && !path.endsWith(FILE_ARCHIVE));
     assert.ok(paths.length >= 8, `${paths}`);
     for (const [index, path] of paths.entries()) {
       broken = { path, answer: failures[index % failures.length] };
@@ -116,7 +116,7 @@ test("one failed request is repeated, and none can be answered from a cache", as
   const queries = [];
   const flaky = (response, request) => {
     queries.push(new URL(request.url, "http://localhost").search);
-    response.writeHead(queries.length === 1 ? 503 : 200).end("glue");
+    response.writeHead(queries.length === 1 ? 502 : 200).end("glue");
   };
   const address = await hostOf(context, { ...listed(10), "sim-wasm.js": flaky });
   assert.deepEqual([await deploy(address), await deploy(address)], [["copy 10"], ["copy 10"]]);
@@ -130,6 +130,42 @@ test("the epochs are unknown behind a login, and where a missing file gets a pag
     assert.equal(await deploy(await hostOf(context, { login: status(404) }, answer)), "unknown");
   }
   assert.equal(await runTool("copy", await hostOf(context, {}, status(401)), "11", newFolder()), "unknown\n");
+});
+
+test("a login that begins midway stops the deployment", async (context) => {
+  const toLogin = (response) => response.writeHead(302, { Location: "/vsr/login" }).end();
+  for (const login of [status(404), status(401), "<html>Log in</html>"]) {
+    const address = await hostOf(context, { "v/0/index.html": status(404), login }, toLogin);
+    await assert.rejects(deploy(address), /site-files.json/);
+  }
+});
+
+test("a newer epoch stops the deployment also where a missing file gets no 404", async (context) => {
+  for (const answer of [status(403), "<html>Home</html>"]) {
+    await assert.rejects(deploy(await hostOf(context, listed(12), answer)), /serves epoch 12/);
+    assert.equal(await deploy(await hostOf(context, listed(11), answer)), "unknown");
+  }
+});
+
+test("a host that lets a few requests through at a time gets only the shortest wait", async (context) => {
+  const names = Array.from({ length: 24 }, (_, index) => `${index}.js`);
+  const files = listed(10, Object.fromEntries(names.map((name) => [name, sha256("")])));
+  // nginx refuses with 503, and states no wait.
+  for (const code of [429, 503]) {
+    let refusalsLeft = 0;
+    const limited = (response) => {
+      const isServed = refusalsLeft === 0;
+      refusalsLeft = isServed ? 2 : refusalsLeft - 1;
+      response.writeHead(isServed ? 200 : code).end();
+    };
+    const address = await hostOf(context, { ...files, ...Object.fromEntries(names.map((name) => [name, limited])) });
+    // The last wait would exceed the limit.
+    assert.deepEqual(await deploy(address, { retryDelaysMs: [20, 20, 20, 60_000], rateLimitMs: 30_000 }), ["copy 10"]);
+  }
+});
+
+test("an archive that the host refuses is not needed", async (context) => {
+  assert.deepEqual(await deploy(await hostOf(context, { ...listed(10), [FILE_ARCHIVE]: status(403) })), ["copy 10"]);
 });
 
 test("a site that has moved is read at its new address", async (context) => {

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
  * @property {number} [rateLimitMs] how long the host may go on refusing every request
  * @property {(message: string) => void} [log] is told of each wait
  */
-/** @typedef {{ status: number, headers: Headers, bytes: Buffer }} Answer */
+/** @typedef {{ url: string, status: number, headers: Headers, bytes: Buffer }} Answer */
 
 const RETRY_DELAYS_MS = [1000, 5000, 15_000, 40_000];
 const TIMEOUT_MS = 120_000;
@@ -29,10 +29,26 @@ export function messageOf(error) {
 /** @param {Answer} answer @returns {number | null} the wait that a rate limit asks for, or null if this is none */
 function rateLimitWaitMs({ status, headers }) {
   const retryAfter = headers.get("Retry-After") ?? "";
-  const isLimited = status === 429 || (retryAfter !== "" && (status === 403 || status === 503));
+  // nginx's limit answers 503, without a wait.
+  const isLimited = status === 429 || status === 503 || (status === 403 && retryAfter !== "");
   if (!isLimited) return null;
   const waitMs = /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - Date.now();
   return Number.isNaN(waitMs) ? 0 : Math.max(waitMs, 0);
+}
+
+/**
+ * A move to HTTPS, to another domain or to a shorter name keeps the path. A login page does not.
+ * @param {string} url where a redirect leads
+ * @param {string} path the file that was requested, from the site's root
+ */
+function leadsTo(url, path) {
+  const shorten = (/** @type {string} */ it) => it.replace(/(\/index)?(\.html)?\/?$/, "");
+  return shorten(new URL(url).pathname).endsWith(shorten(`/${encodePath(path)}`));
+}
+
+/** @param {string} path */
+function encodePath(path) {
+  return path.split("/").map(encodeURIComponent).join("/");
 }
 
 export class Host {
@@ -42,6 +58,8 @@ export class Host {
   /** A rate limit holds for all requests, so they wait together. */
   #pausedUntil = 0;
   #lastServed = Date.now();
+  /** The pauses since then. Each is longer, unless the host states its length. */
+  #pauses = 0;
 
   /** @param {string} address @param {HostOptions} [options] */
   constructor(address, options = {}) {
@@ -57,36 +75,27 @@ export class Host {
    * @returns {Promise<Buffer | null>} null only for a 404
    */
   async read(path, check) {
-    const { status, bytes } = await this.#request(this.#urlOf(path), "follow", [200, 404], check);
-    return status === 404 ? null : bytes;
+    const requested = this.root + encodePath(path);
+    const { url, status, bytes } = await this.#request(requested, "follow", [200, 404], check);
+    if (status === 200) return bytes;
+    if (!leadsTo(url, path)) throw new Error(`cannot read ${requested}: the host redirects to another page.`);
+    return null;
   }
 
   /**
-   * Whether a missing page gets a 404, and not a request to log in or another page.
-   * @param {string} folder one that does not exist, with a final slash
+   * Requests a file from a host that may need a login.
+   * @param {string} path
+   * @returns {Promise<Answer | null>} null if the host redirects to another page
    */
-  async reportsMissing(folder) {
-    let url = new URL(this.#urlOf(`${folder}index.html`));
-    for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects += 1) {
-      const expected = [200, 404, ...LOGIN_REQUIRED, ...REDIRECTS];
-      const { status, headers } = await this.#request(url.origin + url.pathname, "manual", expected);
-      if (!REDIRECTS.includes(status)) return status === 404;
-      // A move to HTTPS or to another domain keeps the folder, and a login page does not.
-      url = new URL(headers.get("Location") ?? "/", url);
-      if (
-        !url.pathname
-          .replace(/index(\.html)?$/, "")
-          .replace(/\/?$/, "/")
-          .endsWith(`/${folder}`)
-      )
-        return false;
+  async probe(path) {
+    const expected = [200, 404, ...LOGIN_REQUIRED, ...REDIRECTS];
+    let url = new URL(this.root + encodePath(path));
+    for (let redirects = 0; redirects <= REDIRECTS_MAX && leadsTo(url.href, path); redirects += 1) {
+      const answer = await this.#request(url.origin + url.pathname, "manual", expected);
+      if (!REDIRECTS.includes(answer.status)) return answer;
+      url = new URL(answer.headers.get("Location") ?? "/", url);
     }
-    return false;
-  }
-
-  /** @param {string} path */
-  #urlOf(path) {
-    return this.root + path.split("/").map(encodeURIComponent).join("/");
+    return null;
   }
 
   /**
@@ -116,22 +125,26 @@ export class Host {
   /** @param {string} url @param {"follow" | "manual"} redirect @returns {Promise<Answer>} */
   async #fetchWithinRateLimit(url, redirect) {
     const { retryDelaysMs, timeoutMs, rateLimitMs, log } = this.#options;
-    for (let refusals = 0; ; refusals += 1) {
+    for (;;) {
       while (Date.now() < this.#pausedUntil) await sleep(this.#pausedUntil - Date.now());
       const options = { redirect, headers: { "Cache-Control": "no-cache" }, signal: AbortSignal.timeout(timeoutMs) };
       const response = await fetch(url + this.#query, options);
       const bytes = Buffer.from(await response.arrayBuffer());
-      const answer = { status: response.status, headers: response.headers, bytes };
+      const answer = { url: response.url, status: response.status, headers: response.headers, bytes };
       const askedMs = rateLimitWaitMs(answer);
       if (askedMs === null) {
         this.#lastServed = Date.now();
+        this.#pauses = 0;
         return answer;
       }
-      const waitMs = askedMs || retryDelaysMs[Math.min(refusals, retryDelaysMs.length - 1)];
+      const isPaused = Date.now() < this.#pausedUntil;
+      if (isPaused && askedMs === 0) continue;
+      const waitMs = askedMs || retryDelaysMs[Math.min(this.#pauses, retryDelaysMs.length - 1)];
       if (Date.now() + waitMs > this.#lastServed + rateLimitMs) {
-        throw new RateLimitError(`the host's rate limit lasts over ${rateLimitMs / 1000} s`);
+        throw new RateLimitError(`the host's outage or rate limit lasts over ${rateLimitMs / 1000} s`);
       }
-      if (this.#pausedUntil <= Date.now()) log?.(`the host limits the rate: waiting ${Math.ceil(waitMs / 1000)} s ...`);
+      if (!isPaused) log?.(`the host answers ${answer.status}: waiting ${Math.ceil(waitMs / 1000)} s ...`);
+      this.#pauses += 1;
       this.#pausedUntil = Math.max(this.#pausedUntil, Date.now() + waitMs);
     }
   }

@@ -38,12 +38,13 @@ export class LiveSite {
    */
   async epochsToKeep(newEpoch) {
     // There is no epoch 0.
-    if (!(await this.#host.reportsMissing("v/0/"))) return null;
-    const front = await this.#frontEpoch();
+    const reportsMissing = (await this.#host.probe("v/0/index.html"))?.status === 404;
+    const front = reportsMissing ? await this.#frontEpoch() : await this.#probedFrontEpoch();
     if (front && front.epoch > newEpoch) {
       const problem = `${this.#host.root} serves epoch ${front.epoch}, and these sources have epoch ${newEpoch}`;
       throw new Error(`${problem}. Update them, or the newer URLs would no longer replay.`);
     }
+    if (!reportsMissing) return null;
     /** @type {HostedEpoch[]} */
     const kept = [];
     // After a rollback by hand, `v/` can also have the new epoch and later ones.
@@ -61,7 +62,9 @@ export class LiveSite {
    * @param {string} target
    */
   async copy(folder, list, target) {
-    const archived = unpack(await this.#host.read(folder + FILE_ARCHIVE), list);
+    // A host may refuse so large a file, and still serve the others.
+    const archive = await this.#host.read(folder + FILE_ARCHIVE).catch(() => null);
+    const archived = unpack(archive, list);
     const pending = Object.entries(list.files);
     const download = async () => {
       for (let next = pending.pop(); next; next = pending.pop()) {
@@ -88,6 +91,17 @@ export class LiveSite {
     return epoch === null ? null : { epoch, folder: "", list };
   }
 
+  /** @returns {Promise<HostedEpoch | null>} null if the host answers with anything but a list, such as a login page */
+  async #probedFrontEpoch() {
+    const answer = await this.#host.probe(FILE_LIST);
+    try {
+      const list = parseFileList(answer?.bytes.toString() ?? "");
+      return { epoch: list.epoch, folder: "", list };
+    } catch {
+      return null;
+    }
+  }
+
   async #unlistedFrontEpoch() {
     const hasEmbeds = Boolean(await this.#host.read("embed.js"));
     const hasEngine = Boolean(await this.#host.read("sim-wasm.js"));
@@ -105,7 +119,9 @@ export class LiveSite {
   async #archivedEpoch(epoch) {
     const folder = `v/${epoch}/`;
     const list = await this.#parsed(folder + FILE_LIST, parseFileList);
-    if (list && list.epoch !== epoch) throw new Error(`${this.#host.root}${folder} has the files of epoch ${list.epoch}.`);
+    if (list && list.epoch !== epoch) {
+      throw new Error(`${this.#host.root}${folder} has the files of epoch ${list.epoch}.`);
+    }
     return list || (await this.#host.read(`${folder}index.html`)) ? { epoch, folder, list } : null;
   }
 
