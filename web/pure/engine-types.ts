@@ -1584,6 +1584,8 @@ export type Metric = "failover"
 export type MetricDifference = {
   metric: Metric,
   difference: Difference,
+  /** Whether every seed that has the metric in both variants differs in the same direction. */
+  unanimous: boolean,
 };
 
 /** An event that deserves a viewer's attention. */
