@@ -110,7 +110,7 @@ export const freePlayStyles = css`
    * as far as the cluster can spare it. The rest of the screen needs --reserved, with the smallest cluster.
    */
   vsr-timeline {
-    --lanes-height: clamp(26dvh, 140px + var(--replicas) * 27px, var(--spare-height, 55dvh - 200px));
+    --lanes-height: min(max(30dvh, 140px + var(--replicas) * 27px), var(--spare-height, 55dvh - 200px));
     height: var(--timeline-height, max(150px, var(--lanes-height)));
     max-height: max(150px, 100dvh - var(--reserved, 405px));
   }
