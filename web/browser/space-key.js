@@ -56,9 +56,11 @@ export function pauseAfterClicks(isShortcut, togglePlay) {
       focusedAtKey = event.composedPath()[0];
     }
   };
-  // Firefox presses a control when the key comes up.
   const onKeyUp = (/** @type {KeyboardEvent} */ event) => {
+    // Firefox presses a control when the key comes up.
     if (event.key === " " && isSpaceTaken) event.preventDefault();
+    // A Tab from the host page or the address bar went down there.
+    if (keyOf(event) === "Tab") isPointerFocus = false;
   };
   const listeners = new AbortController();
   const options = { capture: true, signal: listeners.signal };

@@ -148,6 +148,17 @@ test("Space plays and pauses after a tap, in a story and in an embed", async () 
   await embed.getByRole("button", { name: /^Play/ }).click();
   await embed.getByRole("button", { name: "Heal", exact: true }).click();
   await assertSpaceToggles({ page }, "an embed", embed);
+
+  // The embed does not see this Tab go down.
+  await page.evaluate(() => document.querySelector("vsr-playground").after(document.createElement("input")));
+  await page.locator("vsr-playground + input").click();
+  await page.keyboard.press("Shift+Tab");
+  await embed.locator("vsr-embed").evaluate(() => {
+    addEventListener("keydown", (event) => (window.spaceEvent = event), true);
+  });
+  await page.keyboard.press("Space");
+  const isTaken = await embed.locator("vsr-embed").evaluate(() => window.spaceEvent.defaultPrevented);
+  assert.equal(isTaken, false, "Space belongs to the control that Tab reached from the host page");
   await context.close();
 });
 
