@@ -1,5 +1,6 @@
 /** The four tabs of Find bugs, the choices within Fuzz this run, and the fields that take a time. */
 
+import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { isClean } from "../axe.mjs";
 import { expect, poll } from "../expect.mjs";
@@ -84,5 +85,20 @@ test("times are shown and typed in seconds, but a URL's bare length stays in tic
   await page.locator("vsr-fuzz .field").press("Home");
   await person.button(/^Open seed 1/).click();
   await person.at(200);
+  await person.close();
+});
+
+test("a laptop shows the run's strip under the longest form, and a phone on its side shows every choice", async () => {
+  const person = await Person.calm(site, { viewport: { width: 1280, height: 720 } });
+  const { page } = person;
+  const bottomOf = (part) => part.evaluate((element) => element.getBoundingClientRect().bottom);
+  await person.open(`${RUN}&mutations=M03&act=100.crash.2`, "?view=fuzz");
+  await page.getByLabel("Your actions").waitFor();
+  const stripBottom = await bottomOf(page.locator("vsr-selected-run vsr-picture"));
+  assert.ok(stripBottom <= 720, `the strip ends at ${stripBottom}`);
+
+  await page.setViewportSize({ width: 844, height: 390 });
+  const button = await person.button("Fuzz").boundingBox();
+  assert.ok((await bottomOf(page.getByRole("group", { name: "What to vary" }))) <= button.y);
   await person.close();
 });

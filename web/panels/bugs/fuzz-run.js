@@ -83,6 +83,24 @@ export class FuzzRun extends Task {
       .failures b {
         color: var(--bad);
       }
+      /* A laptop needs the room for the selected run's strip. The headline says what the choice does. */
+      @container (width >= 660px) and (height < 720px) {
+        fieldset {
+          display: flex;
+          flex-wrap: wrap;
+          column-gap: 20px;
+        }
+        fieldset label.check {
+          display: flex;
+        }
+        fieldset span {
+          display: none;
+        }
+        form > label:not(.check, .narrow) {
+          grid-template-columns: 6em minmax(0, 1fr);
+          align-items: center;
+        }
+      }
     `,
   ];
 
