@@ -32,11 +32,16 @@ const styles = css`
   section {
     display: flex;
     flex-direction: column;
-    justify-content: safe center;
     gap: 8px;
     padding: 4px 14px;
     overflow: auto;
     outline-offset: -2px;
+  }
+  section > :first-child {
+    margin-top: auto;
+  }
+  section > :last-child {
+    margin-bottom: auto;
   }
   [role="status"] {
     font-size: 17px;

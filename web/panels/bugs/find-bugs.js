@@ -36,8 +36,13 @@ export class FindBugs extends Panel {
         grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
       }
       [role="tablist"] {
-        justify-content: safe center;
         box-shadow: inset 0 -1px var(--rule);
+      }
+      [role="tab"]:first-child {
+        margin-left: auto;
+      }
+      [role="tab"]:last-child {
+        margin-right: auto;
       }
       [role="tabpanel"] {
         grid-row: 2;

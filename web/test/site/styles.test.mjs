@@ -21,6 +21,7 @@ const LIMITS = [
   },
   { advice: "user-select needs -webkit-user-select beside it", fixedIn: 27.3, pattern: unprefixed("user-select") },
   { advice: "backdrop-filter needs -webkit-backdrop-filter beside it", fixedIn: 18, pattern: unprefixed("backdrop-filter") },
+  { advice: "safe alignment has no effect: use auto margins", fixedIn: 17.6, pattern: /[-\w]+\s*:\s*safe\s[^;}]*/g },
 ];
 
 /** @returns {RegExp} for a declaration whose block lacks the prefixed one */
