@@ -36,17 +36,17 @@ const QUICK: &str =
 
 #[test]
 fn a_difference_in_every_seed_is_not_called_usual() {
-    let failover_note = |vary| {
+    let outage_note = |vary| {
         let results = run_all(&format!("{QUICK}&act=100.crash.0"), vary, "40");
-        let points = results.points(Metric::Failover);
+        let points = results.points(Metric::LongestOutage);
         let overlaps = points[1][0].value <= points[0].last().unwrap().value;
         let mut rows = results.table().rows.into_iter();
-        let row = rows.find(|it| it.metric == Metric::Failover).unwrap();
+        let row = rows.find(|it| it.metric == Metric::LongestOutage).unwrap();
         (overlaps, row.cells[1].note.clone())
     };
-    let apart = failover_note("heartbeat-wait=40,400");
+    let apart = outage_note("heartbeat-wait=40,400");
     assert_eq!(apart, (false, "always higher".to_owned()));
-    let close = failover_note("loss=0,10%");
+    let close = outage_note("loss=0,10%");
     assert_eq!(close, (true, "usually higher".to_owned()));
 }
 
