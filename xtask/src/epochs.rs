@@ -220,7 +220,7 @@ fn require_history(project: &Project, epoch: &Epoch) -> Result<(), Missing> {
                 "the page of epoch {number} is built from commit {short}, which this shallow clone lacks: `git fetch --unshallow` downloads it"
             ),
             Some(_) => format!(
-                "the page of epoch {number} is built from commit {short}, which this repository lacks: `git fetch origin {commit}` downloads it"
+                "the page of epoch {number} is built from commit {short}, which this repository lacks: `git fetch URL {commit}`, with the URL of the original repository, downloads it"
             ),
             None => format!(
                 "the page of epoch {number} is built from commit {short}, and there is no git history here: build in a `git clone` to have it"

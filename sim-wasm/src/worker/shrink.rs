@@ -1,6 +1,7 @@
 //! The shrinking job: reduces a failing run to a minimal script within a time limit.
 
 use engine::bindings::job::Report;
+use engine::fuzz::compare::duration_text;
 use engine::fuzz::{
     EngineFails, FirstFailure, Goal, Limit, MonitoredGoal, Progress, Reaches, Reproduction, Scope,
     ShrinkError, ShrinkInput, Shrunk, shrink_within, test_name, test_source,
@@ -116,7 +117,7 @@ fn shrunk_report(
         steps: reproduction.steps,
         failure: reproduction
             .failure
-            .map(|it| format!("At tick {}: {}", it.violation.tick, it.words)),
+            .map(|it| format!("At {}: {}", duration_text(it.violation.tick.0), it.words)),
         notes: reproduction.notes,
     }
 }

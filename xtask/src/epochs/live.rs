@@ -9,6 +9,7 @@ use crate::process::{self, stdout_of};
 use crate::project::Project;
 use crate::setup::ToolPaths;
 use crate::site::EPOCHS;
+use crate::test::history;
 use std::fs;
 use std::path::Path;
 use std::process::Command;
@@ -86,27 +87,26 @@ pub(crate) fn collect(
     Ok(())
 }
 
-/// The released epochs that these sources have ever had. A copy from a template began with a later one.
+/// The released epochs that these sources may have had. A copy from a template or a ZIP began with a later one.
 fn possibly_published(project: &Project) -> Result<Vec<Hosted>, Failure> {
+    let first = match history::is_absent(project) {
+        true => first_epoch(project.root()).unwrap_or(current_epoch(project)?),
+        false => 1,
+    };
     let released = released_epochs(project)?.into_iter();
-    let possible = released.filter(|epoch| may_have_had(project.root(), epoch.number));
+    let possible = released.filter(|epoch| epoch.number >= first);
     Ok(Vec::from_iter(possible.map(|epoch| Hosted {
         number: epoch.number,
         copied_patches: None,
     })))
 }
 
-/// False only if the repository's whole history is there, and has no commit of that epoch or an earlier one.
-fn may_have_had(root: &Path, epoch: u32) -> bool {
+/// The epoch of the oldest commit that has the engine.
+fn first_epoch(root: &Path) -> Option<u32> {
     let git = |arguments: &[&str]| stdout_of(Command::new("git").args(arguments).current_dir(root));
-    let first_epoch = || {
-        git(&["rev-parse", "--is-shallow-repository"]).filter(|it| it == "false")?;
-        let first_commits = git(&["rev-list", "--max-parents=0", "HEAD"])?;
-        let epoch_at = |commit| epoch_in(&git(&["show", &format!("{commit}:./{EPOCH_SOURCE}")])?);
-        // `None` is the least, so a first commit without the file counts as older than any epoch.
-        first_commits.lines().map(epoch_at).min()?
-    };
-    first_epoch().is_none_or(|first| first <= epoch)
+    let commits = git(&["rev-list", "HEAD", "--", EPOCH_SOURCE])?;
+    let oldest = commits.lines().last()?;
+    epoch_in(&git(&["show", &format!("{oldest}:./{EPOCH_SOURCE}")])?)
 }
 
 /// Replaces the earlier epochs in `dist/` with the collected ones, and lists the site's own files.
@@ -198,9 +198,9 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_from_a_template_never_had_the_epochs_before_its_first_commit() {
+    fn a_copy_from_a_template_begins_with_the_epoch_of_its_first_engine() {
         let root = std::env::temp_dir().join(format!("vsr-template-{}", std::process::id()));
-        let source = root.join("whole").join(EPOCH_SOURCE);
+        let source = root.join(EPOCH_SOURCE);
         files::create_dir(source.parent().expect("a folder")).expect("writable");
         let git = |line: &str| {
             let mut git = Command::new("git");
@@ -208,17 +208,15 @@ mod tests {
             git.args(["-c", "commit.gpgsign=false"]);
             stdout_of(git.args(line.split(' ')).current_dir(&root)).expect(line)
         };
-        let had = |copy: &str| [9, 10].map(|epoch| may_have_had(&root.join(copy), epoch));
-        git("-C whole init");
-        assert_eq!(had("whole"), [true, true], "nothing is known yet");
+        git("init");
+        git("commit --allow-empty --message=readme");
+        assert_eq!(first_epoch(&root), None);
         for epoch in [10, 11] {
             fs::write(&source, format!("{EPOCH_DEFINITION}{epoch};\n")).expect("writable");
-            git("-C whole add .");
-            git("-C whole commit --message=epoch");
-            assert_eq!(had("whole"), [false, true]);
+            git("add .");
+            git("commit --message=epoch");
+            assert_eq!(first_epoch(&root), Some(10));
         }
-        git("clone --no-local --depth=1 whole shallow");
-        assert_eq!(had("shallow"), [true, true]);
         files::remove(&root).expect("removable");
     }
 

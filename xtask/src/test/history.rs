@@ -26,7 +26,7 @@ pub(super) fn is_skip(skip: &str) -> bool {
 }
 
 /// Whether no release can be built here. A shallow clone does not count, since it can fetch them.
-pub(super) fn is_absent(project: &Project) -> bool {
+pub(crate) fn is_absent(project: &Project) -> bool {
     let mut git = Command::new("git");
     git.args(["rev-parse", "--is-shallow-repository"]);
     let is_shallow = stdout_of(git.current_dir(project.root())).as_deref() == Some("true");

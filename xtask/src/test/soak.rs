@@ -1,5 +1,6 @@
 //! `soak`: the slowest tier of tests, and the record of the commit on which it last passed.
 
+use super::history;
 use super::report::{self, Entry, Skips};
 use super::steps::{STEPS, Step};
 use crate::arguments::Arguments;
@@ -40,6 +41,11 @@ pub(crate) fn run(project: &Project, arguments: Arguments) -> Result<(), Failure
 
 /// Runs the soak, unless it has already passed on this commit and no file has changed.
 pub(crate) fn require(project: &Project) -> Result<(), Failure> {
+    if history::is_absent(project) {
+        return Err(Failure::work(
+            "a release needs the git history of the earlier ones: build it in a fork or a `git clone`",
+        ));
+    }
     let passed = fs::read_to_string(record_path(project)).ok();
     if passed.is_some() && passed == clean_commit(project) {
         return Ok(());
