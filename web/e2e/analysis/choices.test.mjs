@@ -1,6 +1,5 @@
 /** The four tabs of Find bugs, the choices within Fuzz this run, and the fields that take a time. */
 
-import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { isClean } from "../axe.mjs";
 import { expect, poll } from "../expect.mjs";
@@ -94,11 +93,11 @@ test("a laptop shows the run's strip under the longest form, and a phone on its 
   const bottomOf = (part) => part.evaluate((element) => element.getBoundingClientRect().bottom);
   await person.open(`${RUN}&mutations=M03&act=100.crash.2`, "?view=fuzz");
   await page.getByLabel("Your actions").waitFor();
-  const stripBottom = await bottomOf(page.locator("vsr-selected-run vsr-picture"));
-  assert.ok(stripBottom <= 720, `the strip ends at ${stripBottom}`);
+  await poll(() => bottomOf(page.locator("vsr-selected-run vsr-picture")), "the strip").toBeLessThanOrEqual(720);
 
   await page.setViewportSize({ width: 844, height: 390 });
-  const button = await person.button("Fuzz").boundingBox();
-  assert.ok((await bottomOf(page.getByRole("group", { name: "What to vary" }))) <= button.y);
+  const choices = page.getByRole("group", { name: "What to vary" });
+  const overlap = async () => (await bottomOf(choices)) - (await person.button("Fuzz").boundingBox()).y;
+  await poll(overlap, "the button over the choices").toBeLessThanOrEqual(0);
   await person.close();
 });
