@@ -21,7 +21,7 @@ test("a choice keeps the focus, its running job and its result, and survives a t
   await person.open(RUN, "?view=search");
   await expect(page.getByRole("tab")).toHaveText(["Plant a bug", "Write a rule", "Fuzz this run", "Compare settings"]);
   await page.getByRole("combobox", { name: "Goal" }).selectOption("A violation");
-  await page.getByLabel("Time limit").selectOption("5 min");
+  await page.getByLabel("Search time").selectOption("5 min");
   await person.button("Search").click();
   await choice(person, "Next actions").press("ArrowUp");
   await expect(choice(person, "Seed")).toBeFocused();

@@ -71,7 +71,7 @@ test("by touch: the run pauses, bad input changes nothing, and stopping says how
   const panel = panelOf(person);
   // Only Stop may end this search, so its goal is out of reach and its limit far away.
   await panel.getByRole("combobox", { name: "Goal" }).selectOption("A violation");
-  await panel.getByLabel("Time limit").selectOption("5 min");
+  await panel.getByLabel("Search time").selectOption("5 min");
   await panel.getByText("Tools:").tap();
   await panel.getByLabel("Change members").check();
   await person.button("Search").tap();

@@ -102,7 +102,7 @@ function fields(app) {
   return html`${form.menu("goal", "Goal", GOALS)}
     ${form.values.goal ? nothing : form.text("condition", "Condition", condition)}
     ${form.number("budget", "Max actions", 1, 1000, "any")}
-    ${form.menu("seconds", "Time limit", LIMITS, { isNarrow: true })}
+    ${form.menu("seconds", "Search time", LIMITS, { isNarrow: true })}
     <details>
       <summary>Tools: <span class="soft">${[...chosen.values()].join(", ") || "none"}</span></summary>
       <div role="group" aria-label="Allowed tools">${allTools(app).map(checkbox)}</div>
