@@ -21,6 +21,8 @@ const MORE_WIDTH = 68;
 const LIST_WIDTH = 374;
 /** A lower window has the list in two columns. */
 const LOW_HEIGHT = 520;
+/** Longer than a double tap. */
+const HOLD_MS = 800;
 
 /** A partition stays the same chip when its direction changes. @param {Fault} fault */
 const keyOf = ({ split, label }) => (split ? "partition" : label);
@@ -138,6 +140,9 @@ export class ActiveFaults extends FaultPanel {
   #observed = [];
   /** While the list is open, a fault that ends keeps its row, so that no button moves. @type {Map<string, Fault> | null} */
   #listed = null;
+  /** The row at the last press. It closes up later, so that a second tap ends no other fault. @type {Fault[]} */
+  #held = [];
+  #holdTimer = 0;
 
   /** @override */
   get restMs() {
@@ -161,11 +166,28 @@ export class ActiveFaults extends FaultPanel {
     const network = loss > 0 ? `Links lose ${loss / 10_000}% of packets.` : "No active faults.";
     const isHidden = !isEmbed && isStoryOnly(this.state);
     const none = html`<p class="soft" ?hidden=${isHidden}>${hasDamage ? "A disk has damaged data." : network}${canPartition ? hint : ""}</p>`;
-    const chips = repeat(faults, keyOf, (fault, index) => this.#chip(fault, { isCut: index >= this.#fitting }));
+    const row = this.#row(faults);
+    const shown = row.slice(0, this.#fitting).filter((fault) => faults.includes(fault));
+    const chips = repeat(row, keyOf, (fault) => this.#chip(fault, { isHidden: !shown.includes(fault) }));
     return html`<div role="group" aria-label="Active faults" tabindex="-1" @keydown=${this.keepEscape}>
-      ${faults.length === 0 ? none : html`<div class="chips">${chips}</div>`} ${this.#more(faults.length)}
+      ${faults.length === 0 ? none : html`<div class="chips">${chips}</div>`} ${this.#more(faults.length, shown.length)}
       <div id="all" popover role="dialog" aria-label="All active faults" @beforetoggle=${this.#toggle}>${this.#list(faults)}</div>
     </div>`;
+  }
+
+  /** @param {Fault[]} faults @returns {Fault[]} them, and those that have ended but still hold their place */
+  #row(faults) {
+    if (this.#held.length === 0 || faults.length === 0) return faults;
+    return [...new Map([...this.#held, ...faults].map((fault) => [keyOf(fault), fault])).values()];
+  }
+
+  #holdRow() {
+    this.#held = this.#row(this.app.tools.faults);
+    clearTimeout(this.#holdTimer);
+    this.#holdTimer = window.setTimeout(() => {
+      this.#held = [];
+      this.requestUpdate();
+    }, HOLD_MS);
   }
 
   /** @param {string} selector */
@@ -194,11 +216,11 @@ export class ActiveFaults extends FaultPanel {
     this.requestUpdate();
   }
 
-  /** @param {number} count of faults */
-  #more(count) {
-    if (count <= this.#fitting) return nothing;
+  /** @param {number} count of faults @param {number} shown how many of them are in the row */
+  #more(count, shown) {
+    if (count === shown) return nothing;
     const all = count === 1 ? "1 fault" : `${count} faults`;
-    return html`<button class="more" popovertarget="all">${this.#fitting > 0 ? `${count - this.#fitting} more` : all}</button>`;
+    return html`<button class="more" popovertarget="all">${shown > 0 ? `${count - shown} more` : all}</button>`;
   }
 
   /** @param {ToggleEvent} event */
@@ -225,19 +247,22 @@ export class ActiveFaults extends FaultPanel {
     return [...this.#listed].map(([key, fault]) => this.#chip(fault, { isListed: true, hasEnded: !active.includes(key) }));
   }
 
-  /** @param {Fault} fault @param {{ isCut?: boolean, isListed?: boolean, hasEnded?: boolean }} place isCut: it does not fit the row */
-  #chip({ label, verb, undo, control, split, incident }, { isCut = false, isListed = false, hasEnded = false }) {
+  /** @param {Fault} fault @param {{ isHidden?: boolean, isListed?: boolean, hasEnded?: boolean }} place */
+  #chip({ label, verb, undo, control, split, incident }, { isHidden = false, isListed = false, hasEnded = false }) {
     const [flow, change] = NEXT_FLOW[split?.flow ?? "both"];
     const end = () => {
       if (hasEnded) return;
-      // Move the focus first, because the button is about to disappear.
-      if (!isListed) this.#part("[role=group]").focus({ preventScroll: true });
+      if (!isListed) {
+        // Move the focus first, because the button is about to disappear.
+        this.#part("[role=group]").focus({ preventScroll: true });
+        this.#holdRow();
+      }
       void this.app.commands.act(...undo);
     };
     const turn = () => split && this.app.tools.partition({ ...split, flow });
     const action = hasEnded ? "Ended" : verb;
     const ender = html`<button aria-label="${action}: ${label}" aria-disabled=${hasEnded || nothing} @click=${end}>${action}</button>`;
-    return html`<span class="chip ${hasEnded ? "ended" : ""}" ?inert=${isCut}>
+    return html`<span class="chip ${hasEnded ? "ended" : ""}" ?inert=${isHidden}>
       ${incident === null || hasEnded ? html`<b>${label}</b>` : this.#opener(label, incident)}
       ${split && this.allows(control) ? html`<button ?inert=${hasEnded} @click=${turn}>${change}</button>` : nothing}
       ${this.allows(control) || this.allows("heal") ? ender : nothing}
