@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after } from "node:test";
-import { sized, sweep } from "../../test/soak.mjs";
+import { sized, sweep, test } from "../../test/soak.mjs";
 import { inspect } from "../../test/stage/covered.mjs";
 import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
@@ -184,4 +184,26 @@ sweep("with nine replicas and six faults, no label is cut, and every fault can b
     }
   }
   assert.deepEqual(cut, []);
+});
+
+test("a double click on a chip's button ends only that fault, and then the row closes up", async () => {
+  await show(LAPTOP, `${FREE}&replicas=5&act=100.crash.1_150.crash.2&at=300`);
+  const restarts = faults.getByRole("button", { name: /^Restart/ });
+  const [first] = await boxesOf(restarts);
+  // The second click comes in the frame after the chip has gone, however slow the machine is.
+  const secondTarget = await restarts.first().evaluate(async (button, { x, y, width, height }) => {
+    const root = button.getRootNode();
+    button.click();
+    while (button.checkVisibility({ visibilityProperty: true })) await new Promise(requestAnimationFrame);
+    return root.elementFromPoint(x + width / 2, y + height / 2).closest("button")?.ariaLabel ?? null;
+  }, first);
+  assert.equal(secondTarget, null);
+  await expect(restarts).toHaveCount(1);
+  await poll(async () => (await boxesOf(restarts))[0].x).toBeLessThan(first.right);
+});
+
+test("Try this fits above the timeline in a low window", async () => {
+  await show({ width: 1120, height: 720 }, `${FREE}&at=300`);
+  const [[line], [panel]] = [await boxesOf(page.locator("vsr-try-this .cards")), await boxesOf(page.locator(".goals"))];
+  assert.ok(line.bottom <= panel.bottom, `its last line ends at ${line.bottom} px, and the panel at ${panel.bottom} px`);
 });

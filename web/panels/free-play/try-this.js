@@ -69,6 +69,12 @@ const styles = css`
     padding-top: 14px;
     border-top: 1px solid var(--rule);
   }
+  /* In a low window, the column above the timeline has room for the last line too. */
+  @media (height < 800px) {
+    li button.quiet:not([popover] *) {
+      min-height: 36px;
+    }
+  }
   button.line {
     display: block;
     max-width: 100%;
