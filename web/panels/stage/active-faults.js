@@ -63,10 +63,14 @@ export class ActiveFaults extends FaultPanel {
         width: ${MORE_WIDTH}px;
         min-height: 28px;
         padding: 0;
-        border-color: var(--edge);
+        border: 2px solid var(--fault);
         border-radius: 14px;
         font-weight: 600;
         outline-offset: -1px;
+      }
+      .more:has(+ :popover-open) {
+        background: var(--ink);
+        color: var(--sheet);
       }
       :popover-open {
         display: grid;

@@ -1,6 +1,7 @@
 /** The faults of a running process, as thin bands under its lane. They never hide a change of its role. */
 
 import { at, BOLD, textWidth } from "../draw/svg.js";
+import { durationText, secondsText } from "../format.js";
 import { nodeLabel } from "../stage/sides.js";
 import { box, faultBox, faultIcon, fitLabel, label } from "./marks.js";
 
@@ -64,6 +65,12 @@ function textsOf({ links, word, label: sentence }, id) {
   return [sentence, `${from} → ${to}`, senders.includes(String(id)) ? `to ${to}` : `from ${from}`];
 }
 
+/** In a thin lane, a tag looks like a bar, so it says how long its fault is. @param {StripFault} fault */
+function extentOf({ from, until }) {
+  if (until === null) return `, since ${secondsText(from)}`;
+  return until > from ? `, for ${durationText(until - from)}` : "";
+}
+
 /**
  * Only a band is yellow along the axis. A tag with that fill would read as a shorter fault.
  * @param {Lane["faults"]} bands longest first
@@ -71,9 +78,10 @@ function textsOf({ links, word, label: sentence }, id) {
  * @param {Axis} axis
  * @param {Row} row of the tags
  * @param {Bar[]} covers what the tags must leave free
+ * @param {boolean} isInLane whether the tags cover the lane, for lack of a row of their own
  * @returns {{ markup: string, tags: Lane["faults"] }}
  */
-export function drawBands(bands, id, axis, row, covers) {
+export function drawBands(bands, id, axis, row, covers, isInLane) {
   const { colours } = axis;
   const size = Math.min(TEXT_SIZE, row.height);
   const taken = [...covers];
@@ -85,7 +93,8 @@ export function drawBands(bands, id, axis, row, covers) {
     const { span } = band;
     // The tags of faults that began together stand in a row, which must not read as one after the other.
     const prefix = tags.some((tag) => tag.span.from === span.from) ? "and " : "";
-    const texts = textsOf(span, id).map((text) => prefix + text);
+    const names = textsOf(span, id).map((text) => prefix + text);
+    const texts = isInLane ? [...names.map((name) => name + extentOf(span)), ...names] : names;
     const worded = fitLabel(band.bar, taken, texts, size, ICON_ROOM + TEXT_PADDING);
     const place = worded ?? fitLabel(band.bar, taken, [""], size, ICON_ROOM);
     if (!place) continue;

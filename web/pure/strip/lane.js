@@ -81,7 +81,7 @@ export function drawLane(strip, id, axis, row, covers = []) {
   const starts = roles.map(({ bar }) => ({ ...bar, left: bar.left - CHANGE_MARGIN, right: bar.left + CHANGE_MARGIN }));
   const inLane = [...starts, ...drawn.map(({ essential }) => essential), ...stack.slice(named.length)];
   const obstacles = row.hasTagRow ? covers.filter(({ height }) => height > row.height) : inLane;
-  const tagged = drawBands(bands, id, axis, tagRowOf(row), obstacles);
+  const tagged = drawBands(bands, id, axis, tagRowOf(row), obstacles, !row.hasTagRow);
   const asides = row.hasTagRow ? drawAsides(tagged.tags, bands, id, axis, obstacles) : "";
   return { markup: markup + tagged.markup + asides, roles, faults: [...faults, ...tagged.tags] };
 }

@@ -30,9 +30,12 @@ const labelsOf = ({ markup }) => inspect(markup, { width: 0, height: 0 }).labels
 
 test("only a fault's band has its colour along the axis, so its label cannot pass for its duration", () => {
   const strip = stripOf("act=100.cut.1-02_900.heal", 1000);
-  for (const height of [100, 200]) {
+  for (const [height, text] of [
+    [100, "R1 cut from R0, R2, for 8 s"],
+    [200, "R1 cut from R0, R2"],
+  ]) {
     const drawing = draw(strip, 1000, height);
-    assert.ok(labelsOf(drawing).includes("R1 cut from R0, R2"));
+    assert.ok(labelsOf(drawing).includes(text), `${labelsOf(drawing)}`);
     const boxes = [...drawing.markup.matchAll(new RegExp(`<rect [^>]*?width="([\\d.]+)"[^>]*fill="${FAULT.fill}"`, "g"))];
     const widerThanIcons = boxes.map(([, width]) => Math.round(Number(width))).filter((width) => width > 20);
     assert.deepEqual(widerThanIcons, [Math.round(drawing.xOf({ tick: 900 }) - drawing.xOf({ tick: 100 }))]);
