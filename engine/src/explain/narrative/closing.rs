@@ -126,7 +126,7 @@ impl Findings<'_> {
                 let voters = survey.sim.simulator().voters(group);
                 let (need, members) = (voters.quorums.replication, voters.members.len());
                 format!(
-                    "R{primary} could always get acks from a quorum, any {need} of {members}. There was no view change."
+                    "R{primary} could always reach a quorum, any {need} of {members}. There was no view change."
                 )
             }
             _ => "There was no view change.".into(),
