@@ -2,14 +2,13 @@
 
 import { openPage } from "./node-page.mjs";
 import assert from "node:assert/strict";
-import { test } from "node:test";
 import { sectionsOf } from "../../pure/story/topics.js";
 import { branchOf } from "../../state/store.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories } from "../../tools/story-files.mjs";
-import { sized } from "../soak.mjs";
+import { sized, sweep } from "../soak.mjs";
 
-test("every story opens by its URL, and Next story opens a listed one", async () => {
+sweep("every story opens by its URL, and Next story opens a listed one", async () => {
   const stories = await builtInStories(dist);
   const listed = sectionsOf(stories).flatMap((section) => section.stories.map(({ name }) => name));
   assert.ok(stories.length > listed.length);
