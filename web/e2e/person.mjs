@@ -143,8 +143,8 @@ export class Person {
       const changed = new Promise((resolve) => addEventListener("hashchange", resolve, { once: true }));
       // Clear the query, which would keep the last run's view and group.
       history.replaceState(null, "", location.pathname + location.hash);
-      // The page ignores a fragment that has not changed.
-      location.assign(location.hash === `#${next}` ? `#${next}&` : `#${next}`);
+      // The page ignores a fragment that has not changed, and refuses one that ends in `&`.
+      location.assign(location.hash === `#${next}` ? `#&${next}` : `#${next}`);
       await changed;
     }, fragment);
     await this.stands();

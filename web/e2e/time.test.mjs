@@ -106,8 +106,10 @@ sweep("clicks, keys and drags on the timeline seek, and the logs follow", async 
   const { link } = await person.place();
   const logs = await person.logsDrawing.textContent();
   assert.ok(logs?.trim());
-  // Opening the link replays it in a new engine.
-  await person.visit(link);
+  // Only a page load replays the same run in a new engine.
+  await page.goto("about:blank");
+  await person.open(link);
+  await page.getByText("verified", { exact: true }).waitFor();
   await person.view("Logs");
   await poll(() => person.logsDrawing.textContent()).toBe(logs);
   await person.close();
