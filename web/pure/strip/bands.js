@@ -78,10 +78,10 @@ function extentOf({ from, until }) {
  * @param {Axis} axis
  * @param {Row} row of the tags
  * @param {Bar[]} covers what the tags must leave free
- * @param {boolean} isInLane whether the tags cover the lane, for lack of a row of their own
+ * @param {boolean} statesTimes whether a tag also says how long its fault is, where that fits
  * @returns {{ markup: string, tags: Lane["faults"] }}
  */
-export function drawBands(bands, id, axis, row, covers, isInLane) {
+export function drawBands(bands, id, axis, row, covers, statesTimes) {
   const { colours } = axis;
   const size = Math.min(TEXT_SIZE, row.height);
   const taken = [...covers];
@@ -94,7 +94,7 @@ export function drawBands(bands, id, axis, row, covers, isInLane) {
     // The tags of faults that began together stand in a row, which must not read as one after the other.
     const prefix = tags.some((tag) => tag.span.from === span.from) ? "and " : "";
     const names = textsOf(span, id).map((text) => prefix + text);
-    const texts = isInLane ? [...names.map((name) => name + extentOf(span)), ...names] : names;
+    const texts = statesTimes ? [...names.map((name) => name + extentOf(span)), ...names] : names;
     const worded = fitLabel(band.bar, taken, texts, size, ICON_ROOM + TEXT_PADDING);
     const place = worded ?? fitLabel(band.bar, taken, [""], size, ICON_ROOM);
     if (!place) continue;

@@ -190,7 +190,7 @@ function drawRun(run, strip, axis, top, { lane, tag: tagRow }) {
   const bands = Array.from({ length: rowsOf(run) }, (_, index) => rowAt(index));
   let bottom = top + bands.length * lane;
   const [clients, ...replicas] = bandedLanes(run).map((isBanded) => {
-    const row = { y: bottom + lane / 2, height, hasTagRow: isBanded && tagRow > 0 };
+    const row = { y: bottom + lane / 2, height, hasTagRow: isBanded && tagRow > 0, statesTimes: tagRow === 0 };
     bottom += lane + (isBanded ? tagRow : 0);
     return row;
   });

@@ -11,7 +11,8 @@ import { box, crown, faultBox, faultColours, faultIcon, fitLabel, ICON_WIDTH, ic
 /**
  * @typedef {{ from: number, until: number | null }} Span
  * @typedef {{ y: number, height: number }} Row y is its centre
- * @typedef {Row & { hasTagRow?: boolean }} LaneRow without a row under it, the tags of its faults stand in the lane
+ * @typedef {Row & { hasTagRow?: boolean, statesTimes?: boolean }} LaneRow without a row under it, the tags of its
+ *   faults stand in the lane. They can state how long each fault is
  * @typedef {object} Axis
  * @property {(tick: number) => number} x need not be linear
  * @property {number} from the first tick shown
@@ -81,7 +82,7 @@ export function drawLane(strip, id, axis, row, covers = []) {
   const starts = roles.map(({ bar }) => ({ ...bar, left: bar.left - CHANGE_MARGIN, right: bar.left + CHANGE_MARGIN }));
   const inLane = [...starts, ...drawn.map(({ essential }) => essential), ...stack.slice(named.length)];
   const obstacles = row.hasTagRow ? covers.filter(({ height }) => height > row.height) : inLane;
-  const tagged = drawBands(bands, id, axis, tagRowOf(row), obstacles, !row.hasTagRow);
+  const tagged = drawBands(bands, id, axis, tagRowOf(row), obstacles, row.statesTimes ?? false);
   const asides = row.hasTagRow ? drawAsides(tagged.tags, bands, id, axis, obstacles) : "";
   return { markup: markup + tagged.markup + asides, roles, faults: [...faults, ...tagged.tags] };
 }
