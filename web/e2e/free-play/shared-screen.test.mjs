@@ -50,6 +50,9 @@ async function share(person, loading) {
   await person.stands();
   await page.locator("vsr-header").getByRole("button", { name: "Share" }).press("Enter");
   await page.getByRole("dialog").getByRole("tab").first().press("Enter");
+  // In a lesson, Share first offers its start.
+  const own = page.getByRole("radiogroup", { name: "What to share" }).getByRole("radio").last();
+  if (await own.isVisible()) await own.check();
   const url = await page.getByRole("dialog").getByRole("textbox", { name: "URL", exact: true }).inputValue();
   await person.idle();
   // The visitor may have typed a public address.

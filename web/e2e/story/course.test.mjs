@@ -93,8 +93,10 @@ sweep("the optional lessons lead to each other and back to the course, after eit
       await student.finish(answer);
       await student.press(student.exit);
     }
-    await hasDone(person.page, 0);
-    await expect(person.button(/Done:/)).toHaveCount(lessons.length);
+    // The longer lesson on view changes counts for the course's own.
+    await hasDone(person.page, lessons.includes("view-change-lesson") ? 1 : 0);
+    const finished = person.page.getByRole("region", { name: "Go deeper" }).getByRole("img", { name: "Done:" });
+    await expect(finished).toHaveCount(lessons.length);
     await person.close();
   }
 });
