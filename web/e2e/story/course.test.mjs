@@ -94,9 +94,9 @@ sweep("the optional lessons lead to each other and back to the course, after eit
       await student.press(student.exit);
     }
     // The longer lesson on view changes counts for the course's own.
-    await hasDone(person.page, lessons.includes("view-change-lesson") ? 1 : 0);
-    const finished = person.page.getByRole("region", { name: "Go deeper" }).getByRole("img", { name: "Done:" });
-    await expect(finished).toHaveCount(lessons.length);
+    const counted = lessons.includes("view-change-lesson") ? 1 : 0;
+    await hasDone(person.page, counted);
+    await expect(person.button(/Done:/)).toHaveCount(lessons.length + counted);
     await person.close();
   }
 });

@@ -8,6 +8,7 @@ import { changesOf, inputsOf, inputValue, parseSeed, stopsOf } from "../../pure/
 import { isOfStory, markedAt } from "../../pure/story/playback.js";
 import { replayRun, startRun } from "../../sim/replay.js";
 import { branchOf } from "../../state/store.js";
+import { isCardButton } from "../../state/story/action-rules.js";
 import { CardPictures } from "../../state/story/card-pictures.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInStories, storyParser } from "../../tools/story-files.mjs";
@@ -129,7 +130,13 @@ async function readAtRandom(story, reader) {
     await commands.open(link, { isCalm: true });
     await audience.findCard(last);
   };
-  const inject = () => app.commands.act(...pick(FAULTS)(randomOrder(random)));
+  const inject = async () => {
+    const acts = pick(FAULTS)(randomOrder(random));
+    const playsOn = isCardButton(store.state, acts);
+    await commands.act(...acts);
+    // The card's own action only starts playback, and Node plays no frames.
+    if (playsOn) await audience.skip();
+  };
   const reload = async () => {
     const [link, { title }, { laterCard }] = [app.now.link(), caption(), audience];
     await open(link);
