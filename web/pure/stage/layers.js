@@ -68,7 +68,10 @@ export function stack({ still, layout, colours, memo }, annotate) {
     return memo([inputs, isDimmed], () => at(placeOf(layout, `${name}`), isDimmed ? tag("g", { opacity: DIMMED }, draw()) : draw()));
   };
   const columns = log ? columnsOf(still, log) : [];
-  const taken = [...links.taken];
+  // The marks of skipped ops can make a log wider than its place.
+  const trays = log ? Object.keys(layout.logs).map((name) => trayOf(layout, log, name, columns)) : [];
+  const wider = trays.filter(({ width }) => log && width > log.width);
+  const taken = [...links.taken, ...wider.map((tray) => boxAround(tray, tray.width, tray.height))];
   const notes = annotate({ still, layout, colours, memo, taken, lines: links.lines });
   const quorums = drawQuorums(still, layout, colours, taken);
   const drawEntries = (/** @type {number} */ id, /** @type {import("./layout.js").LogSize} */ size) =>
