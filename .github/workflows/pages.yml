@@ -38,7 +38,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       # This only saves time. The live site decides which epochs are published.
       - uses: actions/cache@v5
         with:

@@ -26,7 +26,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       - name: Check that the tag names this version
         shell: bash
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./web/package.json").version')"

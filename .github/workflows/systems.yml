@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 26
       # With --check, the server stops once it has served the page.
       - run: cargo xtask serve --check
       # VSR_CHROMIUM is not set, so this also tests finding a browser.

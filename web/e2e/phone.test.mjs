@@ -152,7 +152,7 @@ sweep("every card of the beginner stories shows the cluster, the logs and its te
     await person.idle();
     const { places } = await page.evaluate(inspect);
     const titles = new Set();
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       await person.idle();
       isLast = (await onward.count()) === 0;
       const text = await card().locator(".words").innerText();

@@ -15,7 +15,7 @@ const EPOCH = 10;
 const story = (name) => `# ${name}\n\n${Array.from({ length: 40 }, (_, index) => name + index).join(" ")}`;
 const texts = (records) => records.map(({ text }) => text);
 
-/** Node 20 has no localStorage. */
+/** Node's own localStorage needs a file. */
 function browser(quota = Number.POSITIVE_INFINITY) {
   const storage = Object.create({
     getItem: (key) => storage[key] ?? null,

@@ -15,7 +15,7 @@ const SOURCES = new URL("../../engine/stories/", import.meta.url);
  * @returns {Promise<{ read: (markdown: string) => Telling, tables: import("../pure/types.js").BuildTables, glue: any }>}
  */
 export async function storyParser(folder) {
-  // Older Node versions do not load a .js file outside a package as a module.
+  // A data URL is a module, whichever package.json is above the site.
   const glue = await import(`data:text/javascript;base64,${await readFile(join(folder, "story-wasm.js"), "base64")}`);
   glue.initSync({ module: await readFile(join(folder, "story-wasm_bg.wasm")) });
   return { glue, tables: JSON.parse(glue.build_tables()), read: (markdown) => ({ ...JSON.parse(glue.read_story(markdown)), name: null, words: markdown }) };

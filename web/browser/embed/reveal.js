@@ -39,7 +39,7 @@ export class Reveal {
     await Promise.race([loadFonts(), new Promise((resolve) => setTimeout(resolve, FONT_WAIT_MS))]);
     const isWorking = () => views().some((view) => awaitsJob(view, store.state));
     // A drawing is measured in its first frame, and may then ask for more.
-    for (let quietFrames = 0; quietFrames < 2; ) {
+    for (let quietFrames = 0; quietFrames < 2;) {
       await new Promise(requestAnimationFrame);
       quietFrames = isWorking() || hasBusyPart(document) ? 0 : quietFrames + 1;
     }

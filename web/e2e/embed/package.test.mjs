@@ -41,7 +41,7 @@ const SCRIPT = '<script src="/vsr/embed.js"></script>\n\n';
 const TSC = `"${join(repository, "web/node_modules/.bin/tsc")}" --strict --noEmit --module esnext --moduleResolution bundler`;
 const FENCED_STORY = `<vsr-playground at="64">\n\n\`\`\`markdown\n${STORY}\n\`\`\`\n\n</vsr-playground>\n`;
 const FIGURE = { address: "/vsr/embed.html?figure=1&steps=1#", page: "/vsr/", image: "", caption: "A {b} <c>", markdown: STORY };
-const MKDOCS = "mkdocs==1.6.1 markdown==3.9";
+const MKDOCS = "mkdocs==1.6.1 markdown==3.11.5";
 const needs = (/** @type {string} */ program) => ({ skip: spawnSync(program, ["--help"]).status !== 0 && `${program} is not on PATH` });
 const needsPython = needs("python3");
 const scratch = await mkdtemp(join(tmpdir(), "vsr-package-"));
@@ -433,7 +433,7 @@ soakTest("Astro plays embeds, stories in MDX, and posts from Share", async () =>
     "src/pages/posts/mdx.mdx": await postIn("MDX"),
     "src/pages/pre.mdx": `${SCRIPT}<vsr-playground>\n\n<pre>\n${STORY}\n</pre>\n\n</vsr-playground>\n`,
   };
-  const folder = await followRecipe("Astro", files, { astro: "5", "@astrojs/mdx": "4" });
+  const folder = await followRecipe("Astro", files, { astro: "7", "@astrojs/mdx": "8" });
   await sh("npx astro build", folder);
   await crashReplicaIn(join(folder, "dist"), async (page, url) => {
     for (const path of ["fenced/", "pre/"]) await assertStoryPlays(page, url + path);

@@ -218,7 +218,7 @@ async function runScript({ link, stops, cards }, isWanted) {
   const writes = new Map();
   let highestOp = 0;
   const observeCards = () => {
-    for (const reached = sim.cardsReached(); ticks.length <= reached; ) ticks.push(sim.tick());
+    for (const reached = sim.cardsReached(); ticks.length <= reached;) ticks.push(sim.tick());
     const count = ticks.length - observed[0].length;
     if (count === 0) return;
     const actions = previous.tick === sim.tick() ? [] : actionsSince(sim, previous);

@@ -113,7 +113,7 @@ async function findScriptTicks(sim, end, stops, cardCount, isWanted) {
     if (actions.some(({ act }) => act === "end-story")) return false;
     if (sim.storyDone() > done || actions.some(({ by }) => by === "story")) ticks.add(tick);
     done = sim.storyDone();
-    for (const reached = sim.cardsReached(); cardTicks.length < reached; ) cardTicks.push(tick);
+    for (const reached = sim.cardsReached(); cardTicks.length < reached;) cardTicks.push(tick);
     next = sim.eventCount();
     return true;
   };

@@ -24,7 +24,7 @@ const QUICK = "load=0.2&retry=30&delay-min=2&delay-mean=2&heartbeat=6&heartbeat-
 const engine = await Engine.make();
 const read = (path) => readFile(new URL(path, import.meta.url), "utf8");
 
-/** Node 20 has no localStorage. */
+/** Node's own localStorage needs a file. */
 const storage = Object.create({
   getItem: (key) => storage[key] ?? null,
   setItem: (key, value) => Object.assign(storage, { [key]: value }),

@@ -5,7 +5,7 @@
 
 import { check, counts } from "./check.mjs";
 import assert from "node:assert/strict";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isSoak, sized, sweep, test } from "../soak.mjs";
 import { SCENES } from "./scenes.mjs";
 

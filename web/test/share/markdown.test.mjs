@@ -3,7 +3,7 @@
 import { openPage } from "../state/node-page.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import MarkdownIt from "markdown-it";
 import { whatHappenedMarkdown } from "../../pure/share/markdown.js";
 import { cleanNote, withNote } from "../../pure/share/note.js";
@@ -46,7 +46,7 @@ Replay it: <${URL_OF_RUN}>
   assert.equal(uneventful, `**No fault**\n\nReplay it: <${URL_OF_RUN}>\n`);
 });
 
-test("whatever is typed stays text, in its own cell", () => {
+test("whatever is typed stays text, in its own cell", async () => {
   const marks = [..."|`\\*_~[]()<>&$#@!:./ \n\r\t\u202e\x1ba1é主", "```", "\\|", "&amp;", "&#64;", "<b>", "<!--"];
   const links = ["[a](b)", "![a](b)", "https://a.test/x", "www.a.test", "a.com", "//a.test", "a@b.org", "@all", "#12"];
   const typed = fc.array(fc.constantFrom(...marks, ...links, ":+1:", "GH-1"), { minLength: 1, maxLength: 8 });
@@ -71,7 +71,7 @@ test("whatever is typed stays text, in its own cell", () => {
     // GitHub links these after it has parsed the Markdown, except in code.
     for (const { type, content } of lines.flat()) if (type === "text") assert.doesNotMatch(content, /@|#\d|GH-1|:\+1:/);
   };
-  fc.assert(fc.property(typed, check), { seed: 1, numRuns: 1000 });
+  await fc.assert(fc.property(typed, check), { seed: 1, numRuns: 1000 });
 });
 
 test("the Markdown of a run opens that run when it is pasted into the page", async () => {

@@ -57,7 +57,6 @@ test("fuzzing retries a hang, gives a command in place of a link that would free
   t.mock.method(WorkerPool.prototype, "start", (order, report) => started.push({ order, report }));
   const jobs = new JobsSlice(() => {});
   const store = { jobs, notices: { say() {} }, state: { jobs: { selected: {} } } };
-  globalThis.navigator ??= {};
   const plan = { run: "v=1", mutations: [], isAll: true, first: 7, seeds: 1, ticks: 100 };
   new Fuzzer(store, { get() {} }).start("sweep", plan);
   const trap = (link) => ({ kind: "trapped", isHang: true, position: { seed: "7", tick: 40, link } });

@@ -9,6 +9,8 @@ import { dist } from "../../tools/server.mjs";
 
 export { makeParts, named, stories };
 
+// Each page stands for its own tab, but Node has one sessionStorage for the process.
+delete globalThis.sessionStorage;
 setModuleLoader(async () => new WebAssembly.Module(readFileSync(`${dist}story-wasm_bg.wasm`)));
 globalThis.fetch = async (url) => new Response(readFileSync(dist + new URL(url).pathname));
 

@@ -12,7 +12,7 @@ import { isListedChallenge, REAL_BUGS, REPLACED_BY, replacementOf, sectionsOf, s
 import { dist } from "../../tools/server.mjs";
 import { builtInChallenges, builtInStories } from "../../tools/story-files.mjs";
 
-// Older Node versions do not load a .js file in dist/ as a module.
+// A data URL is a module, whichever package.json is above the site.
 const glue = await import(`data:text/javascript;base64,${await readFile(`${dist}sim-wasm.js`, "base64")}`);
 glue.initSync({ module: await readFile(`${dist}sim-wasm_bg.wasm`) });
 

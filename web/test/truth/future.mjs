@@ -105,7 +105,7 @@ export function replan(run, acts) {
  */
 export function firstEvent(run, since, pattern, isWanted = () => true) {
   const group = groupOf(since);
-  for (let from = since.next_event; ; ) {
+  for (let from = since.next_event; ;) {
     const rows = run.events(from, PAGE);
     const found = rows.find((row) => row.group === group && pattern.test(row.text) && isWanted(row));
     if (found || rows.length < PAGE) return found?.tick ?? null;

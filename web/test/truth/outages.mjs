@@ -124,7 +124,7 @@ function play(run, ticks, read) {
 
 /** Runs the trials that the engine asks for, as the page does. */
 async function cardOf(run, copy, link, from) {
-  for (const results = []; ; ) {
+  for (const results = []; ;) {
     const card = run.outage_card(from, Uint32Array.from(results));
     if (!card.trial) return card;
     const { removal, from: start, until, ticks, clients, group, salt } = card.trial;

@@ -79,7 +79,7 @@ function watchFigures() {
 
 /** Scrolls to the end, and waits for each figure that reaches the middle of the screen. @param {Page} page */
 async function read(page) {
-  for (let isAtEnd = false; !isAtEnd; ) {
+  for (let isAtEnd = false; !isAtEnd;) {
     await page.waitForTimeout(SCROLL.everyMs);
     isAtEnd = await page.evaluate((pixels) => {
       const { figureTimes } = /** @type {{ figureTimes: Times[] }} */ (/** @type {unknown} */ (window));

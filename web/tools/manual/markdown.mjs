@@ -4,7 +4,7 @@ import Slugger from "github-slugger";
 import MarkdownIt from "markdown-it";
 import { drawMark } from "./marks.mjs";
 
-/** @typedef {ReturnType<MarkdownIt["parse"]>[number]} Token */
+/** @typedef {import("markdown-it").Token} Token */
 /** @typedef {{ id: string, level: number, heading: string, text: string }} Section */
 
 /** A paragraph that is only a link to a built-in story becomes a live embed. A comment after it holds further attributes. */
@@ -48,7 +48,7 @@ export function renderMarkdown(source, resolve) {
     // Wide tables and code scroll sideways, which needs keyboard focus.
     if (["table_open", "fence", "code_block"].includes(token.type)) token.attrSet("tabindex", "0");
     // A column's alignment comes as a style attribute, which the content security policy would block.
-    const alignment = token.attrGet("style")?.replace("text-align:", "");
+    const alignment = token.attrGet("style")?.toString().replace("text-align:", "");
     if (alignment) token.attrs = [["class", `align-${alignment}`]];
     if (token.type === "fence" && !token.info && DIAGRAM.test(token.content)) {
       const columns = Math.max(...token.content.split("\n").map(({ length }) => length));
@@ -87,7 +87,7 @@ function illustrate(text, item, picture) {
 /** @param {Token} token @param {(path: string) => string} resolve */
 function resolveLink(token, resolve) {
   for (const name of ["href", "src"]) {
-    const url = token.attrGet(name);
+    const url = token.attrGet(name)?.toString();
     if (url && !URL.canParse(url)) token.attrSet(name, url.replace(/^[^#]+/, resolve));
   }
 }

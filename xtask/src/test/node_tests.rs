@@ -59,9 +59,6 @@ const SOAK_VARIABLE: &str = "VSR_SOAK";
 /// Each file compiles the engine anew, and few run it long enough for optimising all of it to pay.
 const LATE_WASM_OPTIMISATION: &str = "--wasm-tiering-budget=100000000";
 
-/// Node 20 reports each test that a name pattern leaves out as skipped, with this reason.
-const FILTERED_OUT: &str = "test name does not match pattern";
-
 /// Every test file belongs to exactly one suite.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Suite {
@@ -176,12 +173,10 @@ fn run_file(project: &Project, mut command: Command, file: &Path, limit: Duratio
     // If the file passed, omit Node's closing totals.
     let results = output.rsplit_once("ℹ tests ").filter(|_| status.is_ok());
     let shown = results.map_or(output.as_str(), |(results, _)| results);
-    let is_selected = |line: &&str| !line.contains(FILTERED_OUT);
-    let shown = String::from_iter(shown.split_inclusive('\n').filter(is_selected));
     println!("{what} ({})\n{shown}", format_duration(started.elapsed()));
     let mut tally = Tally::default();
     let report = fs::read_to_string(&tap).unwrap_or_default();
-    for line in report.lines().filter(is_selected) {
+    for line in report.lines() {
         tally += Tally::parse_node_line(line).unwrap_or_default();
     }
     // A file that skips all its tests is not a failure.

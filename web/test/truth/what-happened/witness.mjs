@@ -5,12 +5,6 @@ const SLICE_TICKS = 50;
 export const numbersIn = (text, pattern) => [...text.matchAll(pattern)].map(([, number]) => Number(number));
 export const replicasIn = (text) => numbersIn(text, /\bR(\d)/g);
 
-function groupBy(items, keyOf) {
-  const groups = new Map();
-  for (const item of items) groups.get(keyOf(item))?.push(item) ?? groups.set(keyOf(item), [item]);
-  return groups;
-}
-
 /** @returns {number[]} in ticks */
 export function durationsIn(text) {
   const found = [...text.matchAll(/(\d+(?:\.\d+)?) (m?s)\b/g)];
@@ -19,7 +13,7 @@ export function durationsIn(text) {
 
 /** Plays on, and appends the event log's rows to `rows`, each with the fields of its moment. */
 export function extendTrace(run, rows, until) {
-  for (let before = -1; before < run.tick() && run.tick() < until; ) {
+  for (let before = -1; before < run.tick() && run.tick() < until;) {
     const first = before < 0 && rows.length === 0 ? 0 : run.event_count();
     before = run.tick();
     run.advance_ticks(Math.min(SLICE_TICKS, until - before));
@@ -61,7 +55,7 @@ export class Witness {
   constructor(told, rows, run) {
     this.rows = rows.filter(({ tick }) => tick <= told.until);
     this.byNumber = new Map(this.rows.map((row) => [row.number, row]));
-    this.byMoment = groupBy(
+    this.byMoment = Map.groupBy(
       this.rows.filter(({ group }) => group === null || group === told.group),
       ({ moment }) => moment,
     );
