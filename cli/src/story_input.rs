@@ -154,7 +154,7 @@ fn unpack(packed: &str) -> Result<String, InputError> {
         Err(error) if error.status == TINFLStatus::HasMoreOutput => error.output,
         Err(_) => return Err(damaged()),
     };
-    Ok(String::from_utf8_lossy(&text).into_owned())
+    Ok(String::from_utf8_lossy_owned(text))
 }
 
 #[cfg(test)]

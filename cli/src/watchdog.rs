@@ -201,7 +201,7 @@ impl Watchdog {
         let slots = lock(&self.slots);
         let aged = slots.iter().filter_map(|slot| {
             let older = |age: u32| (age > 0).then(|| age.saturating_add(1));
-            Some((slot.age.fetch_update(Relaxed, Relaxed, older).ok()?, slot))
+            Some((slot.age.try_update(Relaxed, Relaxed, older).ok()?, slot))
         });
         let oldest = aged.max_by_key(|&(polls, _)| polls);
         let polls = oldest.map_or(0, |(polls, _)| polls);

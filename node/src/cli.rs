@@ -191,7 +191,6 @@ fn parse_duration(text: &str) -> Result<Duration> {
     Ok(Duration::from_micros(u64::from(ticks) * TICK_MICROS))
 }
 
-#[must_use]
 pub fn main() -> ExitCode {
     let command = Cli::parse().command;
     let mut runtime = tokio::runtime::Builder::new_current_thread();

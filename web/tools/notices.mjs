@@ -60,6 +60,8 @@ function npmPackages() {
   });
 }
 
+const MIMALLOC = ["mimalloc", "libmimalloc-sys"];
+
 /**
  * @param {string} roots cargo's flags that select packages
  * @param {string} target
@@ -70,13 +72,15 @@ function crates(roots, target) {
   const linked = cargo(`tree --locked ${roots} --target ${target} --edges normal,no-proc-macro --prefix none`).split(/\r?\n/);
   /** @type {{ packages: { name: string, version: string, license: string, manifest_path: string }[] }} */
   const { packages } = JSON.parse(cargo(`metadata --locked --format-version 1 --filter-platform ${target}`));
+  const folderOf = (/** @type {string} */ crate) => dirname(packages.find(({ name }) => name === crate)?.manifest_path ?? "");
   // The workspace's own crates are listed with a path, so they do not match.
   return packages
     .filter(({ name, version }) => linked.includes(`${name} v${version}`))
     .map(({ name, version, license, manifest_path }) => ({
       name,
       license,
-      folder: dirname(manifest_path),
+      // mimalloc's two crates ship their repository's licence only with its C sources.
+      folder: MIMALLOC.includes(name) ? join(folderOf("libmimalloc-sys"), "mimalloc") : dirname(manifest_path),
       source: `https://crates.io/crates/${name}/${version}`,
     }));
 }

@@ -175,7 +175,7 @@ fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result
         }
     }
     // That commit's xtask takes its tools from PATH if their versions fit, or else compiles them.
-    let bindgen = bindgen::find_or_install(project)?;
+    let bindgen = bindgen::find_or_install(project, source)?;
     let folders = [
         bindgen
             .parent()

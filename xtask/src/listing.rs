@@ -57,7 +57,7 @@ fn matches(pattern: &str, text: &str) -> bool {
     let Some((start, end)) = pattern.split_once('*') else {
         return pattern == text;
     };
-    let middle = text.strip_prefix(start).and_then(|it| it.strip_suffix(end));
+    let middle = text.strip_circumfix(start, end);
     middle.is_some_and(|it| !it.contains('/'))
 }
 

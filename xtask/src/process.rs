@@ -159,7 +159,7 @@ fn failed_with_log(what: &str, command: &Command, status: &ExitStatus, log: &Pat
 }
 
 fn tail(log: &Path, lines: usize) -> String {
-    let text = fs::read(log).map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+    let text = fs::read(log).map(String::from_utf8_lossy_owned);
     let text = text.unwrap_or_default();
     let all: Vec<&str> = text.lines().collect();
     all[all.len().saturating_sub(lines)..].join("\n")

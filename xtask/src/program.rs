@@ -6,6 +6,7 @@ use crate::failure::Failure;
 use crate::files::{self, io_failure};
 use crate::process::{self, stdout_of};
 use crate::project::Project;
+use crate::setup;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -90,7 +91,8 @@ fn build(project: &Project, commit: &str, source: &Path) -> Result<PathBuf, Fail
     Ok(kept)
 }
 
-/// Writes a commit's files into `folder` without touching the index or the working tree.
+/// Writes a commit's files into `folder` without touching the index or the working tree, and
+/// installs the toolchain that they pin.
 pub(crate) fn export(project: &Project, commit: &str, folder: &Path) -> Result<(), Failure> {
     let git = |arguments: &[&str]| {
         let mut command = Command::new("git");
@@ -100,5 +102,6 @@ pub(crate) fn export(project: &Project, commit: &str, folder: &Path) -> Result<(
         process::run(&format!("unpacking {commit}"), &mut command)
     };
     git(&["read-tree", commit])?;
-    git(&["checkout-index", "--all"])
+    git(&["checkout-index", "--all"])?;
+    setup::install_toolchain(project, folder)
 }

@@ -47,16 +47,15 @@ impl Project {
     pub(crate) fn scratch(&self) -> PathBuf {
         self.target().join("xtask")
     }
+}
 
-    /// Reads the wasm-bindgen version from `Cargo.lock`. Its CLI must match the crate exactly.
-    pub(crate) fn wasm_bindgen_version(&self) -> Result<String, Failure> {
-        let path = self.root.join("Cargo.lock");
-        let lock = fs::read_to_string(&path)
-            .map_err(|error| Failure::work(format!("cannot read Cargo.lock: {error}")))?;
-        locked_version(&lock, "wasm-bindgen").ok_or_else(|| {
-            Failure::work("Cargo.lock names no wasm-bindgen: does sim-wasm still depend on it?")
-        })
-    }
+/// Reads the wasm-bindgen version from the `Cargo.lock` in `root`. Its CLI must match the crate exactly.
+pub(crate) fn wasm_bindgen_version(root: &Path) -> Result<String, Failure> {
+    let lock = fs::read_to_string(root.join("Cargo.lock"))
+        .map_err(|error| Failure::work(format!("cannot read Cargo.lock: {error}")))?;
+    locked_version(&lock, "wasm-bindgen").ok_or_else(|| {
+        Failure::work("Cargo.lock names no wasm-bindgen: does sim-wasm still depend on it?")
+    })
 }
 
 fn locked_version(lock: &str, package: &str) -> Option<String> {

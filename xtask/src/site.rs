@@ -136,7 +136,7 @@ fn build_modules(
     let (built, program) = thread::scope(|scope| {
         let program = scope.spawn(|| {
             npm::install(project)?;
-            bindgen::find_or_install(project)
+            bindgen::find_or_install(project, project.root())
         });
         (compile(project, profile), program.join())
     });

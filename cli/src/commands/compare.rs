@@ -76,14 +76,14 @@ fn prepare(arguments: &CompareArgs) -> Result<Experiment, InputError> {
     if query_value(given, "vary").is_some() {
         if let Some(base) = query_value(given, "base") {
             let bytes = base64::engine::general_purpose::STANDARD_NO_PAD.decode(&base);
-            link = bytes.map_or(base, |bytes| String::from_utf8_lossy(&bytes).into_owned());
+            link = bytes.map_or(base, String::from_utf8_lossy_owned);
         }
         // Here the position only says where the page was paused.
         let is_position = |pair: &&str| pair.starts_with("at=") || pair.starts_with("hash=");
         let pairs: Vec<&str> = link.split('&').filter(|pair| !is_position(pair)).collect();
         link = pairs.join("&");
     }
-    let flagged = Some(arguments.vary.join(";")).filter(|_| !arguments.vary.is_empty());
+    let flagged = (!arguments.vary.is_empty()).then(|| arguments.vary.join(";"));
     let vary = flagged.or(query_value(given, "vary")).unwrap_or_default();
     let seeds = arguments.seeds.clone().or(query_value(given, "seeds"));
     let ticks = arguments.ticks.clone().or(query_value(given, "ticks"));

@@ -1,5 +1,6 @@
 //! Tests of the `mutants` table, and of shrinking an injected bug to a regression test.
 
+use std::path::Path;
 use std::process::Command;
 
 use engine::fuzz::MUTANTS;
@@ -178,22 +179,29 @@ fn injected_bug_shrinks_to_test_that_fails_until_fixed() {
 /// building it again. Returns the test's output.
 fn compile_and_run(test: &str) -> String {
     let suite = std::env::current_exe().unwrap();
-    let dependencies = suite.parent().unwrap();
-    let files = std::fs::read_dir(dependencies).unwrap().map(Result::unwrap);
-    let libraries = files.filter(|file| {
-        let name = file.file_name().into_string().unwrap();
-        name.starts_with("libengine-") && name.ends_with(".rlib")
-    });
-    let engine = libraries.max_by_key(|file| file.metadata().unwrap().modified().unwrap());
+    // Cargo writes each compiled crate to `build/PACKAGE/HASH/out`.
+    let build = suite.ancestors().nth(4).unwrap();
+    let list = |folder: &Path| std::fs::read_dir(folder).into_iter().flatten();
+    let outputs = |package: &Path| list(package).map(|unit| unit.unwrap().path().join("out"));
+    let engine = outputs(&build.join("engine"))
+        .flat_map(|folder| list(&folder).map(|file| file.unwrap().path()))
+        .filter(|file| file.extension().is_some_and(|it| it == "rlib"))
+        .max_by_key(|file| file.metadata().unwrap().modified().unwrap())
+        .unwrap();
+    let dependencies = list(build).flat_map(|package| outputs(&package.unwrap().path()));
+    // The search paths would not fit on a command line in Windows.
+    let paths = dependencies.map(|folder| format!("-Ldependency={}\n", folder.display()));
+    let paths = TempFile::with_content("planted.args", &String::from_iter(paths));
     let source = TempFile::with_content("planted.rs", test);
     let binary = TempFile::named("planted.exe");
     let compiled = Command::new(std::env::var_os("RUSTC").unwrap_or("rustc".into()))
         .args(["--edition=2024", "--test", "--crate-name=planted"])
+        .arg(format!("--extern=engine={}", engine.display()))
         .arg(format!(
             "--extern=engine={}",
-            engine.unwrap().path().display()
+            engine.with_extension("rmeta").display()
         ))
-        .arg(format!("-Ldependency={}", dependencies.display()))
+        .arg(format!("@{}", paths.path()))
         .args(["-o", &binary.path().to_string(), &source.path().to_string()])
         .output()
         .unwrap();

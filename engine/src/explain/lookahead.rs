@@ -323,7 +323,7 @@ impl Lookahead {
             let is_served = self.committed.is_some() || !found.unreached.is_empty();
             found.is_complete &= is_served || !self.had_chance;
             let (present, is_preview) = &self.present;
-            let before = Some(present).filter(|_| !is_preview);
+            let before = (!is_preview).then_some(present);
             let reach = self.reach.as_ref();
             found.outlooks = reach.map_or(Vec::new(), |it| {
                 it.outlooks(before, present.may_miscount, found)

@@ -140,8 +140,8 @@ impl SecretHasher {
     fn salt(self, key: [u64; 2]) -> [u8; SALT_BYTES] {
         let mut rng = Rng::keyed(self.seed, Purpose::Salt, key);
         let mut salt = [0; SALT_BYTES];
-        for chunk in salt.chunks_exact_mut(8) {
-            chunk.copy_from_slice(&rng.next_u64().to_le_bytes());
+        for chunk in salt.as_chunks_mut().0 {
+            *chunk = rng.next_u64().to_le_bytes();
         }
         salt
     }

@@ -5,31 +5,34 @@ use crate::cargo;
 use crate::failure::Failure;
 use crate::files::{self, io_failure};
 use crate::process::run_logged;
-use crate::project::Project;
+use crate::project::{Project, wasm_bindgen_version};
 use crate::setup::tool::{FAST_PROFILE, has_version};
 use std::env::consts::EXE_EXTENSION;
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
-pub(crate) const PACKAGE: &str = "vsr-bindgen";
+const PACKAGE: &str = "vsr-bindgen";
 const PROGRAM: &str = "wasm-bindgen";
+const SOURCE: &str = include_str!("../../bindgen/src/main.rs");
 
-/// Returns a `wasm-bindgen` command whose version matches `Cargo.lock`.
-pub(crate) fn find_or_install(project: &Project) -> Result<PathBuf, Failure> {
-    let version = project.wasm_bindgen_version()?;
+/// Returns a `wasm-bindgen` command whose version matches the `Cargo.lock` in `sources`, which is
+/// this checkout or an earlier epoch's.
+pub(crate) fn find_or_install(project: &Project, sources: &Path) -> Result<PathBuf, Failure> {
+    let version = wasm_bindgen_version(sources)?;
     let program = Path::new(PROGRAM).with_extension(EXE_EXTENSION);
     if has_version(&program, &version) {
         return Ok(program);
     }
     // Checkouts share the cache, and their sources may differ.
     let mut source = DefaultHasher::new();
-    include_str!("../../bindgen/src/main.rs").hash(&mut source);
+    SOURCE.hash(&mut source);
     let name = format!("{PACKAGE}-{version}-{:016x}", source.finish());
     let is_good = |home: &Path| has_version(&home.join(&program), &version);
     let home = cache::folder("tools", &name, is_good, |scratch| {
         let mut command = cargo::isolated(project.root());
-        command.args(["build", "--locked", "--release", "--package", PACKAGE]);
+        command.args(["build", "--release", "--manifest-path"]);
+        command.arg(write_package(project, &version, scratch)?);
         // One job leaves most of the machine to the engine, whose build takes longer.
         command.arg("--jobs=1");
         command.envs(FAST_PROFILE).env("CARGO_TARGET_DIR", scratch);
@@ -43,4 +46,27 @@ pub(crate) fn find_or_install(project: &Project) -> Result<PathBuf, Failure> {
         Ok::<_, Failure>(home)
     })?;
     Ok(home.join(program))
+}
+
+/// Writes `xtask/bindgen` into `folder`, for `version` of its library, and returns its manifest.
+/// The workspace's lock file pins every crate that need not change with that version.
+fn write_package(project: &Project, version: &str, folder: &Path) -> Result<PathBuf, Failure> {
+    let manifest = format!(
+        r#"
+        package = {{ name = "{PACKAGE}", edition = "2024" }}
+        bin = [{{ name = "{PACKAGE}", path = "main.rs" }}]
+        [workspace]
+        [dependencies]
+        anyhow = "1"
+        wasm-bindgen-cli-support = "={version}"
+        wasm-bindgen-shared = "={version}"
+        "#
+    );
+    let path = folder.join("Cargo.toml");
+    files::create_dir(folder)?;
+    fs::write(&path, manifest)
+        .and_then(|()| fs::write(folder.join("main.rs"), SOURCE))
+        .and_then(|()| fs::copy(project.root().join("Cargo.lock"), folder.join("Cargo.lock")))
+        .map_err(|error| io_failure("write", folder, &error))?;
+    Ok(path)
 }

@@ -171,7 +171,7 @@ pub(crate) fn install_target(project: &Project, target: &str) -> Result<(), Fail
         return Ok(());
     }
     // Of two concurrent installations, rustup fails one.
-    let _lock = crate::cache::lock("rustup", target)?;
+    let _lock = crate::cache::lock("rustup", "install")?;
     let mut command = Command::new("rustup");
     command
         .args(["target", "add", target])
@@ -180,40 +180,50 @@ pub(crate) fn install_target(project: &Project, target: &str) -> Result<(), Fail
     process::run_logged(&format!("adding the target {target}"), &mut command, &log).map(|_| ())
 }
 
-/// The first Node release whose test runner supports timeouts.
-const NODE_NEEDED: (u32, u32) = (20, 11);
-
-fn require_node() -> Result<(), Failure> {
-    let (major, minor) = NODE_NEEDED;
-    let found = stdout_of(Command::new("node").arg("--version"));
-    match found
-        .as_deref()
-        .map(|output| (output, node_version(output)))
-    {
-        Some((_, Some(version))) if version >= NODE_NEEDED => Ok(()),
-        Some((output, _)) => Err(Failure::work(format!(
-            "Node {major}.{minor} or later is needed, this is {output}"
-        ))),
-        None => Err(Failure::work(format!(
-            "Node {major}.{minor} or later is needed, and no `node` is on PATH"
-        ))),
+/// Installs the toolchain that `rust-toolchain.toml` in `sources` pins, if it is missing.
+pub(crate) fn install_toolchain(project: &Project, sources: &Path) -> Result<(), Failure> {
+    let command = |program: &str| {
+        let mut command = Command::new(program);
+        command.current_dir(sources).env_remove("RUSTUP_TOOLCHAIN");
+        command
+    };
+    let _lock = crate::cache::lock("rustup", "install")?;
+    let mut probe = command("rustc");
+    if stdout_of(probe.arg("--version").env("RUSTUP_AUTO_INSTALL", "0")).is_some() {
+        return Ok(());
     }
+    let mut install = command("rustup");
+    install.args(["toolchain", "install", "--no-self-update"]);
+    let log = project.scratch().join("rustup-toolchain.log");
+    process::run_logged("installing that commit's Rust", &mut install, &log).map(|_| ())
 }
 
-fn node_version(output: &str) -> Option<(u32, u32)> {
-    let mut parts = output.strip_prefix('v')?.split('.');
-    Some((parts.next()?.parse().ok()?, parts.next()?.parse().ok()?))
+/// The oldest major version of Node that the build and the tests support.
+const NODE_NEEDED: u32 = 26;
+
+fn require_node() -> Result<(), Failure> {
+    let problem = match stdout_of(Command::new("node").arg("--version")) {
+        Some(output) if major_version(&output) >= Some(NODE_NEEDED) => return Ok(()),
+        Some(output) => format!("this is {output}"),
+        None => "and no `node` is on PATH".to_owned(),
+    };
+    Err(Failure::work(format!(
+        "Node {NODE_NEEDED} or later is needed, {problem}"
+    )))
+}
+
+fn major_version(output: &str) -> Option<u32> {
+    output.strip_prefix('v')?.split_once('.')?.0.parse().ok()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{NODE_NEEDED, node_version};
+    use super::major_version;
 
     #[test]
-    fn the_version_of_node_is_read_and_compared() {
-        assert_eq!(node_version("v20.20.2"), Some((20, 20)));
-        assert!(node_version("v22.3.0") > Some(NODE_NEEDED));
-        assert!(node_version("v20.9.0") < Some(NODE_NEEDED));
-        assert_eq!(node_version("twenty"), None);
+    fn the_major_version_of_node_is_read() {
+        assert_eq!(major_version("v26.15.1"), Some(26));
+        assert_eq!(major_version("v8.9.0"), Some(8));
+        assert_eq!(major_version("twenty"), None);
     }
 }

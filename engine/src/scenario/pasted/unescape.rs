@@ -11,10 +11,7 @@ pub(super) const NESTED_URL_END: char = '"';
 #[must_use]
 pub fn text_from_bytes(bytes: &[u8]) -> String {
     let utf16 = |bytes: &[u8], read: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> = bytes
-            .chunks_exact(2)
-            .map(|two| read([two[0], two[1]]))
-            .collect();
+        let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(read).collect();
         String::from_utf16_lossy(&units)
     };
     match bytes {
@@ -29,7 +26,7 @@ pub fn text_from_bytes(bytes: &[u8]) -> String {
 
 /// Whether the first pairs of bytes have a zero at `index` far more often than stray NUL characters explain.
 fn has_zero_bytes_at(index: usize, bytes: &[u8]) -> bool {
-    let pairs = || bytes.chunks_exact(2).take(512);
+    let pairs = || bytes.as_chunks::<2>().0.iter().take(512);
     let count = |index: usize| pairs().filter(|pair| pair[index] == 0).count();
     count(index) > count(1 - index) + pairs().count() / 8
 }

@@ -259,7 +259,7 @@ impl Codec {
     }
 
     fn encode(self, kind: RecordKind, address: u64, value: &impl Serialize) -> Vec<u8> {
-        let body = postcard::to_allocvec(value).expect("the type suits postcard");
+        let body = postcard::to_vec(value).expect("the type suits postcard");
         let mut record = Vec::with_capacity(HEADER_BYTES + body.len());
         record.extend(MAGIC);
         record.extend(self.version.to_le_bytes());
@@ -287,8 +287,5 @@ fn parse<T: DeserializeOwned>(
     if xxh3_64(body) != header.body_checksum {
         return Err(DecodeError::Checksum);
     }
-    match postcard::take_from_bytes(body) {
-        Ok((value, [])) => Ok(value),
-        _ => Err(DecodeError::Invalid("malformed body")),
-    }
+    postcard::from_bytes_exact(body).map_err(|_| DecodeError::Invalid("malformed body"))
 }

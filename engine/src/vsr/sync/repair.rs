@@ -293,7 +293,7 @@ impl Replica {
         ctx: &mut Context<'_>,
     ) {
         let held = match self.log.prepare(op) {
-            Some(prepare) => Some(prepare).filter(|_| self.log.is_synced(op)),
+            Some(prepare) => self.log.is_synced(op).then_some(prepare),
             // Every DoViewChange reports this body, so every merge may keep its op.
             None => self.wal_bodies.get(&op).filter(|_| op > self.checkpoint()),
         };
