@@ -24,17 +24,33 @@ const styles = css`
   li {
     border-top: 1px solid var(--rule);
   }
-  button.fault {
-    position: relative;
+  /* The hint lies over the button: the whole row can be pressed, but only the label names it. */
+  .choice {
     display: grid;
-    width: calc(100% + 16px);
     margin: 0 -8px;
+    line-height: 1.25;
+    & > * {
+      position: relative;
+      grid-area: 1 / 1;
+    }
+  }
+  .hint {
+    padding: calc(6px + 1lh) 25px 6px 9px;
+    pointer-events: none;
+    & span {
+      display: block;
+    }
+  }
+  button.fault {
+    display: grid;
     padding: 5px 24px 5px 8px;
     color: var(--ink);
-    line-height: 1.25;
+    line-height: inherit;
     text-align: left;
-    white-space: normal;
     outline-offset: -2px;
+    & b {
+      align-self: start;
+    }
   }
   .fault[aria-disabled="false"]::after {
     content: "›" / "";
@@ -136,10 +152,10 @@ export class Faults extends FaultPanel {
       else if (!isOff) this.#use(tool, replica, /** @type {HTMLFormElement} */ (event.currentTarget));
     };
     return html`<li><form @submit=${submit}>
-      <button class="quiet fault" aria-label=${label} aria-describedby=${hintId} aria-disabled=${isOff}>
-        <b>${label}</b>
-        <span class="soft small" id=${hintId}>${hint}. ${use?.note ? `R${replica?.id}: ${use.note}.` : nothing}</span>
-      </button>
+      <div class="choice">
+        <button class="quiet fault" aria-describedby=${hintId} aria-disabled=${isOff}><b>${label}</b></button>
+        <div class="hint"><span class="soft small" id=${hintId}>${hint}. ${use?.note ? `R${replica?.id}: ${use.note}.` : nothing}</span></div>
+      </div>
       ${fields ? html`<div class="row small fields" role="group" aria-label=${fault.label}>${fields}</div>` : nothing}
     </form></li>`;
   }

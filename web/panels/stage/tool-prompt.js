@@ -15,8 +15,8 @@ import { controlStyles, icon } from "./controls.js";
 const CLOG_TICKS = [200, 1000, 3000];
 const FLOWS = /** @type {const} */ ([
   ["both", "Both ways", "Block both ways"],
-  ["left", "1→2", "One-way: block side 1 to side 2"],
-  ["right", "2→1", "One-way: block side 2 to side 1"],
+  ["left", "1→2", "One-way 1→2: block side 1 to side 2"],
+  ["right", "2→1", "One-way 2→1: block side 2 to side 1"],
 ]);
 
 export class ToolPrompt extends Panel {

@@ -90,7 +90,7 @@ export function rails(app, x, end) {
     const to = Math.max(from + 3, x(live.tick));
     // A zigzag says that the branch goes on beyond the axis.
     const way = live.tick > end ? `H${to - 12}l3 -3 4 6 3 -3H${to}` : `H${to}`;
-    return html`<div class="track"><button class="rail" @click=${() => app.commands.switchBranch(id)} aria-label="Go to branch ${id}: ${name}">
+    return html`<div class="track"><button class="rail" @click=${() => app.commands.switchBranch(id)} aria-label="Go to branch ${id}: ${name}, to ${secondsText(live.tick)}">
       <svg aria-hidden="true"><path class="thread" d="M${from} 0V4${way}" /></svg>
       <b data-left=${from + 2}>${name}, to ${secondsText(live.tick)}</b>
     </button><button class="quiet beside" aria-label="Side by side with branch ${id}: ${name}" @click=${() => app.beside.openBranch(id)}>Side by side</button></div>`;

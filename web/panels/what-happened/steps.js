@@ -29,7 +29,8 @@ export function stepTable({ steps, caption }, { reached, current }, goTo) {
   const labelled = withOpLabels(steps, (label) => [...label].length <= LABEL_LENGTH_MAX);
   const row = (/** @type {NarratedStep} */ step, /** @type {number} */ index) => {
     const isLater = index >= reached;
-    const time = secondsText(step.tick);
+    const [time, label] = [secondsText(step.tick), timeLabel(step)];
+    const name = `Go to ${time}${label === time ? "" : ` (${label})`}${isLater ? ", later in the run" : ""}`;
     // The whole row is the button's target, but its text can still be selected.
     const press = (/** @type {MouseEvent} */ { target }) => {
       if (target instanceof HTMLButtonElement || getSelection()?.type !== "Range") goTo(step.tick, index);
@@ -37,8 +38,8 @@ export function stepTable({ steps, caption }, { reached, current }, goTo) {
     return html`<li class=${classMap({ later: isLater, current: index === current })}>
       ${step.waits.map((wait) => html`<p class="wait" part="wait">${wait}</p>`)}
       <div class="step" @click=${press}>
-        <button class="when num" aria-label="Go to ${time}${isLater ? ", later in the run" : ""}"
-          aria-describedby="step-${index}" aria-current=${index === current ? "step" : nothing}>${timeLabel(step)}</button>
+        <button class="when num" aria-label=${name}
+          aria-describedby="step-${index}" aria-current=${index === current ? "step" : nothing}>${label}</button>
         <span id="step-${index}">${sentenceSpans(step)}</span>
         ${cellRow(step.cells, hasTiles)}
       </div>
