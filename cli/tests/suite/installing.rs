@@ -44,16 +44,13 @@ fn shared_target() -> PathBuf {
     Path::new(env!("CARGO_TARGET_TMPDIR")).join("target")
 }
 
-/// Removes cargo's fingerprints. Cargo assumes that git sources never change, and would otherwise
-/// install the previous snapshot's build.
+/// Removes the workspace's compiled crates. Cargo assumes that git sources never change, and would
+/// otherwise install the previous snapshot's build.
 fn forget_last_build(target: &Path) {
-    let Ok(built) = std::fs::read_dir(target.join("debug/.fingerprint")) else {
-        return;
-    };
-    for unit in built.map(|entry| entry.unwrap().path()) {
-        let name = unit.file_name().unwrap().to_string_lossy();
-        if name.starts_with("engine-") || name.starts_with("cli-") {
-            std::fs::remove_dir_all(&unit).unwrap();
+    for package in ["engine", "cli"] {
+        let built = target.join("debug/build").join(package);
+        if built.exists() {
+            std::fs::remove_dir_all(built).unwrap();
         }
     }
 }

@@ -191,7 +191,7 @@ fn compile_and_run(test: &str) -> String {
     let dependencies = list(build).flat_map(|package| outputs(&package.unwrap().path()));
     // The search paths would not fit on a command line in Windows.
     let paths = dependencies.map(|folder| format!("-Ldependency={}\n", folder.display()));
-    let paths = TempFile::with_content("planted.args", &String::from_iter(paths));
+    let paths = TempFile::with_content("planted.args", String::from_iter(paths));
     let source = TempFile::with_content("planted.rs", test);
     let binary = TempFile::named("planted.exe");
     let compiled = Command::new(std::env::var_os("RUSTC").unwrap_or("rustc".into()))
