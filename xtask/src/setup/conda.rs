@@ -14,7 +14,7 @@ const INSTALLERS: [&str; 3] = ["micromamba", "mamba", "conda"];
 /// Installs a package and returns its `bin` folder, or `None` if conda is missing or fails.
 pub(crate) fn install(project: &Project, package: &str, version: &str) -> Option<PathBuf> {
     let is_good = |home: &Path| runs(&home.join("bin").join(package));
-    let home = create(project, package, version, &[], is_good);
+    let home = create(project, package, version, is_good);
     Some(home.ok()?.join("bin"))
 }
 
@@ -28,7 +28,7 @@ pub(crate) fn find_or_install(
         return Ok(program.into());
     }
     let path = Path::new("bin").join(program);
-    let home = create(project, program, version, &[], |it| runs(&it.join(&path)))?;
+    let home = create(project, program, version, |it| runs(&it.join(&path)))?;
     Ok(home.join(path))
 }
 
@@ -36,12 +36,11 @@ fn runs(program: &Path) -> bool {
     stdout_of(Command::new(program).arg("--help")).is_some()
 }
 
-/// Returns a cached environment with the package. `flags` go to the conda client.
+/// Returns a cached environment with the package.
 pub(crate) fn create(
     project: &Project,
     package: &str,
     version: &str,
-    flags: &[&str],
     is_good: impl Fn(&Path) -> bool,
 ) -> Result<PathBuf, Failure> {
     let name = format!("{package}-{version}-conda");
@@ -60,7 +59,7 @@ pub(crate) fn create(
         let mut command = Command::new(installer);
         command.args(["create", "--yes", "--prefix"]).arg(&prefix);
         command.args(["--override-channels", "--channel", "conda-forge"]);
-        command.args(flags).arg(format!("{package}={version}"));
+        command.arg(format!("{package}={version}"));
         let log = project.scratch().join(format!("{package}.log"));
         let what = format!("installing {package} {version} by {installer}");
         run_logged(&what, &mut command, &log)?;

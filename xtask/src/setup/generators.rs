@@ -31,7 +31,7 @@ pub(super) fn install(project: &Project) -> Vec<PathBuf> {
     let runs = |nginx: &Path| stdout_of(Command::new(nginx).arg("-v")).is_some();
     if !runs(Path::new("nginx")) {
         let is_good = |home: &Path| runs(&home.join("bin/nginx"));
-        let home = conda::create(project, "nginx", NGINX_VERSION, &[], is_good);
+        let home = conda::create(project, "nginx", NGINX_VERSION, is_good);
         folders.extend(home.ok().map(|home| home.join("bin")));
     }
     if is_missing(MDBOOK.program) {

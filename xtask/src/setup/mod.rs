@@ -160,7 +160,7 @@ fn join_job<T>(
 }
 
 /// Whether the toolchain has the standard library of `target`.
-pub(crate) fn has_target(project: &Project, target: &str) -> bool {
+fn has_target(project: &Project, target: &str) -> bool {
     let mut command = Command::new("rustc");
     command.args(["--print", "target-libdir", "--target", target]);
     stdout_of(command.current_dir(project.root())).is_some_and(|dir| Path::new(&dir).is_dir())

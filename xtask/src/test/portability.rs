@@ -2,13 +2,11 @@
 
 use super::native_tests;
 use super::steps::{Outcome, checking};
-use crate::failure::Failure;
 use crate::files;
-use crate::process::{run, stdout_of};
+use crate::process::run;
 use crate::project::Project;
 use crate::setup::{self, ToolPaths, conda};
 use crate::tally::Tally;
-use std::path::{Path, PathBuf};
 use std::process::Command;
 
 const WINDOWS: &str = "x86_64-pc-windows-msvc";
@@ -23,32 +21,9 @@ pub(super) fn windows(project: &Project, _: &ToolPaths) -> Outcome {
     command.arg(format!(
         "--config=target.{WINDOWS}.mimalloc.rustc-link-lib=[]"
     ));
-    if !setup::has_target(project, WINDOWS) {
-        match windows_sysroot(project) {
-            Ok(sysroot) => {
-                // Unlike RUSTFLAGS, this allows a space in the path.
-                let flag = format!("--sysroot={}", sysroot.display());
-                command.env("CARGO_ENCODED_RUSTFLAGS", flag);
-            }
-            Err(failure) => {
-                println!("{failure}\ntrying rustup instead");
-                setup::install_target(project, WINDOWS)?;
-            }
-        }
-    }
+    setup::install_target(project, WINDOWS)?;
     run("the type check for Windows", &mut command)?;
     Ok(Tally::ONE_PASSED)
-}
-
-/// Installs the standard library for Windows into the cache folder, which leaves the toolchain unchanged.
-fn windows_sysroot(project: &Project) -> Result<PathBuf, Failure> {
-    let rustc = stdout_of(Command::new("rustc").arg("-V").current_dir(project.root()));
-    let version = rustc.as_deref().and_then(|it| it.split(' ').nth(1));
-    let version = version.ok_or_else(|| Failure::work("rustc printed no version"))?;
-    let is_good = |home: &Path| home.join("Library/lib/rustlib").join(WINDOWS).is_dir();
-    let package = format!("rust-std-{WINDOWS}");
-    let home = conda::create(project, &package, version, &["--platform=win-64"], is_good)?;
-    Ok(home.join("Library"))
 }
 
 pub(super) fn workflows(project: &Project, _: &ToolPaths) -> Outcome {
