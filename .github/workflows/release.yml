@@ -1,4 +1,4 @@
-# Attaches the site, the npm tarball and the CLI to the release of a tag such as v0.1.11.
+# Attaches the site, the npm tarball and the CLI to the release of a tag such as v0.1.12.
 name: release
 
 on:

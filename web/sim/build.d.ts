@@ -26,5 +26,5 @@ declare const STORIES: {
   opening: import("../pure/types.js").Telling;
   index: [name: string, title: string, shelf: string, level: import("../pure/types.js").Telling["level"], rules: string[]][];
 };
-/** Such as `0.1.11 (epoch 10)`. */
+/** Such as `0.1.12 (epoch 10)`. */
 declare const VERSION: string;
