@@ -13,6 +13,7 @@ mod mutations;
 pub mod network;
 mod pasted;
 mod plane;
+mod private;
 mod problem;
 mod rate;
 mod regions;
