@@ -17,7 +17,7 @@ use tokio::sync::oneshot;
 
 use super::files::{FULL_RETRY, Files, Job, log_full};
 use super::layout::{BLOCK_VERSION, Layout};
-use super::{Identity, damaged};
+use super::{Identity, damaged, group_named};
 use crate::log;
 
 pub struct Disk {
@@ -38,9 +38,7 @@ impl Disk {
         let (mut groups, mut written) = (BTreeSet::new(), BTreeSet::new());
         let entries = fs::read_dir(root).and_then(Iterator::collect::<io::Result<Vec<_>>>);
         for entry in entries.with_context(|| format!("cannot list {}", root.display()))? {
-            let name = entry.file_name();
-            let group = name.to_str().and_then(|it| it.strip_prefix("group-"));
-            groups.extend(group.and_then(|it| it.parse().ok()).map(GroupId));
+            groups.extend(entry.file_name().to_str().and_then(group_named));
         }
         for &group in &groups {
             let opened = files.open_group(group);

@@ -144,7 +144,8 @@ impl Files {
             let tombstone = tombstone(&directory);
             fs::rename(&directory, &tombstone)?;
             fsync(&self.layout.root)?;
-            fs::read_dir(tombstone)?.try_for_each(|entry| fs::remove_file(entry?.path()))
+            let files = self.layout.files_in(&tombstone, group);
+            files.into_iter().try_for_each(fs::remove_file)
         };
         if let Err(error) = remove() {
             self.fail("remove", &directory, &error);

@@ -4,6 +4,7 @@
 //! formatted with a record that says it is empty. Zeros and missing bytes therefore read as corruption, and a
 //! truncated file cannot make an acked op look as if it was never written.
 
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io;
 use std::os::unix::fs::FileExt;
@@ -58,6 +59,17 @@ impl Layout {
         self.root.join(format!("group-{group}"))
     }
 
+    /// Where a group's files are written before they get their place.
+    pub(super) fn temporary_directory(&self, group: GroupId) -> PathBuf {
+        self.directory(group).with_extension("new")
+    }
+
+    /// The paths of a group's files, if `directory` holds them.
+    pub(super) fn files_in(&self, directory: &Path, group: GroupId) -> BTreeSet<PathBuf> {
+        let slots = self.addresses(group).map(|it| self.slot_in(directory, it));
+        slots.map(|it| it.path).collect()
+    }
+
     /// Every address of a group, in ascending order.
     pub fn addresses(&self, group: GroupId) -> impl Iterator<Item = u64> + use<> {
         let zones = [
@@ -101,8 +113,7 @@ impl Layout {
         group: GroupId,
         superblock: &Sector<Block>,
     ) -> io::Result<()> {
-        let directory = self.directory(group);
-        let temporary = directory.with_extension("new");
+        let (directory, temporary) = (self.directory(group), self.temporary_directory(group));
         fs::create_dir_all(&temporary)?;
         for address in self.addresses(group) {
             let slot = self.slot_in(&temporary, address);

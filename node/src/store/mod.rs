@@ -4,6 +4,7 @@ mod disk;
 mod files;
 mod identity;
 mod layout;
+mod unfinished;
 
 use std::fs::{self, File, TryLockError};
 use std::io::{self, ErrorKind, Read};
@@ -72,10 +73,10 @@ impl Store {
         }
         create_directories(root).with_context(|| format!("cannot create {shown}"))?;
         let lock = lock(root)?;
-        remove_unfinished(root).with_context(|| format!("cannot clear {shown}"))?;
-        let mut entries = fs::read_dir(root)?.flatten();
+        let interrupted = unfinished::identity(root);
+        let is_empty = unfinished::clear(root, interrupted.as_ref());
         ensure!(
-            entries.all(|it| it.file_name() == "lost+found"),
+            is_empty.with_context(|| format!("cannot clear {shown}"))?,
             "{shown} is not empty; choose a new directory"
         );
         let identity = Identity {
@@ -87,7 +88,7 @@ impl Store {
         };
         let store = Self::new(root, identity, DIRECTORY_VERSION, lock);
         if let Err(error) = store.write_files() {
-            let _ = remove_unfinished(root);
+            let _ = unfinished::clear(root, Some(&store.identity));
             let advice = match files::is_full(&error) {
                 true => "free some space or choose fewer slots, and repeat the command",
                 false => "check the disk, and repeat the command",
@@ -241,26 +242,17 @@ fn create_directories(path: &Path) -> io::Result<()> {
     parents.try_for_each(fsync)
 }
 
-fn group_directories(root: &Path) -> impl Iterator<Item = PathBuf> {
-    let entries = fs::read_dir(root).into_iter().flatten().flatten();
-    let groups = entries.filter(|it| it.file_name().to_string_lossy().starts_with("group-"));
-    groups.map(|it| it.path())
+/// The group whose directory has exactly this name.
+fn group_named(name: &str) -> Option<GroupId> {
+    let group = GroupId(name.strip_prefix("group-")?.parse().ok()?);
+    (name == format!("group-{group}")).then_some(group)
 }
 
+/// Whether there is the directory or the tombstone of any group.
 fn has_groups(root: &Path) -> bool {
-    group_directories(root).any(|it| it.extension() != Some("new".as_ref()))
-}
-
-/// Removes what an interrupted [`Store::create`] left.
-fn remove_unfinished(root: &Path) -> io::Result<()> {
-    if !root.join(FORMATTING).exists() || root.join(IDENTITY).exists() {
-        return Ok(());
-    }
-    group_directories(root).try_for_each(fs::remove_dir_all)?;
-    if root.join(UNSTARTED).exists() {
-        fs::remove_file(root.join(UNSTARTED))?;
-    }
-    fs::remove_file(root.join(FORMATTING))
+    let entries = fs::read_dir(root).into_iter().flatten().flatten();
+    let mut names = entries.filter_map(|it| it.file_name().into_string().ok());
+    names.any(|it| group_named(it.trim_end_matches(".deleted")).is_some())
 }
 
 /// The empty directory that a deleted group leaves behind.

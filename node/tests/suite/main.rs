@@ -11,6 +11,7 @@ mod damage;
 #[cfg(target_os = "linux")]
 mod disk_errors;
 mod encoding;
+mod foreign_files;
 mod formats;
 mod fuzz;
 mod harness;
