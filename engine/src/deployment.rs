@@ -4,8 +4,8 @@ use std::fmt;
 
 use crate::ids::{ClientId, Process, REPLICAS_MAX};
 
-/// The settings for the first members, quorum sizes, regions and client retries. Change them through
-/// [`Setting`](crate::Setting).
+/// The settings for the first members, quorum sizes, regions, client retries and full topic partitions. Change them
+/// through [`Setting`](crate::Setting).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Deployment {
@@ -23,6 +23,8 @@ pub struct Deployment {
     pub(crate) members: u32,
     /// Whether C0 sends only the requests that actions give it.
     pub(crate) has_own_client: bool,
+    /// Whether a full topic partition refuses writes, instead of discarding its oldest messages.
+    pub(crate) refuses_when_full: bool,
 }
 
 impl Deployment {
@@ -36,6 +38,7 @@ impl Deployment {
         retries_to_all: false,
         members: 0,
         has_own_client: false,
+        refuses_when_full: false,
     };
 
     /// The client that is exempt from background load and random logins.

@@ -7,7 +7,7 @@ use std::str::FromStr;
 use anyhow::{Context, Error, Result, ensure};
 
 #[derive(Clone)]
-pub(crate) struct Address(String);
+pub struct Address(String);
 
 impl Address {
     pub(crate) async fn resolve(&self) -> Result<SocketAddr> {

@@ -5,11 +5,11 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::time::Duration;
 
-use anyhow::{Context, Result, anyhow, ensure};
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use clap::{Args, Parser, Subcommand, value_parser};
 use engine::command::cut_url;
 use engine::ids::{REPLICAS_MAX, TICK_MICROS};
-use engine::machine::codec::{self, Answer, PAYLOAD_BYTES_MAX, POLL_MAX, send_messages};
+use engine::machine::codec::{self, Answer, PAYLOAD_BYTES_MAX, POLL_MAX, Refusal, send_messages};
 use engine::scenario::{EPOCH, TEXT_BYTES_MAX, find_link, text_from_bytes, ticks_from_text};
 use engine::vsr::ReplicaSet;
 use engine::{ReplicaId, Run, Setting, View};
@@ -75,9 +75,9 @@ enum Command {
     },
     /// Print the retained messages with their offsets, by linearizable reads
     Read {
-        /// The first offset to read
-        #[arg(long, default_value_t = 0)]
-        from: u64,
+        /// The first offset to read. It is an error if that message was discarded [default: the oldest retained]
+        #[arg(long)]
+        from: Option<u64>,
         #[command(flatten)]
         target: Target,
     },
@@ -132,7 +132,7 @@ enum Command {
         /// The minimum length of each throughput measurement
         #[arg(long, default_value = "5s", value_parser = parse_duration)]
         duration: Duration,
-        /// The replicas' settings for the throughput measurements, as for `format`
+        /// The replicas' settings for the throughput measurements, as in a share URL
         #[arg(long, default_value = "", hide_default_value = true)]
         settings: String,
     },
@@ -154,7 +154,10 @@ struct NewDirectory {
     /// The cluster's id, which its clients must then give too
     #[arg(long, default_value_t = 0)]
     cluster: u64,
-    /// Timeouts, limits and quorums as in a share URL, the same on every replica: 'heartbeat-wait=1s&slots=64'
+    /// Timeouts, limits and quorums as in a share URL, the same on every replica: 'heartbeat-wait=1s&sessions=16'
+    ///
+    /// By default, the cluster keeps up to 65,536 messages, and then refuses writes. With `retention=N`, it keeps the
+    /// latest N and discards older ones, unless you add `when-full=refuse`.
     #[arg(long, default_value = "", hide_default_value = true)]
     settings: String,
 }
@@ -260,7 +263,7 @@ async fn run(command: Command) -> Result<u8> {
             duration,
             settings,
         } => {
-            let run = match settings::parse(REPLICAS_DEFAULT, &settings) {
+            let run = match bench_settings(&settings) {
                 Ok(run) => run,
                 Err(error) => return Ok(fail(&error, EXIT_USAGE)),
             };
@@ -269,6 +272,15 @@ async fn run(command: Command) -> Result<u8> {
         }
     }
     Ok(0)
+}
+
+fn bench_settings(text: &str) -> Result<Run> {
+    let run = settings::parse(REPLICAS_DEFAULT, text)?;
+    ensure!(
+        !run.retention().refuses_when_full,
+        "when-full=refuse: bench measures writes to a full topic partition, which would refuse them all"
+    );
+    Ok(run)
 }
 
 fn create(new: &NewDirectory, origin: Origin) -> Result<u8> {
@@ -281,7 +293,7 @@ fn create(new: &NewDirectory, origin: Origin) -> Result<u8> {
     });
     let members = new.members.map(|it| format!("&members={}", ids_text(it)));
     let text = new.settings.clone() + &members.unwrap_or_default();
-    let run = match settings::parse(count, &text) {
+    let run = match settings::parse_for_directory(count, &text) {
         Ok(run) => run,
         Err(error) => return Ok(fail(&error, EXIT_USAGE)),
     };
@@ -336,8 +348,13 @@ async fn write(text: &str, target: &Target) -> Result<()> {
     );
     let body = send_messages(&[text.as_bytes()]);
     let reply = target.connect()?.request(body, target.limit()).await?;
-    let Ok(Answer::Sent { first, .. }) = Answer::decode(&reply.result) else {
-        return Err(unexpected(&reply.result));
+    let first = match Answer::decode(&reply.result) {
+        Ok(Answer::Sent { first, .. }) => first,
+        Ok(Answer::Refused(Refusal::Full { retention })) => bail!(
+            "the topic partition is full (retention={retention}), so the message was not stored. Its messages can \
+             still be read; to write more, format a new cluster"
+        ),
+        _ => return Err(unexpected(&reply.result)),
     };
     let (mut out, op) = (stdout(), reply.op);
     Ok(writeln!(out, "Committed as op {op}, at offset {first}.")?)
@@ -348,22 +365,37 @@ fn unexpected(result: &[u8]) -> anyhow::Error {
 }
 
 /// Prints only at the end, because a client that waits for a pager would lose its id.
-async fn read(from: u64, target: &Target) -> Result<()> {
+async fn read(from: Option<u64>, target: &Target) -> Result<()> {
     let mut lines = Vec::new();
     let result = read_into(&mut lines, from, target).await;
     stdout().write_all(&lines)?;
     result
 }
 
-async fn read_into(lines: &mut Vec<u8>, mut from: u64, target: &Target) -> Result<()> {
+async fn read_into(lines: &mut Vec<u8>, mut from: Option<u64>, target: &Target) -> Result<()> {
     let mut client = target.connect()?;
     loop {
         let count = POLL_MAX;
-        let body = codec::Command::Poll { from, count }.encode();
+        let body = codec::Command::Poll {
+            from: from.unwrap_or(0),
+            count,
+        }
+        .encode();
         let reply = client.request(body, target.limit()).await?;
         let Ok(Answer::Messages { first, payloads }) = Answer::decode(&reply.result) else {
             return Err(unexpected(&reply.result));
         };
+        match from {
+            // Writers can also overtake a read between two of its polls.
+            Some(from) if from < first => bail!(
+                "offset {from} was discarded; the oldest retained message is at offset {first}. Use --from {first}, \
+                 or omit --from"
+            ),
+            None if first > 0 => log(format_args!(
+                "note: the messages before offset {first} were discarded"
+            )),
+            _ => {}
+        }
         for (offset, payload) in payloads.iter().enumerate() {
             let text = String::from_utf8_lossy(payload);
             let escape = |it: char| match it.is_control() {
@@ -376,7 +408,7 @@ async fn read_into(lines: &mut Vec<u8>, mut from: u64, target: &Target) -> Resul
         if payloads.count() < count {
             return Ok(());
         }
-        from = first + u64::from(count);
+        from = Some(first + u64::from(count));
     }
 }
 

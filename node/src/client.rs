@@ -42,7 +42,7 @@ const FIRST_REQUEST_MAX: u64 = 1 << 61;
 type Received = (ReplicaId, Result<Record>);
 
 /// A client of the first topic partition.
-pub(crate) struct RemoteClient {
+pub struct RemoteClient {
     cluster: u64,
     addresses: Vec<Address>,
     codec: Codec,
@@ -93,7 +93,7 @@ pub(crate) fn frame_from(
 }
 
 impl RemoteClient {
-    pub(crate) fn connect(cluster: u64, addresses: &[Address]) -> Result<Self> {
+    pub fn connect(cluster: u64, addresses: &[Address]) -> Result<Self> {
         let (codec, replica_count) = (wire::codec(cluster), u8::try_from(addresses.len())?);
         let ((sender, inbox), greeting) = (mpsc::channel(INBOX_RECORDS_MAX), Rc::default());
         let dial = |(replica, address)| {
@@ -138,7 +138,7 @@ impl RemoteClient {
 
     /// Sends a request, and retries until it has the reply or `limit` has passed. An error says whether the request
     /// may have taken effect.
-    pub(crate) async fn request(&mut self, body: Rc<[u8]>, limit: Duration) -> Result<Rc<Reply>> {
+    pub async fn request(&mut self, body: Rc<[u8]>, limit: Duration) -> Result<Rc<Reply>> {
         self.is_sent = false;
         let result = timeout(limit, self.exchange(body)).await;
         self.stray = None;

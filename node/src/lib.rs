@@ -5,9 +5,9 @@
 
 #![cfg(unix)]
 
-mod address;
+pub mod address;
 mod cli;
-mod client;
+pub mod client;
 pub mod cluster;
 mod logging;
 mod members;

@@ -3,17 +3,28 @@
 
 use anyhow::{Error, Result, bail};
 use engine::command::real::{check_settings, replica_settings};
+use engine::machine::RETENTION_MAX;
 use engine::scenario::{decode, encode};
 use engine::{Run, Setting};
 
 /// Beyond this, rewriting the retained messages at every checkpoint is most of what a replica writes.
 const MESSAGES_REWRITTEN_PER_OP_MAX: u64 = 128;
 
-/// Parses the `--settings` of a replica, such as `heartbeat-wait=100&slots=64`.
+/// Parses the `--settings` of a new directory. Unless they choose a retention, it keeps every acknowledged message.
+pub(crate) fn parse_for_directory(replicas: u8, settings: &str) -> Result<Run> {
+    if pairs(settings).any(|it| key(it) == Setting::Retention.name()) {
+        return parse(replicas, settings);
+    }
+    // A snapshot grows to 16 MiB. The simulator's WAL would rewrite it every 16 ops, and transfer it in 65,536 chunks.
+    let defaults =
+        format!("retention={RETENTION_MAX}&when-full=refuse&slots=1024&state-chunk=65536");
+    parse(replicas, &with_defaults(settings, &defaults))
+}
+
+/// Parses settings such as `heartbeat-wait=100&slots=64`. The others have the simulator's defaults.
 pub fn parse(replicas: u8, settings: &str) -> Result<Run> {
-    let pairs = settings.split(|it: char| it == '&' || it == ',' || it.is_whitespace());
     let mut link = format!("v=1&replicas={replicas}");
-    for pair in pairs.filter(|it| !it.is_empty()) {
+    for pair in pairs(settings) {
         let key = key(pair);
         let is_foreign = match Setting::from_name(key) {
             Some(setting) => !replica_settings().any(|it| it == setting),
@@ -30,6 +41,11 @@ pub fn parse(replicas: u8, settings: &str) -> Result<Run> {
     let run = decode(&link)?;
     check_settings(&run).map_err(Error::msg)?;
     Ok(run)
+}
+
+fn pairs(settings: &str) -> impl Iterator<Item = &str> {
+    let pairs = settings.split(|it: char| it == '&' || it == ',' || it.is_whitespace());
+    pairs.filter(|it| !it.is_empty())
 }
 
 fn key(pair: &str) -> &str {
@@ -53,28 +69,34 @@ fn changes(run: &Run) -> String {
 
 /// The flags with which `format` gives a replica these settings.
 pub(crate) fn as_flags(run: &Run) -> String {
-    let (replicas, settings) = (run.cluster.replicas, changes(run));
+    // With a retention, `format` adds no defaults of its own.
+    let retention = format!("retention={}", run.workload.retention);
+    let (replicas, settings) = (
+        run.cluster.replicas,
+        with_defaults(&changes(run), &retention),
+    );
     format!("--replicas {replicas} --settings '{settings}'")
 }
 
 /// The part of a run that a replica needs, as a URL fragment. It has every setting, since defaults may change.
+///
+/// The exception is `when-full=discard`. Releases without that setting discard too, so they can share a cluster and its
+/// directories with this one. They refuse the key, and so any directory or peer that has `when-full=refuse`.
 pub(crate) fn for_replica(run: &Run) -> String {
     let (replicas, partitions) = (run.cluster.replicas, run.cluster.partitions);
     let mut link = format!("v=1&replicas={replicas}&partitions={partitions}");
-    for setting in replica_settings() {
+    for setting in replica_settings().filter(|&it| it != Setting::WhenFull) {
         let (name, value) = (setting.name(), setting.text_for_link(setting.read(run)));
         link = format!("{link}&{name}={value}");
     }
     with_defaults(&link, &changes(run))
 }
 
-/// Adds the pairs of `defaults` whose keys a URL fragment lacks.
-pub(crate) fn with_defaults(link: &str, defaults: &str) -> String {
-    let is_given = |pair| link.split('&').any(|it| key(it) == key(pair));
-    let missing = defaults
-        .split('&')
-        .filter(|it| !it.is_empty() && !is_given(it));
-    missing.fold(link.to_owned(), |link, pair| format!("{link}&{pair}"))
+/// Adds the pairs of `defaults` whose keys `settings` lacks.
+pub(crate) fn with_defaults(settings: &str, defaults: &str) -> String {
+    let given = Vec::from_iter(pairs(settings).map(key));
+    let missing = pairs(defaults).filter(|it| !given.contains(&key(it)));
+    Vec::from_iter(pairs(settings).chain(missing)).join("&")
 }
 
 /// Advice if the WAL is so short that checkpoints cost far more than the writes between them.

@@ -152,6 +152,9 @@ fn complete(mut operation: Value, result: &[u8]) -> Value {
             value["first"] = first.into();
             value["count"] = count.into();
         }
+        ("send", Ok(Answer::Refused(Refusal::Full { .. }))) => {
+            return with_error(operation, "fail", "full");
+        }
         ("poll", Ok(Answer::Messages { first, payloads })) => {
             value["first"] = first.into();
             value["messages"] = texts(payloads).into();

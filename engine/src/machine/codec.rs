@@ -90,6 +90,11 @@ pub enum Refusal {
         next: u64,
     },
     UnknownConsumer,
+    /// The batch does not fit, and the topic partition discards nothing to make room.
+    Full {
+        /// The number of messages that it has room for in all.
+        retention: u32,
+    },
 }
 
 /// A validated batch of encoded message payloads, as used in sends, poll replies and storage.
@@ -335,6 +340,7 @@ const NOTED: u8 = 6;
 const UNDECODABLE: u8 = 0;
 const OUT_OF_RANGE: u8 = 1;
 const UNKNOWN_CONSUMER: u8 = 2;
+const FULL: u8 = 3;
 
 impl<'a> Answer<'a> {
     /// Decodes a reply body.
@@ -350,6 +356,9 @@ impl<'a> Answer<'a> {
                     next: reader.u64()?,
                 },
                 UNKNOWN_CONSUMER => Refusal::UnknownConsumer,
+                FULL => Refusal::Full {
+                    retention: reader.u32()?,
+                },
                 _ => return Err(Malformed),
             }),
             SENT => Self::Sent {
@@ -388,6 +397,10 @@ impl<'a> Answer<'a> {
             }
             Self::Refused(Refusal::UnknownConsumer) => {
                 out.extend_from_slice(&[REFUSED, UNKNOWN_CONSUMER]);
+            }
+            Self::Refused(Refusal::Full { retention }) => {
+                out.extend_from_slice(&[REFUSED, FULL]);
+                out.extend_from_slice(&retention.to_le_bytes());
             }
             Self::Sent { first, count } => {
                 out.push(SENT);
@@ -503,6 +516,10 @@ pub fn describe_answer(result: &[u8]) -> String {
         }
         Ok(Answer::Refused(Refusal::UnknownConsumer)) => {
             "rejected: the consumer has no offset".to_owned()
+        }
+        Ok(Answer::Refused(Refusal::Full { retention })) => {
+            let limit = format_message_count(retention);
+            format!("rejected: the write would exceed the limit of {limit}")
         }
         Ok(Answer::Sent { first, count }) => {
             format!("{} from offset {first}", format_message_count(count))

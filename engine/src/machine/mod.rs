@@ -14,7 +14,7 @@ mod wire;
 
 pub use codec::{Answer, Command, Refusal};
 pub use metadata::{Genesis, GroupChange, Metadata, PartitionGroup};
-pub use partition::{Partition, RETENTION_DEFAULT, RETENTION_MAX};
+pub use partition::{Partition, RETENTION_DEFAULT, RETENTION_MAX, Retention};
 pub use wire::NAME_BYTES_MAX;
 
 use crate::digest::Field;
@@ -30,9 +30,9 @@ pub enum Machine {
 }
 
 impl Machine {
-    /// Returns a group's initial state. `retention` (messages kept) must be equal on all replicas.
+    /// Returns a group's initial state. `retention` must be equal on all replicas.
     #[must_use]
-    pub fn new(group: GroupId, genesis: &Genesis, retention: u32) -> Self {
+    pub fn new(group: GroupId, genesis: &Genesis, retention: impl Into<Retention>) -> Self {
         if group == GROUP_METADATA {
             Self::Metadata(Metadata::new(genesis))
         } else {

@@ -6,7 +6,7 @@ use super::faults::Faults;
 use super::plane::Plane;
 use crate::deployment::Deployment;
 use crate::ids::View;
-use crate::machine::RETENTION_DEFAULT;
+use crate::machine::{RETENTION_DEFAULT, Retention};
 use crate::vsr::io::Durability;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::mutation::Mutations;
@@ -31,6 +31,15 @@ impl Values {
     #[must_use]
     pub fn deployment(&self) -> Deployment {
         self.mutations.deployment
+    }
+
+    /// Returns how many messages a topic partition holds, and what happens to further writes.
+    #[must_use]
+    pub fn retention(&self) -> Retention {
+        Retention {
+            messages: self.workload.retention,
+            refuses_when_full: self.deployment().refuses_when_full,
+        }
     }
 
     /// Replaces the disabled rules, and nothing else.

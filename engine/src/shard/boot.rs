@@ -10,7 +10,7 @@ use crate::journal::{
     self, Block, COPIES, ClassifiedSlot, RecoveredWal, Sector, SuperblockError, Window, Zone,
     open_superblock, write_order,
 };
-use crate::machine::{Genesis, Machine};
+use crate::machine::{Genesis, Machine, Retention};
 use crate::prng::{Purpose, Rng};
 use crate::shard::auth::Authenticator;
 use crate::shard::bus::MessageBus;
@@ -274,7 +274,11 @@ fn make_group<B: MessageBus>(
     config: ReplicaConfig,
     start: impl FnOnce(Rng, &mut Context<'_>) -> Replica,
 ) -> Group {
-    let mut machine = Machine::new(config.group, &boot.genesis, boot.retention);
+    let retention = Retention {
+        messages: boot.retention,
+        refuses_when_full: boot.rules.borrow().mutations.deployment.refuses_when_full,
+    };
+    let mut machine = Machine::new(config.group, &boot.genesis, retention);
     let mut effects = Vec::new();
     let mut context = Context {
         now_ticks: bus.ticks(),

@@ -51,10 +51,12 @@ pub enum Outcome {
     AlreadyMember = 24,
     NotAMember = 25,
     Undecodable = 26,
+    /// A write to a full topic partition. No request aims for this, so [`Action::outcomes`] omits it.
+    RetentionFull = 27,
 }
 
 impl Outcome {
-    pub const COUNT: usize = Self::Undecodable as usize + 1;
+    pub const COUNT: usize = Self::RetentionFull as usize + 1;
 
     #[must_use]
     pub const fn index(self) -> usize {
@@ -78,6 +80,7 @@ impl Outcome {
             PartitionAnswer::Refused(PartitionRefusal::Undecodable) => Self::Undecodable,
             PartitionAnswer::Refused(PartitionRefusal::OutOfRange { .. }) => Self::OutOfRange,
             PartitionAnswer::Refused(PartitionRefusal::UnknownConsumer) => Self::UnknownConsumer,
+            PartitionAnswer::Refused(PartitionRefusal::Full { .. }) => Self::RetentionFull,
             PartitionAnswer::Messages { payloads, .. } if payloads.count() == 0 => Self::Nothing,
             PartitionAnswer::Messages { first, .. } => match PartitionCommand::decode(body) {
                 Ok(PartitionCommand::Poll { from, .. }) if from < *first => Self::Trimmed,

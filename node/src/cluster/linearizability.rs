@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use engine::GroupId;
 use engine::digest::checksum_bytes;
+use engine::machine::Retention;
 use engine::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
 use todc_utils::linearizability::WGLChecker;
 use todc_utils::linearizability::history::{Action, History as Actions};
@@ -31,7 +32,7 @@ struct Partition {
 
 #[derive(Debug)]
 struct Search {
-    retention: usize,
+    retention: Retention,
     calls: usize,
     bytes_visited: Cell<usize>,
 }
@@ -54,8 +55,22 @@ fn append(queue: &mut VecDeque<u64>, payloads: Payloads<'_>, limit: usize) {
 }
 
 impl Partition {
+    fn refuses(&self, command: Command<'_>, retention: Retention) -> bool {
+        let Command::SendMessages { payloads } = command else {
+            return false;
+        };
+        let end = self.next_offset + u64::from(payloads.count());
+        retention.refuses_when_full
+            && payloads.pinned().is_none()
+            && end > retention.messages.into()
+    }
+
     /// Whether a correct server in this state gives `answer`.
-    fn gives(&self, command: Command<'_>, answer: Answer<'_>) -> bool {
+    fn gives(&self, command: Command<'_>, answer: Answer<'_>, retention: Retention) -> bool {
+        if self.refuses(command, retention) {
+            let retention = retention.messages;
+            return answer == Answer::Refused(Refusal::Full { retention });
+        }
         let next = self.next_offset;
         let oldest = next - self.retained.len() as u64;
         match (command, answer) {
@@ -85,11 +100,16 @@ impl Partition {
         }
     }
 
-    fn execute(&mut self, command: Command<'_>, retention: usize) {
+    fn execute(&mut self, command: Command<'_>, retention: Retention) {
         match command {
+            _ if self.refuses(command, retention) => {}
             Command::SendMessages { payloads } => {
                 self.next_offset += u64::from(payloads.count());
-                append(&mut self.retained, payloads, retention);
+                let limit = match retention.refuses_when_full {
+                    true => usize::MAX,
+                    false => retention.messages as usize,
+                };
+                append(&mut self.retained, payloads, limit);
                 if payloads.pinned().is_some() {
                     append(&mut self.pinned, payloads, PINNED_MAX);
                 }
@@ -119,7 +139,9 @@ impl Specification for Partition {
         } = operation;
         let visited = search.bytes_visited.get();
         let command = Command::decode(body).ok().filter(|&command| {
-            let gives = |result| Answer::decode(result).is_ok_and(|it| state.gives(command, it));
+            let gives = |result| {
+                Answer::decode(result).is_ok_and(|it| state.gives(command, it, search.retention))
+            };
             visited <= BYTES_MAX && result.as_deref().is_none_or(gives)
         });
         let Some(command) = command else {
@@ -137,12 +159,12 @@ impl Specification for Partition {
 impl History {
     /// Whether a group's history is linearizable, or `None` if the search gave up.
     #[must_use]
-    pub fn is_linearizable(&self, group: GroupId, retention: u32) -> Option<bool> {
+    pub fn is_linearizable(&self, group: GroupId, retention: impl Into<Retention>) -> Option<bool> {
         let calls: Vec<_> = self.in_group(group).take(CALLS_MAX).collect();
         let unchecked = self.in_group(group).nth(CALLS_MAX);
         let cutoff = unchecked.map_or(usize::MAX, |call| call.invoked.number);
         let search = Rc::new(Search {
-            retention: retention as usize,
+            retention: retention.into(),
             calls: calls.len(),
             bytes_visited: Cell::new(0),
         });

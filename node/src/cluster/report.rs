@@ -92,7 +92,7 @@ impl Summary {
                 let end = next.map_or(measured.duration, |it| it.invoked.micros);
                 end.saturating_sub(call.invoked.micros)
             });
-        let (groups, retention) = (|| plan.partitions(), plan.run.workload.retention);
+        let (groups, retention) = (|| plan.partitions(), plan.run.retention());
         let lost_writes = Vec::from_iter(groups().flat_map(|it| history.lost_writes(it)));
         let is_read = groups().all(|it| history.next_final_read(it).is_none());
         let verdicts = Vec::from_iter(groups().map(|it| history.is_linearizable(it, retention)));

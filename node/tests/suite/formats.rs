@@ -20,11 +20,11 @@ fn released_cluster() -> Nodes {
     unpack("format-1")
 }
 
-fn messages(count: usize) -> String {
+pub fn messages(count: usize) -> String {
     String::from_iter((0..count).map(|it| format!("{it}\tmessage {it}\n")))
 }
 
-fn unpack<const N: usize>(name: &str) -> Nodes<N> {
+pub fn unpack<const N: usize>(name: &str) -> Nodes<N> {
     let mut nodes = Nodes::reserve("");
     nodes.cluster = 0;
     let archive = format!("{}/tests/suite/{name}.tar.gz", env!("CARGO_MANIFEST_DIR"));
@@ -36,7 +36,7 @@ fn unpack<const N: usize>(name: &str) -> Nodes<N> {
     nodes
 }
 
-fn identity_of(root: &Path) -> (Identity, u16) {
+pub fn identity_of(root: &Path) -> (Identity, u16) {
     Identity::decode(root, &fs::read(root.join("identity")).unwrap()).unwrap()
 }
 

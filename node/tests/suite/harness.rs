@@ -138,7 +138,11 @@ impl<const N: usize> Nodes<N> {
     }
 
     pub fn create(&self, verb: &str, id: usize) {
-        let (cluster, settings) = (self.cluster, &self.settings);
+        let (cluster, mut settings) = (self.cluster, self.settings.clone());
+        // A retention brings the simulator's WAL of 32 slots, in which a few writes reach a checkpoint.
+        if !settings.contains("retention=") {
+            settings += "&retention=128";
+        }
         self.succeed(&format!(
             "{verb} r{id} --replica {id} --replicas {N} --cluster {cluster} --settings {settings}"
         ));

@@ -21,3 +21,4 @@ mod membership;
 mod random;
 mod reconfiguration;
 mod removed;
+mod retention;

@@ -4,7 +4,7 @@ use crate::diagnosis::connections;
 use crate::digest::checksum_bytes;
 use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick, View};
 use crate::machine::Command;
-use crate::machine::codec::{pinned_text, quoted};
+use crate::machine::codec::{self, Refusal, pinned_text, quoted};
 use crate::run::Simulation;
 use crate::trace::labels::messages_read;
 use crate::trace::{Event, EventKind};
@@ -208,6 +208,11 @@ impl Requests {
                         checksum,
                         view,
                     });
+                    // The reply to a write is told as its acknowledgement, but this one stored nothing.
+                    let result = codec::Answer::decode(&reply.result);
+                    if let Ok(codec::Answer::Refused(Refusal::Full { .. })) = result {
+                        request.purpose = Purpose::Other;
+                    }
                     if let (Some(scripted), Purpose::Read) =
                         (&mut request.scripted, request.purpose)
                     {

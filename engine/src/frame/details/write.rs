@@ -3,7 +3,7 @@
 use super::client::{awaited, explain_wait};
 use super::entry::ack_tally;
 use super::{Details, MOMENTS_MAX};
-use crate::machine::codec::pinned_text;
+use crate::machine::codec::{Answer, Refusal, pinned_text};
 use crate::run::Simulation;
 use crate::sim::requests::TrackedRequest;
 use crate::sim::requests::progress::WriteStage;
@@ -30,7 +30,16 @@ pub(super) fn describe(sim: &Simulation, id: u32) -> Option<Details> {
         .get(usize::from(client.0))
         .and_then(|it| it.connection(group));
     let stage = request.stage(simulator.write_state(request));
+    let answer = request
+        .reply
+        .as_ref()
+        .map(|it| Answer::decode(&it.0.result));
+    let is_refused = matches!(answer, Some(Ok(Answer::Refused(Refusal::Full { .. }))));
     let (headline, text) = match stage {
+        _ if is_refused => (
+            "Refused.",
+            "The topic partition was full, so nothing was stored.".into(),
+        ),
         WriteStage::Queued => {
             let awaited = connection.map_or("a session".into(), awaited);
             (

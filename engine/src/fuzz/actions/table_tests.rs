@@ -193,7 +193,8 @@ fn a_fuzzer_draws_every_fault_and_setting() {
         ]
     };
     let runs: Vec<Run> = (0..200).flat_map(starts).collect();
-    for setting in Setting::all() {
+    // A full topic partition stores nothing more, which would leave a fuzzer less to check. `workload::tests` has it.
+    for setting in Setting::all().filter(|&it| it != Setting::WhenFull) {
         let is_set = verbs
             .iter()
             .any(|it| matches!(it, Verb::Set(set, _) if *set == setting));

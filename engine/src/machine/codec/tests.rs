@@ -47,6 +47,7 @@ fn replies_round_trip() {
         Answer::Refused(Refusal::Undecodable),
         Answer::Refused(Refusal::OutOfRange { next: 9 }),
         Answer::Refused(Refusal::UnknownConsumer),
+        Answer::Refused(Refusal::Full { retention: 65_536 }),
         Answer::Sent { first: 5, count: 4 },
         Answer::Stored,
         Answer::Deleted,

@@ -1,6 +1,5 @@
-//! The topic partition state machine: a message log and consumer offsets. Only the newest messages are
-//! retained, and they share memory with the request bodies in the WAL. Replies depend only on the entries
-//! executed so far.
+//! The topic partition state machine: a message log and consumer offsets. [`Retention`] limits the messages,
+//! which share memory with the request bodies in the WAL. Replies depend only on the entries executed so far.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -19,10 +18,27 @@ pub const RETENTION_DEFAULT: u32 = 128;
 /// Maximum retention in messages, so that partitions and snapshots fit in a browser tab's memory.
 pub const RETENTION_MAX: u32 = 65_536;
 
+/// How many messages a topic partition holds. Must be equal on all replicas, or their states would diverge.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Retention {
+    pub messages: u32,
+    /// Whether it discards nothing, and refuses a batch that does not fit. A pinned message is never refused.
+    pub refuses_when_full: bool,
+}
+
+/// Keeps this many of the latest messages.
+impl From<u32> for Retention {
+    fn from(messages: u32) -> Self {
+        Self {
+            messages,
+            refuses_when_full: false,
+        }
+    }
+}
+
 #[derive(Clone, Debug)]
 pub struct Partition {
-    /// Number of messages to retain. Must be equal on all replicas, or their states would diverge.
-    retention: u32,
+    retention: Retention,
     batches: VecDeque<Batch>,
     /// The latest pinned messages, which retention does not remove.
     pinned: VecDeque<Rc<[u8]>>,
@@ -90,11 +106,11 @@ impl Default for Partition {
 }
 
 impl Partition {
-    /// An empty partition that keeps its last `retention` messages.
+    /// An empty partition.
     #[must_use]
-    pub fn new(retention: u32) -> Self {
+    pub fn new(retention: impl Into<Retention>) -> Self {
         Self {
-            retention,
+            retention: retention.into(),
             batches: VecDeque::new(),
             pinned: VecDeque::new(),
             next_offset: 0,
@@ -120,6 +136,11 @@ impl Partition {
 
     fn send(&mut self, body: &Rc<[u8]>, payloads: Payloads<'_>) -> Rc<[u8]> {
         let (first, count) = (self.next_offset, payloads.count());
+        let retention = self.retention.messages;
+        let fits = first + u64::from(count) <= u64::from(retention);
+        if self.retention.refuses_when_full && !fits && payloads.pinned().is_none() {
+            return Answer::Refused(Refusal::Full { retention }).encode();
+        }
         self.batches.push_back(Batch {
             first,
             body: Rc::clone(body),
@@ -247,7 +268,11 @@ impl Partition {
     /// The offset of the oldest retained message, or [`Self::next_offset`] if there is none.
     #[must_use]
     pub fn first_offset(&self) -> u64 {
-        self.next_offset.saturating_sub(u64::from(self.retention))
+        if self.retention.refuses_when_full {
+            return 0;
+        }
+        self.next_offset
+            .saturating_sub(u64::from(self.retention.messages))
     }
 
     /// The offset the next message will get.

@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use super::{Batch, Partition};
+use super::{Batch, Partition, Retention};
 use crate::collections::VecMap;
 use crate::machine::codec::{BATCH_MAX, Command, PAYLOAD_BYTES_MAX, PINNED_MAX, Payloads};
 use crate::machine::wire::{Reader, Writer, check_range};
@@ -39,7 +39,7 @@ pub(super) fn write(partition: &Partition) -> Rc<[u8]> {
     out.into()
 }
 
-pub(super) fn read(bytes: &[u8], retention: u32) -> Result<Partition, Malformed> {
+pub(super) fn read(bytes: &[u8], retention: Retention) -> Result<Partition, Malformed> {
     let mut reader = Reader::new(bytes);
     let mut pinned = VecDeque::new();
     loop {

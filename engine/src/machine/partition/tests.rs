@@ -35,7 +35,7 @@ fn store_offset(consumer: u8, offset: u64) -> Command<'static> {
     Command::StoreOffset { consumer, offset }
 }
 
-fn with_retention(retention: u32) -> Fixture {
+fn with_retention(retention: impl Into<Retention>) -> Fixture {
     Fixture {
         partition: Partition::new(retention),
         op: 0,
@@ -212,6 +212,33 @@ fn retention_drops_old_messages_without_renumbering() {
         ]
     );
     fixture.assert_reply(Command::GetOffset { consumer: 1 }, Answer::Offset(Some(0)));
+}
+
+#[test]
+fn a_full_partition_can_refuse_whole_batches_and_discard_nothing() {
+    let retention = Retention {
+        messages: 3,
+        refuses_when_full: true,
+    };
+    let full = Answer::Refused(Refusal::Full { retention: 3 }).encode();
+    let mut fixture = with_retention(retention);
+    fixture.send(&[b"a", b"b"]);
+    assert_eq!(fixture.run(send_messages(&[b"x", b"y"])), full);
+    fixture.send(&[b"c"]);
+    assert_eq!(fixture.run(send_messages(&[b"z"])), full);
+    fixture.run(crate::machine::codec::send_pinned("d"));
+
+    let mut restored = with_retention(retention);
+    let snapshot = fixture.partition.snapshot();
+    assert_eq!(restored.partition.restore(&snapshot), Ok(()));
+    for mut it in [fixture, restored] {
+        assert_eq!(it.run(send_messages(&[b"z"])), full);
+        assert_eq!(
+            it.poll(0, 8),
+            (0, ["a", "b", "c", "d"].map(String::from).into())
+        );
+        it.assert_reply(store_offset(1, 3), Answer::Stored);
+    }
 }
 
 #[test]

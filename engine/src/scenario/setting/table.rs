@@ -255,4 +255,7 @@ settings! {
         Deployment "Members": "machines that start as members; the others are spares" + ": `all`, or their ids, such as `012`";
     OwnClient "own-client" mutations.deployment.has_own_client: Word(NO_YES) [FixedAtStart]
         Deployment "Your own client": "whether C0 sends only your requests, and no background load";
+    WhenFull "when-full" mutations.deployment.refuses_when_full: Word(&["discard", "refuse"]) [FixedAtStart, OfReplicas]
+        Deployment "When retention is full": "what a full topic partition does with a write that is not typed"
+        + ": `discard` its oldest messages, or `refuse` the write";
 }

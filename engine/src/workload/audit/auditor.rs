@@ -12,8 +12,8 @@ use serde::Serialize;
 use crate::collections::VecMap;
 use crate::digest::checksum_bytes;
 use crate::ids::{Checksum, ClientId, Op, RequestNumber};
-use crate::machine::Genesis;
 use crate::machine::codec::{Answer, Command};
+use crate::machine::{Genesis, Retention};
 use crate::trace::EventKind;
 use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::ProtocolEvent;
@@ -123,10 +123,10 @@ struct Registration {
 }
 
 impl Auditor {
-    /// Creates a topic partition's auditor, for `retention` messages and `sessions_max` sessions.
+    /// Creates a topic partition's auditor, for `sessions_max` sessions.
     #[must_use]
-    pub fn for_partition(sessions_max: u32, retention: u32) -> Self {
-        let model = PartitionModel::new(retention);
+    pub fn for_partition(sessions_max: u32, retention: impl Into<Retention>) -> Self {
+        let model = PartitionModel::new(retention.into());
         Self::new(sessions_max, ReferenceModel::Partition(model))
     }
 

@@ -12,7 +12,7 @@ use super::offsets::Offsets;
 use crate::collections::{VecMap, sort_by};
 use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick, View};
 use crate::machine::metadata::Command;
-use crate::machine::{Genesis, Machine};
+use crate::machine::{Genesis, Machine, Retention};
 use crate::shard::bus::Admission;
 use crate::shard::secrets::HashedSecret;
 use crate::trace::EventKind;
@@ -41,7 +41,8 @@ pub struct AuditorOptions {
 
 #[derive(Debug)]
 pub struct Auditors {
-    options: AuditorOptions,
+    sessions_max: u32,
+    retention: Retention,
     groups: VecMap<GroupId, Auditor>,
     /// Deleted groups that are still audited, oldest first.
     deleted: VecDeque<GroupId>,
@@ -64,7 +65,8 @@ impl Auditors {
     pub fn new(options: AuditorOptions) -> Self {
         let metadata = Auditor::for_metadata(options.sessions_max, &options.genesis);
         Self {
-            options,
+            sessions_max: options.sessions_max,
+            retention: options.retention.into(),
             groups: VecMap::from([(GROUP_METADATA, metadata)]),
             deleted: VecDeque::new(),
             findings: Vec::new(),
@@ -76,6 +78,12 @@ impl Auditors {
             unaudited_events: 0,
             may_lose_any: false,
         }
+    }
+
+    /// Replaces the retention of the options, with which topic partitions discard their oldest messages.
+    #[must_use]
+    pub fn with_retention(self, retention: Retention) -> Self {
+        Self { retention, ..self }
     }
 
     /// Enables login auditing. `root_password` is the root user's plaintext password.
@@ -291,12 +299,7 @@ impl Auditors {
             }
             return false;
         }
-        let AuditorOptions {
-            sessions_max,
-            retention,
-            ..
-        } = self.options;
-        let mut auditor = Auditor::for_partition(sessions_max, retention);
+        let mut auditor = Auditor::for_partition(self.sessions_max, self.retention);
         if self.may_lose_any || self.is_replicated(group) {
             auditor.enable_rollback();
         }

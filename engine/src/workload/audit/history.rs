@@ -14,7 +14,7 @@ use std::rc::Rc;
 use super::auditor::Losses;
 use crate::collections::VecMap;
 use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, RequestNumber, View};
-use crate::machine;
+use crate::machine::{self, Retention};
 use crate::oracle::{Operation, SearchResult, search};
 use crate::trace::{Event, EventKind};
 use crate::vsr::events::protocol::ProtocolEvent;
@@ -29,8 +29,7 @@ const STEPS_MAX: u64 = 2_000_000;
 /// The client histories of all topic partitions.
 #[derive(Debug)]
 pub struct Histories {
-    /// Number of messages that a topic partition retains.
-    retention: u32,
+    retention: Retention,
     groups: VecMap<GroupId, History>,
 }
 
@@ -73,11 +72,11 @@ pub struct HistoryFinding {
 }
 
 impl Histories {
-    /// Creates empty histories for topic partitions that retain `retention` messages.
+    /// Creates empty histories for topic partitions with this retention.
     #[must_use]
-    pub fn new(retention: u32) -> Self {
+    pub fn new(retention: impl Into<Retention>) -> Self {
         Self {
-            retention,
+            retention: retention.into(),
             groups: VecMap::new(),
         }
     }
@@ -289,7 +288,7 @@ impl History {
     }
 }
 
-fn check_history(group: GroupId, operations: &[Operation], retention: u32) -> HistoryFinding {
+fn check_history(group: GroupId, operations: &[Operation], retention: Retention) -> HistoryFinding {
     let mut model = PartitionModel::new(retention);
     let searched = search(operations, &mut model, STEPS_MAX);
     let text = match searched {

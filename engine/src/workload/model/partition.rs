@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use crate::digest::checksum_bytes;
 use crate::ids::Checksum;
+use crate::machine::Retention;
 use crate::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
 use crate::scenario::excerpt_for_error;
 use crate::workload::ops::{CONSUMERS, PartitionSummary};
@@ -14,6 +15,8 @@ use crate::workload::ops::{CONSUMERS, PartitionSummary};
 pub(in crate::workload) struct PartitionModel {
     /// Number of messages that clients can still read.
     retention: u64,
+    /// The number of messages beyond which writes are refused, if they ever are.
+    limit: Option<u32>,
     /// The last `2 * retention` messages, since a lagging replica may still hold older ones.
     messages: VecDeque<(u64, Checksum)>,
     next_offset: u64,
@@ -40,9 +43,11 @@ pub(in crate::workload) enum Expected {
 }
 
 impl PartitionModel {
-    pub(in crate::workload) fn new(retention: u32) -> Self {
+    pub(in crate::workload) fn new(retention: Retention) -> Self {
+        let limit = retention.refuses_when_full.then_some(retention.messages);
         Self {
-            retention: u64::from(retention),
+            retention: u64::from(limit.map_or(retention.messages, |_| u32::MAX)),
+            limit,
             messages: VecDeque::new(),
             next_offset: 0,
             offsets: Vec::new(),
@@ -58,6 +63,11 @@ impl PartitionModel {
         match command {
             Command::SendMessages { payloads } => {
                 let first = self.next_offset;
+                if let (Some(retention), None) = (self.limit, payloads.pinned())
+                    && first + u64::from(payloads.count()) > u64::from(retention)
+                {
+                    return Expected::Refused(Refusal::Full { retention });
+                }
                 payloads.iter().for_each(|payload| self.add(payload));
                 self.pinned.extend(payloads.pinned().map(checksum_bytes));
                 Expected::Sent {
@@ -212,6 +222,9 @@ impl Expected {
                 format!("an out-of-range error (next offset {next})")
             }
             Self::Refused(Refusal::UnknownConsumer) => "an unknown-consumer error".to_owned(),
+            Self::Refused(Refusal::Full { retention }) => {
+                format!("a full-partition error (limit {retention})")
+            }
             Self::Sent { first, count } => format!("{count} sent at offset {first}"),
             Self::Stored => "stored".to_owned(),
             Self::Deleted => "deleted".to_owned(),

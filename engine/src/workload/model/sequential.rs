@@ -4,14 +4,14 @@
 use crate::collections::VecMap;
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::Checksum;
+use crate::machine::Retention;
 use crate::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
 use crate::oracle::{Operation, Sequential};
 
 /// Tracks the checksums of all messages, and the consumer offsets.
 #[derive(Debug)]
 pub(in crate::workload) struct PartitionModel {
-    /// Number of messages that clients can still read.
-    retention: u64,
+    retention: Retention,
     messages: Vec<Checksum>,
     /// `digests[i]` is the running hash of `messages[..=i]`.
     digests: Vec<u64>,
@@ -29,9 +29,9 @@ pub(in crate::workload) enum Undo {
 }
 
 impl PartitionModel {
-    pub(in crate::workload) fn new(retention: u32) -> Self {
+    pub(in crate::workload) fn new(retention: Retention) -> Self {
         Self {
-            retention: u64::from(retention),
+            retention,
             messages: Vec::new(),
             digests: Vec::new(),
             pinned: Vec::new(),
@@ -93,7 +93,10 @@ impl PartitionModel {
         let Answer::Messages { first, payloads } = answer else {
             return false;
         };
-        let oldest = self.next().saturating_sub(self.retention);
+        let oldest = match self.retention.refuses_when_full {
+            true => 0,
+            false => self.next().saturating_sub(self.retention.messages.into()),
+        };
         let expected_count = self.next().saturating_sub(first).min(u64::from(count));
         let index = usize::try_from(first).unwrap_or(usize::MAX);
         let stored = self.messages.iter().skip(index);
@@ -122,6 +125,12 @@ impl Sequential for PartitionModel {
         match command {
             Command::SendMessages { payloads } => {
                 let (first, count) = (self.next(), payloads.count());
+                let retention = self.retention.messages;
+                let may_refuse = self.retention.refuses_when_full && payloads.pinned().is_none();
+                if may_refuse && u64::from(count) > u64::from(retention).saturating_sub(first) {
+                    let refused = Answer::Refused(Refusal::Full { retention });
+                    return fits(refused).then_some(Undo::Nothing);
+                }
                 fits(Answer::Sent { first, count }).then(|| self.send(payloads))
             }
             Command::StoreOffset { consumer, offset } => {
