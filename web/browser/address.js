@@ -9,11 +9,13 @@ import { runOf, valueIn } from "../pure/link.js";
 import { PANEL_NAMES } from "../pure/routes.js";
 import { showsFinale } from "../pure/rule/exercise.js";
 import { noteIn, withNote } from "../pure/share/note.js";
+import { queryForm } from "../pure/share/url-forms.js";
 import { openLayers } from "../state/navigation/layers.js";
 import { pausedCard } from "../state/navigation/places.js";
 import { receivedNote } from "../state/slices/notes.js";
 import { branchOf } from "../state/store.js";
 import { goToCard } from "../state/story/moves.js";
+import { currentUrl } from "./site.js";
 import { pageUrl, showExtras, showRoute, showView, viewQuery } from "./view-query.js";
 
 /** @import { App } from "../state/parts.js" */
@@ -60,7 +62,7 @@ export class Address {
   #position = newVisit();
   /** The entry that the visitor last navigated to. */
   #visited = this.#position;
-  /** The URL and the entry, as last opened or written. */
+  /** The URL, its run and the entry, as last opened or written. */
   #known = { href: "", hash: "", entry: "" };
   /** The number of history entries that are being opened. */
   #restoring = 0;
@@ -100,17 +102,18 @@ export class Address {
   /** A URL that was rejected keeps its note while it is being corrected. @param {State} state */
   #noteOf(state) {
     const isRejected = !state.run.hasActed && state.notices.broken?.link === this.#known.hash.slice(1);
-    return isRejected ? noteIn(location.search) : receivedNote(state);
+    return isRejected ? noteIn(currentUrl().search) : receivedNote(state);
   }
 
-  /** The note of the URL that is being opened. An edit of the fragment leaves the last run's note in the query. */
+  /** The note of the URL that is being opened. An edit of the run in the address bar leaves the last run's note behind it. */
   #arrivingNote() {
     const { href, hash } = this.#known;
     const { run, notices } = this.#app.store.state;
-    const note = location.hash.length > 1 ? noteIn(location.search) : "";
+    const url = currentUrl();
+    const note = url.hash === "" ? "" : noteIn(url.search);
     const isCorrected = notices.broken !== null && !notices.broken.isRunKept && !run.hasActed;
-    const isOtherRun = href !== "" && history.state === null && runOf(location.hash) !== runOf(hash) && !isCorrected;
-    return isOtherRun && note === noteIn(new URL(href).search) ? "" : note;
+    const isOtherRun = href !== "" && history.state === null && runOf(url.hash) !== runOf(hash) && !isCorrected;
+    return isOtherRun && note === noteIn(new URL(queryForm(href)).search) ? "" : note;
   }
 
   /** @param {State} state */
@@ -162,11 +165,11 @@ export class Address {
     this.#timer = 0;
     const { store, now } = this.#app;
     const { trap, earlier, phase } = store.state.run;
-    // If the fragment differs, the visitor has navigated, and the browser is about to say so.
-    if (location.hash !== this.#known.hash || this.#restoring > 0 || now.isBusy || trap || phase === "failed") return;
+    // If the run differs, the visitor has navigated, and the browser is about to say so.
+    if (currentUrl().hash !== this.#known.hash || this.#restoring > 0 || now.isBusy || trap || phase === "failed") return;
     this.#writtenAt = performance.now();
     // The query of an archived run, such as an experiment's keys, is for the build in the frame.
-    const archived = earlier && withNote(new URL(`#${earlier.now}`, location.href).href, receivedNote(store.state));
+    const archived = earlier && withNote(new URL(`#${earlier.now}`, currentUrl()).href, receivedNote(store.state));
     this.#put("replaceState", store.state, archived ?? undefined);
   }
 
@@ -190,7 +193,7 @@ export class Address {
   }
 
   #accept() {
-    this.#known = { href: location.href, hash: location.hash, entry: JSON.stringify(history.state) };
+    this.#known = { href: location.href, hash: currentUrl().hash, entry: JSON.stringify(history.state) };
   }
 
   /** @param {string} type of the event. One navigation may fire both */
@@ -202,7 +205,7 @@ export class Address {
     const isSettled = this.#restoring === 0 && !commands.hasPendingOpen && !store.state.run.isOpening && !store.state.run.earlier;
     if (isSettled && history.state?.visit === this.#position.visit) return this.#moveWithinVisit(history.state);
     const isSameRun =
-      isSettled && commands.isIdle && history.state !== null && location.hash === (store.state.run.hasActed ? `#${now.link()}` : this.#known.hash);
+      isSettled && commands.isIdle && history.state !== null && currentUrl().hash === (store.state.run.hasActed ? `#${now.link()}` : this.#known.hash);
     const restored = this.#restore(isSameRun);
     store.route.showDialog(null);
     store.route.closeEditor();
@@ -245,8 +248,9 @@ export class Address {
     const { store, commands } = this.#app;
     /** @type {Partial<Entry> | null} */
     const entry = history.state;
-    const { href, hash } = location;
-    const [link, query] = [hash.slice(1), new URLSearchParams(location.search)];
+    const { href } = location;
+    const { hash, searchParams: query } = currentUrl();
+    const link = hash.slice(1);
     const note = this.#arrivingNote();
     const position = entry?.visit ? { visit: entry.visit, depth: entry.depth ?? 0, isFirst: entry.isFirst ?? true } : newVisit();
     this.#position = position;

@@ -5,6 +5,11 @@ import { initialTheme } from "./saved-theme.js";
 import { BROWSERS } from "../pure/browsers.js";
 import { refreshCachedScripts } from "../sim/refresh-cache.js";
 import { isReturning } from "../state/course/progress-keys.js";
+import { fragmentForm } from "../pure/share/url-forms.js";
+
+// A stored URL may have private parameters in its query, which every reload would send again.
+const address = fragmentForm(location.href);
+if (address !== location.href) history.replaceState(history.state, "", address);
 
 document.documentElement.dataset.theme = initialTheme();
 // Hide the loading screen's card for a share URL. It shows the opening story, and would be mistaken for the shared run.

@@ -1,6 +1,7 @@
 /** Where the author has published the site, for URLs that are made on a local server. */
 
 import { isLocal, parseSiteAddress } from "../pure/share/address.js";
+import { fragmentForm } from "../pure/share/url-forms.js";
 
 const KEY = "vsr-public-address";
 
@@ -28,14 +29,14 @@ export function setPublicAddress(address) {
 
 /**
  * @param {string} url a URL of this site
- * @returns {string} the same URL on the published site, if its address is known
+ * @returns {string} that URL as it is handed out: with nothing private in its query, and on the published site if its address is known
  */
 export function publicUrl(url) {
-  return publicAddress().startsWith("/") ? url : embedUrl(url);
+  return publicAddress().startsWith("/") ? fragmentForm(url) : embedUrl(url);
 }
 
 /** As `publicUrl`, for code in a page of the published site, where a path is enough. @param {string} url */
 export function embedUrl(url) {
   const [here, there] = [new URL(".", location.href).href, publicAddress()];
-  return there && url.startsWith(here) ? there + url.slice(here.length) : url;
+  return fragmentForm(there && url.startsWith(here) ? there + url.slice(here.length) : url);
 }

@@ -32,6 +32,13 @@ async function reloadIfUpdated() {
   await new Promise(() => {});
 }
 
+/** A host may serve a folder's page without the slash that relative URLs need. One that removes the slash again must not cause a loop. */
+async function addSlash() {
+  const folder = `${location.origin}${location.pathname}/`;
+  const response = await get(folder, "no-store").catch(() => null);
+  if (response?.url === folder) location.replace(folder + location.search + location.hash);
+}
+
 globalThis.recoverFromRedeploy = () => {
   checking ??= reloadIfUpdated().then(() => {
     checking = null;
@@ -43,11 +50,8 @@ addEventListener(
   "error",
   ({ target }) => {
     if (!(target instanceof HTMLScriptElement || target instanceof HTMLLinkElement)) return;
-    const { pathname, search, hash } = location;
-    // A host may serve a folder's page without the slash that relative URLs need. One that removes the slash again must not cause a loop.
-    const lacksSlash = document.documentElement.hasAttribute("data-index") && !/(\/|\.html|\/index)$/.test(pathname);
-    if (lacksSlash && document.referrer !== location.origin + pathname + search) location.replace(`${location.origin}${pathname}/${search}${hash}`);
-    else void globalThis.recoverFromRedeploy?.();
+    const lacksSlash = document.documentElement.hasAttribute("data-index") && !/(\/|\.html|\/index)$/.test(location.pathname);
+    void (lacksSlash ? addSlash() : globalThis.recoverFromRedeploy?.());
   },
   true,
 );

@@ -1,6 +1,6 @@
 /**
  * How a run is being viewed, as a URL query: `view`, `range`, `group`, `poll`, `table`, `ops`, `follow`, `speed`, `idle`, `present`, `card`, `compare` with its two
- * `name`s, and the keys of an experiment, a planted bug or a rule to write. Share adds `panels` and `select`. The fragment holds only the run, so the CLI and older builds read such URLs too.
+ * `name`s, and the keys of an experiment, a planted bug or a rule to write. Share adds `panels` and `select`. `pure/share/url-forms.js` moves the private ones into the fragment.
  */
 
 import { EXPERIMENT_KEYS, measureIn, parseExperiment, writeExperiment } from "../pure/analysis/experiment.js";
@@ -10,6 +10,7 @@ import { decodeCompared } from "../pure/link.js";
 import { onDemand } from "../pure/on-demand.js";
 import { parseView, timelineView, viewOf } from "../pure/routes.js";
 import { parseExercise, writeExercise } from "../pure/rule/exercise.js";
+import { fragmentForm } from "../pure/share/url-forms.js";
 import { speedIn, speedParameters } from "../pure/speed.js";
 import { isAboutExecutor } from "../pure/story/playback.js";
 import { parseTable, writeTable } from "../pure/table/choice.js";
@@ -19,6 +20,7 @@ import { branchOf } from "../state/store.js";
 import { cardFollow } from "../state/story/cued-history.js";
 import { hasClosedStory } from "../state/story/exit.js";
 import { goToCard } from "../state/story/moves.js";
+import { currentUrl } from "./site.js";
 
 const KEYS = [
   "view",
@@ -101,10 +103,15 @@ function viewIn(query) {
   return view ?? (query.has("vary") ? "experiment" : null);
 }
 
+/** Later URLs arrive without a page load if only their fragment differs, so the load's type says nothing about them. */
+let isFirstUrl = true;
+
 /** Chromium can lose the state of a history entry that was written just before a reload. */
 function isRevisit() {
   const [load] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
-  return history.state !== null || load?.type === "reload";
+  const isReloaded = isFirstUrl && load?.type === "reload";
+  isFirstUrl = false;
+  return history.state !== null || isReloaded;
 }
 
 /**
@@ -203,9 +210,9 @@ export function showPlanted(store, query) {
  * @returns {string} this page's URL for a run, without a note
  */
 export function pageUrl(link, view) {
-  const url = new URL(location.href);
+  const url = currentUrl();
   for (const key of KEYS) url.searchParams.delete(key);
   for (const [key, value] of new URLSearchParams(view)) url.searchParams.append(key, value);
   url.hash = link;
-  return url.href;
+  return fragmentForm(url.href);
 }

@@ -174,8 +174,8 @@ test("Share pauses, and its URL keeps the view and the comparison", async () => 
   await page.keyboard.press("Escape");
   await person.button("Play").waitFor();
   const { link } = await person.place();
-  assert.equal(url.hash, `#${link}`);
-  await person.open(link, url.search);
+  assert.ok(url.hash.startsWith(`#${link}&compare=`));
+  await person.open(url.hash.slice(1), url.search);
   await person.button("Close the side-by-side view").waitFor();
   await page.getByRole("tab", { name: "Messages", selected: true }).waitFor();
   await poll(shownLink).toBe(link);

@@ -10,7 +10,7 @@ import { contentOf, isRun } from "./content.js";
 
 const TAG = "vsr-playground";
 const KEYS = LINK_KEYS.split(" ");
-/** Attributes that go into the frame's query unchanged. */
+/** Attributes that go into the frame's options unchanged. */
 const OPTIONS = [
   "caption",
   "still",
@@ -67,7 +67,7 @@ const sharedFrames = {};
 function addSharedFrame(page) {
   const { href: src, origin } = new URL("shared.html", page);
   if (origin === location.origin || sharedFrames[src]?.isConnected || !document.querySelectorAll(TAG)[1]) return;
-  sharedFrames[src] = Object.assign(document.createElement("iframe"), { src, hidden: true });
+  sharedFrames[src] = Object.assign(document.createElement("iframe"), { src, hidden: true, referrerPolicy: "no-referrer" });
   document.head.append(sharedFrames[src]);
 }
 
@@ -275,9 +275,10 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
       this.#frame = document.createElement("iframe");
       this.#frame.className = poster ? "loading" : "";
       this.#frame.allow = "clipboard-write";
-      // Some hosts drop the query when they redirect the page, and the frame then reads its name.
+      this.#frame.referrerPolicy = "no-referrer";
+      // Unlike a query, a frame's name is not sent to the host, and survives its redirects.
       this.#frame.name = `?${query}&${new URLSearchParams({ theme, settings })}`;
-      this.#frame.src = `${page}${this.#frame.name}#${run.replace(/[%\s]/g, encodeURIComponent)}`;
+      this.#frame.src = `${page}#${run.replace(/[%&\s]/g, encodeURIComponent)}`;
       this.#pending ??= [];
       this.#isVisible = true;
       this.#box.after(this.#frame, poster ? "" : this.#fallback);

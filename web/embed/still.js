@@ -5,7 +5,7 @@
 
 import { FRONT_PAGE, isEmbedsOnly } from "../browser/site.js";
 import { openInNewTab } from "../browser/new-tab.js";
-import { LISTENING, onSeen, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
+import { LISTENING, onSeen, optionsInUrl, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
 import { sourceText } from "../browser/embed/rendered-story.js";
 import { secondsText } from "../pure/format.js";
 import { FIGURE_THEME, isOn, optionsOf } from "../pure/embed-options.js";
@@ -20,9 +20,9 @@ import { APP, written } from "../pure/messages.js";
 import { drawPoster } from "./poster.js";
 import { skimStory } from "./skim.js";
 import { surroundingsOf } from "./surroundings.js";
+import { fragmentForm } from "../pure/share/url-forms.js";
 
-if (!location.search && window.name.startsWith("?")) history.replaceState(null, "", window.name + location.hash);
-const query = new URLSearchParams(location.search);
+const query = new URLSearchParams(optionsInUrl());
 const dark = matchMedia("(prefers-color-scheme: dark)");
 
 const part = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
@@ -36,10 +36,12 @@ const isFigure = isOn(query, "figure");
 const poster = new Image();
 const languageScript = document.createElement("script");
 
-let options = optionsOf(location.search, runInUrl());
+let options = optionsOf(`${query}`, runInUrl());
 let views = embedViews(options, null);
 /** The text that has the run's URL keys: its link, or its story's settings. */
 let link = "";
+/** The run that "Open in the playground" opens. */
+let leaveRun = "";
 let still = query.get("still") ?? "";
 let theme = query.get("theme") || (isFigure ? FIGURE_THEME : "");
 /** @type {import("./surroundings.js").StoryLayout | null} */
@@ -67,7 +69,7 @@ function setStory(outline) {
   if (story?.hasDecision && story.opensWithLogs && `${views}` === "cluster" && !isFigure && !still) views = ["logs"];
   const view = screenQuery(options.has("poll") ? ["executor", ...views] : views);
   for (const [key, value] of options) if (PAGE_KEYS.test(key)) view.set(key, value);
-  leave.search = `${view}`;
+  leave.href = fragmentForm(`${FRONT_PAGE}?${view}#${leaveRun}`);
 }
 
 /** The poster draws these two settings, so it must not guess at a value that the engine will reject. @param {string} key @param {number} max */
@@ -134,15 +136,14 @@ async function show() {
   const skimmed = isTitled(source) ? skimStory(source, parseLanguage) : null;
   // Markdown without a title is read for the link in it.
   const inline = skimmed?.title ? skimmed : null;
-  options = optionsOf(location.search, source);
+  options = optionsOf(`${query}`, source);
   link = inline?.settings ?? source.replace(/^\s*[^\s#]*#/, "");
   error = "";
   const kind = setting("story") ? "story" : "challenge";
   const id = inline ? "" : setting(kind);
   const { packed } = splitStory(link);
   const changes = query.get("settings");
-  leave.href = FRONT_PAGE;
-  leave.hash = changes ? mergeLink(run.replace(/^\S*#/, ""), { hash: null, ...Object.fromEntries(pairsOf(changes)) }) : run;
+  leaveRun = changes ? mergeLink(run.replace(/^\S*#/, ""), { hash: null, ...Object.fromEntries(pairsOf(changes)) }) : run;
   // A story given as Markdown has no link until the engine has parsed it.
   leave.hidden = Boolean(inline) || isEmbedsOnly;
   setStory(inline ?? (id || packed ? { ...skimStory(""), isChallenge: Boolean(setting("challenge")) } : null));

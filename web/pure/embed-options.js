@@ -3,6 +3,7 @@
 import { EXPERIMENT_KEYS } from "./analysis/experiment.js";
 import { decodeCompared, hasRun } from "./link.js";
 import { controlName } from "./stage/tools.js";
+import { queryForm } from "./share/url-forms.js";
 
 /** The default controls. Any tool of the engine can be named too. */
 export const CONTROLS = /** @type {const} */ (["crash", "restart", "partition", "clog", "heal", "send", "reset"]);
@@ -11,14 +12,14 @@ export const CONTROLS = /** @type {const} */ (["crash", "restart", "partition", 
 const IMPLIED_VIEWS = { poll: "executor", vary: "experiment", bug: "bug", rule: "rule" };
 
 /**
- * Merges the view options in a share URL's query with the author's options, which take precedence.
+ * Merges the view options of a share URL with the author's options, which take precedence.
  * @param {string} query the author's options
  * @param {string} run a link, a whole URL or a story
  * @returns {URLSearchParams}
  */
 export function optionsOf(query, run) {
   const options = new URLSearchParams(query);
-  for (const [key, value] of new URLSearchParams(/^\s*[^\s#?]*\?([^\s#]*)#/.exec(run)?.[1])) {
+  for (const [key, value] of new URLSearchParams(parametersIn(run))) {
     if (
       [
         "view",
@@ -49,6 +50,12 @@ export function optionsOf(query, run) {
   const show = options.has("table") || options.has("ops") ? `${view ?? "cluster"} logs` : view;
   if (show && !options.has("show")) options.set("show", show);
   return options;
+}
+
+/** @param {string} run a link, a whole URL or a story @returns {string | undefined} the parameters of its URL, as a query */
+function parametersIn(run) {
+  const [word] = run.trim().split(/\s/, 1);
+  return /^[^#?]*\?([^#]*)/.exec(queryForm(/[?#]/.test(word) ? word : `#${word}`))?.[1];
 }
 
 /**

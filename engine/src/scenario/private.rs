@@ -3,7 +3,7 @@
 //! A browser sends a URL's query to the host, and keeps its fragment. So new URLs carry these parameters in the
 //! fragment, after the run's own keys. They are not part of the run.
 
-/// A test generates `web/pure/private-parameters.js` from this list.
+/// A test generates `web/pure/share/private-parameters.js` from this list.
 pub(crate) const PRIVATE_PARAMETERS: [&str; 22] = [
     "note",
     "compare",
@@ -52,7 +52,8 @@ mod tests {
             list(&PRIVATE_PARAMETERS),
             list(&ONLY_WITH_VARY),
         );
-        expect_test::expect_file!["../../../web/pure/private-parameters.js"].assert_eq(&module);
+        expect_test::expect_file!["../../../web/pure/share/private-parameters.js"]
+            .assert_eq(&module);
     }
 
     #[test]

@@ -25,7 +25,7 @@ import { FigurePlayer, storyForSteps } from "./figure.js";
 import { Inbox, isRepeatable } from "./inbox.js";
 import { listenToEmbedKeys } from "./keys.js";
 import { isChallenge, posterTick, showPoll } from "./opening.js";
-import { LISTENING, report, runInUrl } from "./parent.js";
+import { LISTENING, report, optionsInUrl, runInUrl } from "./parent.js";
 import { sourceText } from "./rendered-story.js";
 import { reportFailures, reportState, reportStatus } from "./reports.js";
 import { Reveal } from "./reveal.js";
@@ -59,7 +59,7 @@ export class EmbedController {
     (command) => this.#execute(command),
     () => this.#finishOpening(),
   );
-  #query = location.search;
+  #query = optionsInUrl();
   /** The run that Reset reopens. */
   #source = { run: runInUrl(), settings: "" };
   /** The run was just opened, so Play must not skip its first card. */

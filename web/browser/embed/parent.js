@@ -1,6 +1,8 @@
 /** Messaging helpers that the poster and the running embed share. They are part of the poster script, so they must stay small. */
 
 import { written } from "../../pure/messages.js";
+import { currentUrl } from "../site.js";
+import { queryForm } from "../../pure/share/url-forms.js";
 
 /** The window event by which the running embed takes over the host's commands from the poster. */
 export const LISTENING = "vsr-listening";
@@ -10,9 +12,19 @@ export function report(message) {
   if (window.parent !== window) window.parent.postMessage(written(message), "*");
 }
 
+/**
+ * The element gives its options in the frame's name, which is never sent to a host. Share's iframes repeat their query there, since some
+ * hosts drop it in a redirect.
+ * @returns {string} the embed's options, as a query
+ */
+export function optionsInUrl() {
+  const isNamed = location.search === "" && window.name.startsWith("?");
+  return isNamed ? new URL(queryForm(window.name + location.hash), location.href).search : currentUrl().search;
+}
+
 /** @returns {string} the link or story text in the frame's URL */
 export function runInUrl() {
-  const run = location.hash.slice(1);
+  const run = currentUrl().hash.slice(1);
   try {
     return decodeURIComponent(run);
   } catch {

@@ -93,7 +93,7 @@ test("in dark mode, a figure in a plain iframe is transparent on a light page, a
       const figure = Object.assign(document.createElement("vsr-playground"), { figure: true, seed: 7 });
       figure.style.color = color;
       document.body.append(figure);
-      const theme = new URL(figure.shadowRoot.querySelector("iframe").src).searchParams.get("theme");
+      const theme = new URLSearchParams(figure.shadowRoot.querySelector("iframe").name).get("theme");
       figure.remove();
       return theme;
     }),

@@ -9,6 +9,7 @@ import { isSoak, sweep, test } from "../../test/soak.mjs";
 import { eventually, expect, poll } from "../expect.mjs";
 import { idle, openHost, pressPlay } from "../host-page.mjs";
 import { engine, Person, QUICK, replayer } from "../person.mjs";
+import { fragmentForm } from "../../pure/share/url-forms.js";
 
 const host = await openHost();
 after(() => host.close());
@@ -73,8 +74,8 @@ test("a poster's link has its view and its experiment, and it names a bad cluste
     "show=experiment&vary=replicas%3D3%2C5&seeds=2",
   ]) {
     await page.goto(`${host.site.url}embed.html?${query}#v=1`);
-    const search = () => page.getByRole("link", LEAVE).evaluate((link) => link.search);
-    await poll(search).toBe(`?${query.replace("show", "view")}`);
+    const target = () => page.getByRole("link", LEAVE).evaluate((link) => link.search + link.hash);
+    await poll(target).toBe(fragmentForm(`?${query.replace("show", "view")}#v=1`));
   }
   for (const [key, value, max] of [
     ["replicas", "five", 9],

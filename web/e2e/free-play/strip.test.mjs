@@ -51,7 +51,7 @@ test("an outage late in a run opens with its facts and proved cause, survives sh
   await cardOf(person).getByText(cause).waitFor();
   await person.button("Watch both runs").click();
   await page.getByRole("region", { name: /^Without “R\d/ }).waitFor();
-  await poll(() => atob(new URL(page.url()).searchParams.get("compare") ?? "")).toMatch(/act=\d+\.omit\.1/);
+  await poll(() => atob(new URLSearchParams(new URL(page.url()).hash).get("compare") ?? "")).toMatch(/act=\d+\.omit\.1/);
   await person.close();
 });
 

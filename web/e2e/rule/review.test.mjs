@@ -30,7 +30,7 @@ for (const { name, ...device } of DEVICES) {
     const { page } = person;
     const { root, field, result, button, stages } = editorIn(page);
     const press = (label) => student.press(button(label).first());
-    const copied = () => poll(async () => new URL(await page.evaluate(() => navigator.clipboard.readText()), host.site.url).search);
+    const copied = () => poll(async () => (await page.evaluate(() => navigator.clipboard.readText())).replace(/^[^?]*/, ""));
     await person.open("", REVIEW);
     await expect(root.getByText("log.last_op_view:")).toBeVisible();
     await expect(stages).toHaveCount(0);
@@ -64,7 +64,7 @@ for (const { name, ...device } of DEVICES) {
     await press("Copy puzzle URL");
     await copied().toBe(REVIEW);
     await press("Copy solution URL");
-    await copied().toMatch(/review=2&guess=commit&expr=.*log\.view$/);
+    await copied().toMatch(/review=2#guess=commit&expr=.*log\.view$/);
     await press("Review another");
     await expect(button("Blame the log rule")).toBeVisible();
     await expect(page).toHaveURL(/review=(?!2$)\d+$/);
@@ -155,7 +155,7 @@ soakTest("a finished review counts for its reviewer, and not for whoever opens i
   await person.close();
 
   const friend = await Person.calm(host.site);
-  await friend.open("", new URL(solution).search);
+  await friend.open(new URL(solution).hash.slice(1), new URL(solution).search);
   await friend.page.getByText("It does not count for your course.").waitFor();
   await friend.button("Run the check").click();
   await friend.page.getByRole("heading", { name: "Review done" }).waitFor(CHECK);

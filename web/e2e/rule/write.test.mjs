@@ -69,10 +69,10 @@ test("a rule is typed, corrected, checked, watched, shared and removed, and each
   const dialog = await person.share();
   await eventually(async () => {
     const url = new URL(await dialog.getByRole("textbox").first().inputValue());
-    assert.deepEqual([url.searchParams.get("rule"), url.searchParams.get("expr")], ["log", "len"]);
+    assert.deepEqual([url.searchParams.get("rule"), new URLSearchParams(url.hash.slice(1)).get("expr")], ["log", "len"]);
   });
   await person.share("Playground");
-  await expect(dialog.getByLabel("Code", { exact: true })).toHaveValue(/rule=log&amp;expr=len&.*show=rule/);
+  await expect(dialog.getByLabel("Code", { exact: true })).toHaveValue(/rule=log&.*show=rule.*#.*&amp;expr=len&/);
   await dialog
     .locator("iframe")
     .contentFrame()

@@ -66,7 +66,7 @@ test("Share offers what is on screen, and names a run that is not", async () => 
     assert.deepEqual([url.pathname, url.searchParams.get("bug")], ["/", "early-reply"], "no story's preview page");
   });
   const code = await field("Playground", "textbox", "Code");
-  await expect(code).toHaveValue(/embed\.html\?bug=early-reply&amp;first=1&[^"]*show=bug/);
+  await expect(code).toHaveValue(/embed\.html\?bug=early-reply&[^"]*show=bug[^"]*#[^"]*&amp;first=1&/);
   await person.close();
 });
 

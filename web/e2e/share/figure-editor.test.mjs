@@ -11,6 +11,7 @@ import { expect, poll } from "../expect.mjs";
 import { frameOf, openHost, pressPlay } from "../host-page.mjs";
 import { Person } from "../person.mjs";
 import { openFigureEditor } from "./figure-editor.mjs";
+import { queryForm } from "../../pure/share/url-forms.js";
 
 const host = await openHost();
 after(() => host.close());
@@ -192,7 +193,7 @@ test("a sentence is corrected in an indented Markdown post and stays text, as it
   await sentence.fill(typed);
   const source = (await copy()).replace("Teh", "The").replace(/^/gm, "  ");
   await dialog.getByLabel("Format").selectOption("url");
-  const packed = `<vsr-playground link="${new URL(await copy()).hash.slice(1)}" figure="1" steps="1"></vsr-playground>`;
+  const packed = `<vsr-playground link="${new URL(queryForm(await copy())).hash.slice(1)}" figure="1" steps="1"></vsr-playground>`;
   await person.close();
 
   const watch = '<script>addEventListener("failed", ({ detail }) => console.error(detail.reason))</script>';

@@ -30,7 +30,7 @@ test("Copy as Markdown starts its write within the click, and shows the text if 
   await page.getByRole("textbox", { name: "Note" }).fill("a|b");
   await person.button("Copy as Markdown").click();
   await page.getByText("Copied as Markdown.").waitFor();
-  const markdown = /^\*\*.+\*\*\n\n> The sender’s note: a\\\|b\n\n\| Time .+milk.+\?note=a%7Cb#v=1&\S+>\n$/s;
+  const markdown = /^\*\*.+\*\*\n\n> The sender’s note: a\\\|b\n\n\| Time .+milk.+#v=1&\S+&note=a%7Cb>\n$/s;
   await poll(() => page.evaluate(() => navigator.clipboard.readText())).toMatch(markdown);
 
   await page.evaluate(() => Object.assign(window, { isDenied: true }).isDenied);

@@ -19,7 +19,7 @@ const RUN = `v=1&seed=7&${QUICK}&act=20.crash.0&at=60`;
 async function expectNote(person, note) {
   const read = () => ({
     shown: document.querySelector("vsr-page")?.app.store.state.senderNote,
-    inAddress: new URLSearchParams(location.search).get("note") ?? "",
+    inAddress: new URLSearchParams(location.hash).get("note") ?? "",
   });
   await person.stands();
   await poll(() => person.page.evaluate(read)).toMatchObject({ shown: note, inAddress: note });
@@ -46,9 +46,9 @@ test("Share adds a note to the URL, refuses a long one, and passes a received on
 
   const note = "<b>چرا</b> (R0)? 🙂.";
   await field.fill(note);
-  await expect(url).toHaveValue(/\?note=%3Cb%3E[A-Za-z\d%]+%2E#/);
+  await expect(url).toHaveValue(/#v=1.*&note=%3Cb%3E[A-Za-z\d%]+%2E$/);
   const noted = await url.inputValue();
-  assert.equal(new URL(noted).hash, new URL(plain).hash);
+  assert.equal(noted.split("&note=")[0], plain);
 
   await page.goto(noted);
   await expectNote(person, note);
@@ -63,7 +63,8 @@ test("Share adds a note to the URL, refuses a long one, and passes a received on
 test("a note stays with its run through a reload, Back, a paste and an edit of the fragment", async () => {
   const person = await Person.calm(site);
   const { page } = person;
-  const setFragment = (/** @type {string} */ fragment) => page.evaluate((to) => location.assign(`#${to}`), fragment);
+  // An edit of the run in the address bar leaves the note behind it.
+  const setFragment = (/** @type {string} */ fragment) => page.evaluate((to) => location.assign(`#${to}&note=First+note`), fragment);
   await person.open("v=1&seed=nonsense", "?note=First+note");
   await page.getByText("This run cannot be opened.").waitFor();
   await page.waitForFunction(() => history.state !== null);

@@ -145,7 +145,7 @@ test("the finale is shared without its answer, and its recipient is shown the wa
   }
   await person.share();
   await dialog.getByRole("radio", { name: "My solution" }).check();
-  await expect(urlField(person)).toHaveValue(/review=7&guess=commit&expr=acks/);
+  await expect(urlField(person)).toHaveValue(/review=7#(.*&)?guess=commit&expr=acks/);
   await person.button("Close").tap();
   await start.tap();
   await page.getByText(/^Lesson 1 of/).waitFor({ state: "attached" });

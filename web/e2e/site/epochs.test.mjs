@@ -110,7 +110,7 @@ epochTest([OLD], "the sender's note is shown above an earlier build, until the v
   await frame.getByRole("button", { name: "Restart replica 0", exact: true }).click();
   await addressSays(person, /restart\.0/);
   await expect(note).toHaveCount(0);
-  await poll(() => person.page.evaluate(() => location.search)).toBe("");
+  await expect(person.page).not.toHaveURL(/note=/);
   await person.close();
 });
 

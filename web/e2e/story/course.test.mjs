@@ -159,7 +159,7 @@ test("progress merges from a URL, shows in another tab, and comes back after a r
   await person.button("Copy progress URL").click();
   await page.getByText("URL copied.").waitFor();
   const url = await page.evaluate(() => navigator.clipboard.readText());
-  assert.equal(url, host.site.url + query);
+  assert.equal(url, host.site.url + query.replace("&progress=", "#progress="));
   await expect(page).not.toHaveURL(/progress/);
   await isClean(person, "the course");
   const other = await page.context().newPage();

@@ -16,6 +16,7 @@ import "./plant-watch.js";
 import "./rule-picker.js";
 import "./selected-run.js";
 import { Task } from "./task.js";
+import { fragmentForm } from "../../pure/share/url-forms.js";
 
 /** @import { Bug } from "../../pure/bugs/ladder.js" */
 /** @import { Mutation } from "../../pure/types.js" */
@@ -160,7 +161,7 @@ export class Plant extends Task {
   /** @param {Planted} planted */
   #pageLink({ bug, first }) {
     if (!this.state.playback.figure || isEmbedsOnly) return nothing;
-    return html`<a href="${FRONT_PAGE}?bug=${bug}&first=${first}" target="_blank" rel="noopener">Open in the playground</a>`;
+    return html`<a href=${fragmentForm(`${FRONT_PAGE}?bug=${bug}&first=${first}`)} target="_blank" rel="noopener">Open in the playground</a>`;
   }
 
   /** The steps are below the first screen. */

@@ -2,7 +2,7 @@
 
 import { html, nothing } from "lit";
 import { publicUrl } from "../../browser/public-address.js";
-import { FRONT_PAGE } from "../../browser/site.js";
+import { currentUrl, FRONT_PAGE } from "../../browser/site.js";
 import { RULE_NAMES } from "../../pure/rule/exercise.js";
 import { COURSE_IDS } from "../../pure/story/course.js";
 import { decodeProgress, encodeProgress } from "../../pure/story/progress.js";
@@ -10,6 +10,7 @@ import { forgetReviews } from "../../state/course/review.js";
 import { savedProgress } from "../../state/course/saved-progress.js";
 import { messageOf } from "../../state/errors.js";
 import { UrlCopier } from "../story/url-copier.js";
+import { fragmentForm } from "../../pure/share/url-forms.js";
 
 /** @import { Progress, Rules } from "../../pure/story/progress.js" */
 /** @import { Panel } from "../panel.js" */
@@ -27,6 +28,11 @@ export class ProgressControls {
   #removed = null;
   #importError = "";
   #render = () => this.#host.requestUpdate();
+  /** A progress URL that is opened in this tab differs only in its fragment. */
+  #navigated = () => {
+    this.#import();
+    this.#render();
+  };
 
   /** @param {Panel} host */
   constructor(host) {
@@ -41,12 +47,14 @@ export class ProgressControls {
 
   hostConnected() {
     addEventListener("storage", this.#render);
+    addEventListener("hashchange", this.#navigated);
     savedProgress.addEventListener("change", this.#render);
     this.#import();
   }
 
   hostDisconnected() {
     removeEventListener("storage", this.#render);
+    removeEventListener("hashchange", this.#navigated);
     savedProgress.removeEventListener("change", this.#render);
   }
 
@@ -87,14 +95,14 @@ export class ProgressControls {
   }
 
   #import() {
-    const url = new URL(location.href);
+    const url = currentUrl();
     const code = url.searchParams.get("progress");
     if (code === null) return;
     const rules = RULE_NAMES.map((name) => [name, url.searchParams.get(ruleKey(name))]).filter(([, text]) => text);
     // Left in the address, it would undo a reset at the next reload, and be part of every share URL.
     for (const key of ["progress", ...RULE_NAMES.map(ruleKey)]) url.searchParams.delete(key);
     try {
-      history.replaceState(history.state, "", url);
+      history.replaceState(history.state, "", fragmentForm(url.href));
       savedProgress.merge(decodeProgress(code), { ...Object.fromEntries(rules), ...savedProgress.rules() });
       this.#host.app.store.notices.notify("The progress in this URL was added to yours.", "good");
     } catch (error) {

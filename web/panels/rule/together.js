@@ -5,6 +5,7 @@ import { FRONT_PAGE } from "../../browser/site.js";
 import { counted, countText } from "../../pure/format.js";
 import { checkStatus } from "../../pure/rule/status.js";
 import { stageItem, seedSquares } from "./stages.js";
+import { fragmentForm } from "../../pure/share/url-forms.js";
 
 /** @import { RuleInfo } from "../../pure/types.js" */
 /** @import { RuleCheck } from "../../state/analysis/rule-checker.js" */
@@ -68,5 +69,5 @@ export function togetherStages(catalog, check) {
 export function frontPageUrl(query) {
   const url = new URL(FRONT_PAGE, location.href);
   url.search = query;
-  return url.href;
+  return fragmentForm(url.href);
 }

@@ -29,6 +29,7 @@ import { ALTERNATIVE_MAX, codeField, copyCode, FORMAT_CHOICES, HEIGHT, parseHeig
 import { frameUrl, posterUrl } from "./own-copy.js";
 import "./public-address.js";
 import "./range-strip.js";
+import { fragmentForm } from "../../pure/share/url-forms.js";
 
 /** @typedef {import("../../state/editor/figure-draft.js").Made} Made */
 
@@ -213,7 +214,7 @@ export class FigureMaker extends Panel {
   #showPreview() {
     if (!this.#made) return;
     const query = new URLSearchParams({ theme: document.documentElement.dataset.theme ?? "", ...Object.fromEntries(this.#made.query) });
-    this.#preview = `embed.html?${query}#${this.#made.link}`;
+    this.#preview = fragmentForm(`embed.html?${query}#${this.#made.link}`);
     this.requestUpdate();
   }
 

@@ -9,6 +9,7 @@ import { parseView } from "../../pure/routes.js";
 import { screenQuery } from "../../pure/share/embed-views.js";
 import { showsTable } from "../../state/store.js";
 import { shared, Panel } from "../panel.js";
+import { fragmentForm } from "../../pure/share/url-forms.js";
 
 /** @import { ViewName } from "../../pure/share/embed-views.js" */
 
@@ -78,8 +79,7 @@ export class OpenInPlayground extends Panel {
     const view = hasPoll ? "executor" : (parseView(screen.get("view")) ?? "overview");
     const parameters = new URLSearchParams(viewQuery(state, view));
     for (const [key, value] of screen) if (!parameters.has(key)) parameters.set(key, value);
-    const query = parameters.toString();
-    link.href = `${FRONT_PAGE}${query && `?${query}`}#${this.app.now.link()}`;
+    link.href = fragmentForm(`${FRONT_PAGE}?${parameters}#${this.app.now.link()}`);
   }
 }
 

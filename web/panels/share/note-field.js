@@ -77,8 +77,7 @@ export class NoteField extends Panel {
   /** @param {string} note */
   #hint(note) {
     const { senderNote } = this.state;
-    const count = `${noteLength(note)} of ${NOTE_LENGTH_MAX} characters.`;
-    if (note !== "") return `${count} Unlike the run, the note is sent to the site’s host.`;
+    if (note !== "") return `${noteLength(note)} of ${NOTE_LENGTH_MAX} characters.`;
     if (senderNote === "") return nothing;
     const include = () => {
       this.#change(senderNote);

@@ -29,6 +29,7 @@ export function setAddress(folder, address) {
 /** @param {string} url of a frame on this site @returns {string} where a post loads that frame from */
 export function frameUrl(url) {
   const copy = addressOf("copy");
+  // A copy of 0.1.11 refuses private parameters in the fragment. Its host also serves the post, so it has their values already.
   return copy ? url.replace(/^[^?#]*\//, () => copy) : embedUrl(url);
 }
 

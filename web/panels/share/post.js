@@ -27,6 +27,7 @@ import { PictureReader } from "../../state/analysis/picture-reader.js";
 import { RuleChecker } from "../../state/analysis/rule-checker.js";
 import { linkOf } from "../../state/branches.js";
 import { messageOf } from "../../state/errors.js";
+import { fragmentForm } from "../../pure/share/url-forms.js";
 import { stillAt } from "../../state/preview-still.js";
 import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
@@ -137,6 +138,7 @@ export class Post extends Panel {
     const isTall =
       this.#views.length > 1 || this.#views.some((view) => view === "executor" || VIEWS[view].hidesRun) || this.state.story.caption?.step === "challenge";
     const height = this.#height ?? (isTall ? HEIGHT.combined : HEIGHT.usual);
+    const preview = fragmentForm(address);
     const embed = {
       address: frameUrl(address),
       page: embedUrl(shareUrl(this.app)),
@@ -151,7 +153,7 @@ export class Post extends Panel {
     const readable = { ...embed, page: splitStory(embed.page).rest, image: "", markdown: story?.words ?? "", changes };
     const code = format ? figureCode(format, readable) : codeFor(this.#kind, embed);
     return html`<vsr-public-address @change=${this.#edit(() => {})}></vsr-public-address>
-      ${this.#isImage ? nothing : keyed(address, html`<iframe class="preview" name=${frameName(address)} src=${address} title="Preview" height=${height}></iframe>`)}
+      ${this.#isImage ? nothing : keyed(preview, html`<iframe class="preview" name=${frameName(preview)} src=${preview} title="Preview" height=${height}></iframe>`)}
       ${this.#fields(height)}
       <p class="soft">${format ? FORMATS[format].hint : FILE_KINDS[this.#kind].hint}</p>
       <vsr-embeds-copy ?hidden=${this.#isImage} @change=${this.#edit(() => {})}></vsr-embeds-copy>

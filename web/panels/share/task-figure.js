@@ -25,6 +25,7 @@ import { exportStyles } from "./export-styles.js";
 import { ALTERNATIVE_MAX, codeField, copyCode, FORMAT_CHOICES, HEIGHT, parseHeight, posterNote, select, typed } from "./figure-fields.js";
 import { frameUrl, posterUrl } from "./own-copy.js";
 import "./public-address.js";
+import { fragmentForm } from "../../pure/share/url-forms.js";
 
 /** @import { TaskFigure as Figure } from "../../pure/figure/task.js" */
 /** @import { State } from "../panel.js" */
@@ -114,7 +115,7 @@ export class TaskFigure extends Panel {
     if (!figure) return nothing;
     const { link, query, height } = figure;
     const theme = document.documentElement.dataset.theme ?? "";
-    const preview = `embed.html?figure=1&${query}&theme=${theme}#${link}`;
+    const preview = fragmentForm(`embed.html?figure=1&${query}&theme=${theme}#${link}`);
     const code = this.#code(figure);
     const redraw = () => this.requestUpdate();
     const note = isElement(this.#format) ? posterNote(this.#savedPoster, figure.poster) : "";

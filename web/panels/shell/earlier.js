@@ -6,11 +6,12 @@
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { ref } from "lit/directives/ref.js";
-import { FRONT_PAGE } from "../../browser/site.js";
+import { currentUrl, FRONT_PAGE } from "../../browser/site.js";
 import { mergeLink } from "../../pure/link.js";
 import { noteRefusal, withNote } from "../../pure/share/note.js";
 import { receivedNote } from "../../state/slices/notes.js";
 import { shared, Panel } from "../panel.js";
+import { fragmentForm, queryForm } from "../../pure/share/url-forms.js";
 
 /** An earlier build writes its address no oftener. */
 const LOOK_MS = 250;
@@ -113,10 +114,11 @@ export class Earlier extends Panel {
     if (!earlier) return nothing;
     const { link, now, address, text } = earlier;
     // That build would not show the note, and its Share would pass it on.
-    const { search } = new URL(withNote(location.href, ""));
+    const { search } = new URL(queryForm(withNote(location.href, "")));
+    const current = fragmentForm(`${currentUrl().search}#${mergeLink(now, { epoch: null, hash: null })}`);
     return html`<div><nav aria-label="Build">
         <p>Made with an earlier build${address === null ? nothing : html`<span class="more">, which replays it here</span>`}.</p>
-        <a href="#${mergeLink(now, { epoch: null, hash: null })}">Open in the current build</a>
+        <a href=${current}>Open in the current build</a>
       </nav>${this.#note()}</div>
       ${
         address === null

@@ -14,6 +14,7 @@ import { noteRefusal, withNote } from "../../pure/share/note.js";
 import { isTitled } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import { shared, Panel } from "../panel.js";
+import { currentUrl } from "../../browser/site.js";
 
 /** Passing messages, and what is said to people who do not see the stage. */
 export class Notices extends Panel {
@@ -270,7 +271,7 @@ async function reload() {
  * @returns {string}
  */
 function addressOf(link) {
-  return `${withNote(location.href, "").split("#")[0]}#${link}`;
+  return withNote(new URL(`#${link}`, currentUrl()).href, "");
 }
 
 /**

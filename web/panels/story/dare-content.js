@@ -1,7 +1,7 @@
 /** What the dare puts on the card: where the write has copies, what the cluster has repaired, and the score. */
 
 import { html } from "lit";
-import { FRONT_PAGE } from "../../browser/site.js";
+import { currentUrl, FRONT_PAGE } from "../../browser/site.js";
 import { isEmbed } from "../../browser/host.js";
 import { publicUrl } from "../../browser/public-address.js";
 import { counted } from "../../pure/format.js";
@@ -44,7 +44,7 @@ export class DareContent extends CardSource {
     this.#read(op);
     const { used, verdict } = progressAt(ruling, shown);
     const id = story.name ?? "";
-    const toBeat = /^[1-9]\d{0,2}$/.exec(new URLSearchParams(location.search).get("beat") ?? "")?.[0];
+    const toBeat = /^[1-9]\d{0,2}$/.exec(currentUrl().searchParams.get("beat") ?? "")?.[0];
     const friend = toBeat ? `Your friend needed ${toBeat}.` : "";
     const moves = counted(used, "move", "moves");
     const common = { head: html`<span>Challenge</span>`, spacers: spacers(story) };

@@ -2,6 +2,7 @@
 
 import { pairsOf, runOf, valueIn } from "../link.js";
 import { codeFor, escaped, FILE_KINDS, inline, scriptUrl } from "../share/snippets.js";
+import { queryForm } from "../share/url-forms.js";
 
 /**
  * @import { Embed } from "../share/snippets.js"
@@ -42,7 +43,7 @@ export function figureCode(format, figure) {
 
 /** @param {Figure} figure */
 function attributesOf({ address, markdown, image, changes = {} }) {
-  const [, search, link] = /\?([^#]*)#(.*)/s.exec(address) ?? [];
+  const [, search, link] = /\?([^#]*)#(.*)/s.exec(queryForm(address)) ?? [];
   const options = new URLSearchParams(search);
   if (!markdown) options.set("link", link);
   for (const [key, value] of Object.entries(changes)) options.set(key, value);

@@ -1,7 +1,9 @@
 /**
- * The sender's note: a line of plain text in the `note` parameter of a share URL's query. It is never in the fragment,
- * where earlier releases would refuse it. The engine's `scenario/pasted/note.rs` has the same rules, for the CLI.
+ * The sender's note: a line of plain text in the `note` parameter of a share URL.
+ * The engine's `scenario/pasted/note.rs` has the same rules, for the CLI.
  */
+
+import { fragmentForm, percentEncode, queryForm } from "./url-forms.js";
 
 /** In Unicode code points. */
 export const NOTE_LENGTH_MAX = 280;
@@ -42,11 +44,11 @@ export const noteIn = (query) => cleanNote(new URLSearchParams(query).get("note"
  * @returns {string}
  */
 export function withNote(url, note) {
-  const result = new URL(url);
+  const result = new URL(queryForm(url));
   const pairs = result.search.slice(1).split("&");
   const kept = pairs.filter((pair) => pair !== "" && !new URLSearchParams(pair).has("note"));
   result.search = (note === "" ? kept : [...kept, `note=${encodeNote(note)}`]).join("&");
-  return result.href;
+  return fragmentForm(result.href);
 }
 
 /**
@@ -54,8 +56,7 @@ export function withNote(url, note) {
  * @param {string} note
  */
 function encodeNote(note) {
-  const encode = (/** @type {string} */ mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`;
-  return encodeURIComponent(note).replace(/[!'()*._~-]/g, encode);
+  return encodeURIComponent(note).replace(/[!'()*._~-]/g, percentEncode);
 }
 
 /**

@@ -1,5 +1,7 @@
 /** The embed code that Share offers, for each kind of file that posts are written in. Captions are escaped for that kind of file. */
 
+import { queryForm } from "./url-forms.js";
+
 /**
  * @typedef {object} Embed
  * @property {string} address the URL of the frame, which may be a path
@@ -62,7 +64,8 @@ export function codeFor(kind, { address, page, image, caption, height }) {
       return `<a href="${href}"><img src="${escaped(image)}" alt="${title}" width="600"></a>`;
     case "element":
     case "vue": {
-      const { hash, searchParams } = new URL(address, "file:///");
+      // Private parameters become attributes too, since earlier copies refuse them in `link`.
+      const { hash, searchParams } = new URL(queryForm(address), "file:///");
       const attributes = [["link", hash.slice(1)], ...searchParams].map(([key, value = ""]) => `${key}="${escaped(value)}"`);
       const script = kind === "vue" ? "" : `<script src="${escaped(scriptUrl(address))}"></script>\n`;
       return `${script}<vsr-playground ${attributes.join(" ")}><a slot="fallback" href="${href}">${text}</a></vsr-playground>`;

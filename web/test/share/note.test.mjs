@@ -4,6 +4,7 @@ import { openPage } from "../state/node-page.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cleanNote, noteIn, splitNote, withNote } from "../../pure/share/note.js";
+import { queryForm } from "../../pure/share/url-forms.js";
 
 const RUN = "v=1&seed=7&act=20.crash.0&at=40";
 const urlWith = (note, run = RUN) => withNote(`https://vsr.test/?view=messages#${run}`, note);
@@ -13,8 +14,8 @@ test("a note in any language survives a URL, which has no character that Markdow
   const marked = 'Why (not) *this*, _that_ or ~~`x`~~? It\'s "odd" -- see [a](b)!';
   for (const note of [marked, "50% & a+b = #1.", "主节点崩溃了 👩‍👩‍👧 🇺🇦", "چرا R0 می‌میرد؟"]) {
     const url = urlWith(note);
-    assert.match(url, /^https:\/\/vsr\.test\/\?view=messages&note=[A-Za-z\d%]+#v=1&seed=7&act=20\.crash\.0&at=40$/);
-    assert.equal(noteIn(new URL(url).search), note);
+    assert.match(url, /^https:\/\/vsr\.test\/\?view=messages#v=1&seed=7&act=20\.crash\.0&at=40&note=[A-Za-z\d%]+$/);
+    assert.equal(noteIn(new URL(queryForm(url)).search), note);
     assert.equal(splitNote(`See [the run](${url.replaceAll("&", "&amp;")}).`).note, note);
     assert.equal(withNote(url, ""), `https://vsr.test/?view=messages#${RUN}`);
   }

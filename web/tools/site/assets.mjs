@@ -34,7 +34,8 @@ export async function bundleOne(entry, options) {
 const recovery = (await bundleOne("browser/recover.js")).trim();
 
 /**
- * Writes an HTML page, which keeps its name, with the inline script that recovers from a redeploy. Its policy allows that script alone.
+ * Writes an HTML page, which keeps its name, with the inline script that recovers from a redeploy. Its policy allows that script alone,
+ * and it sends no referrer.
  * @param {string} site
  * @param {string} path
  * @param {string} html
@@ -42,7 +43,9 @@ const recovery = (await bundleOne("browser/recover.js")).trim();
  */
 export async function writePage(site, path, html, assets = {}) {
   const root = path.includes("/") ? "../" : "./";
-  let page = html.replace(/(<meta\s+http-equiv="Content-Security-Policy"\s+content=")([^"]*)("\s*\/>)/, (_, before, policy, after) => {
+  // The policy must come before the first element that makes a request.
+  const withoutReferrer = html.replace(/<meta charset="utf-8" \/>/, '$&\n    <meta name="referrer" content="no-referrer" />');
+  let page = withoutReferrer.replace(/(<meta\s+http-equiv="Content-Security-Policy"\s+content=")([^"]*)("\s*\/>)/, (_, before, policy, after) => {
     const directives = new Map(policy.split("; ").map((/** @type {string} */ each) => [each.split(" ")[0], each]));
     directives.set("script-src", `${directives.get("script-src") ?? "script-src 'self'"} '${integrityOf(recovery)}'`).set("connect-src", "connect-src 'self'");
     return `${before}${[...directives.values()].join("; ")}${after}\n    <script>${recovery}</script>`;
