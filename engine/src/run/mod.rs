@@ -119,7 +119,7 @@ impl Simulation {
     /// [`Builder::build`] does.
     pub fn keep_histories(&mut self) {
         let mut record = self.simulator.world().record.borrow_mut();
-        record.histories = Some(Histories::new(self.run.workload.retention));
+        record.histories = Some(Histories::new(self.run.retention()));
     }
 
     /// Checks the recorded histories for linearizability, and stops recording them. Also audits the

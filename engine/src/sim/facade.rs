@@ -168,11 +168,7 @@ impl Simulator {
 
     /// A group's state machine before op 1.
     pub(crate) fn initial_machine(&self, group: GroupId) -> Machine {
-        Machine::new(
-            group,
-            &self.cluster.genesis,
-            self.cluster.run.workload.retention,
-        )
+        Machine::new(group, &self.cluster.genesis, self.cluster.run.retention())
     }
 
     pub(crate) fn has_entry(

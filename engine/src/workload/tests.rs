@@ -59,6 +59,22 @@ fn partition_preset_uses_only_partitions_and_hits_retention() {
 }
 
 #[test]
+fn full_partitions_refuse_writes_and_discard_nothing_under_faults() {
+    for seed in 1..=6 {
+        let faults = [WITH_FAULTS, "faults=chaos"][seed % 2];
+        let link = format!(
+            "v=1&seed={seed}&clients=3&load=0.5&retention=8&when-full=refuse&{faults}&act=2500.send.c0.hi"
+        );
+        let sim = run_and_check_histories(&link);
+        let record = sim.simulator().world().record.borrow();
+        let coverage = record.auditors.coverage();
+        let refused = coverage.get(Action::SendMessages, Outcome::RetentionFull);
+        assert!(refused > 0, "{link}");
+        assert_eq!(coverage.get(Action::Poll, Outcome::Trimmed), 0, "{link}");
+    }
+}
+
+#[test]
 fn metadata_preset_uses_only_the_metadata_group() {
     for faults in [NO_FAULTS, WITH_FAULTS] {
         let coverage = coverage_of_runs("metadata", faults);

@@ -85,6 +85,16 @@ fn the_own_client_sends_no_background_load() {
 }
 
 #[test]
+fn writes_that_a_full_partition_refuses_are_neither_acknowledged_nor_lost() {
+    let url = link("retention=3&when-full=refuse&batch=1&load=0&do=0.warm.6_a0.send.c0.hello");
+    let report = play(&url, "passed");
+    for side in ["simulated", "real"] {
+        assert_eq!(report[side]["acknowledged"], 4, "{report}");
+    }
+    assert_eq!(report["disagreements"], serde_json::json!([]), "{report}");
+}
+
+#[test]
 fn a_commit_without_a_quorum_is_reported_as_lost() {
     let story = "0.warm.1_a50.mute.0-12_a0.send.c1.hello_when-replied-c1-2.kill.0_a20.wipe.0";
     let report = play(

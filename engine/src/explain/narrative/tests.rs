@@ -666,3 +666,15 @@ fn a_clog_that_is_cleared_early_has_its_real_length() {
     let told = free_play("act=47.clog.0to1.1000_47.clog.0to2.1000_47.send.c0.tea_418.heal&at=900");
     assert_tells(&told, &["R0’s links to R1 and R2 were clogged for 3.71 s"]);
 }
+
+#[test]
+fn a_write_that_a_full_partition_refuses_is_not_told_as_acknowledged() {
+    for (when_full, is_acknowledged) in [("discard", true), ("refuse", false)] {
+        let url = format!(
+            "v=1&load=1&plane=producer&retention=1&when-full={when_full}&act=200.crash.0&at=1500"
+        );
+        let text = ask(&url, "run").to_string();
+        assert!(text.contains("got its reply"), "{text}");
+        assert_eq!(text.contains("acknowledged"), is_acknowledged, "{text}");
+    }
+}

@@ -381,3 +381,13 @@ fn check_sent_fields(seeds_min: u64) {
     }
     assert!(types.len() >= TYPES_MIN, "{types:?}");
 }
+
+#[test]
+fn a_write_to_a_full_partition_is_refused_unless_it_is_typed() {
+    let sim = simulate(
+        "load=0&retention=1&batch=2&when-full=refuse&act=100.write.c0_200.send.c0.hi",
+        300,
+    );
+    assert!(words(&sim, "write", "0").starts_with("Refused."));
+    assert!(words(&sim, "write", "1").starts_with("Acknowledged."));
+}

@@ -117,7 +117,8 @@ impl Cluster {
             sessions_max: run.knobs.sessions_max,
             retention: run.workload.retention,
             genesis: genesis.clone(),
-        });
+        })
+        .with_retention(run.retention());
         if run.workload.shell {
             auditors = auditors.with_logins(&Rc::from(ROOT_PASSWORD));
         }
