@@ -17,7 +17,7 @@ Examples:
 
 Exit codes:
   0  every attempt solves the challenge
-  1  at least one does not, or has no readable URL; --solve found no solution
+  1  at least one does not, lacks a lesson's right fix, or has no readable URL; --solve found no solution
   2  the challenge is invalid, or a list cannot be read";
 
 #[derive(Args)]
@@ -48,7 +48,7 @@ pub(crate) struct ChallengeArgs {
     /// The encoding of lists that are not Unicode, such as windows-1251 [default: windows-1252]
     #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
     pub(crate) encoding: Option<&'static Encoding>,
-    /// Also write the input's columns and the grades to this CSV file
+    /// Also write the input's columns and the grades to this CSV file. Only an unedited gradebook is replaced
     #[arg(long, value_name = "FILE", requires = "challenge")]
     pub(crate) gradebook: Option<String>,
     /// Print one JSON object per line

@@ -26,6 +26,8 @@ use analysis::{
 };
 use shape::RunConfigArgs;
 
+use crate::files::{Files, OutputFlag};
+
 /// Deterministic simulation testing of a Viewstamped Replication cluster: inject faults, check safety
 /// and liveness invariants, and reproduce any run from its seed.
 #[derive(Parser)]
@@ -277,12 +279,53 @@ fn sweep_strategies() -> impl TypedValueParser<Value = &'static SweepStrategy> {
 }
 
 impl Arguments {
-    /// The file that the command writes beside its output, if any.
-    pub(crate) fn other_written_file(&self) -> Option<&str> {
-        match self.command.as_ref()? {
-            Command::Sweep(sweep) => sweep.resume.as_deref(),
-            Command::Challenge(challenge) => challenge.gradebook.as_deref(),
-            _ => None,
+    pub(crate) fn output_file(&self) -> Option<&str> {
+        self.output.as_deref().filter(|name| *name != "-")
+    }
+
+    pub(crate) fn files(&self) -> Files<'_> {
+        let mut outputs = vec![(OutputFlag::Output, self.output_file())];
+        match &self.command {
+            Some(Command::Sweep(it)) => outputs.push((OutputFlag::Resume, it.resume.as_deref())),
+            Some(Command::Challenge(it)) => {
+                outputs.push((OutputFlag::Gradebook, it.gradebook.as_deref()))
+            }
+            _ => {}
+        }
+        Files {
+            inputs: self.command.as_ref().map_or_else(Vec::new, Command::inputs),
+            outputs: outputs
+                .into_iter()
+                .filter_map(|(flag, name)| Some((flag, name?)))
+                .collect(),
+        }
+    }
+}
+
+impl Command {
+    /// The arguments that may name a file to read. There is no wildcard arm, so that a new command must list its own.
+    fn inputs(&self) -> Vec<&str> {
+        match self {
+            Self::Replay(replay) => vec![replay.link.link.text()],
+            Self::Shrink(shrink) => vec![shrink.link.link.text()],
+            Self::Odds(odds) => vec![odds.link.link.text()],
+            Self::Test(test) => vec![test.link.link.text()],
+            Self::Search(search) => vec![search.link.text()],
+            Self::Compare(compare) => vec![compare.link.text()],
+            Self::Trace(trace) => vec![trace.link.text()],
+            Self::Sweep(sweep) => Vec::from_iter(sweep.link.as_deref()),
+            Self::Rule(rule) => Vec::from_iter(rule.attack.as_deref()),
+            Self::Story(story) => story.names.iter().map(String::as_str).collect(),
+            Self::Challenge(it) => {
+                let names = it.challenge.iter().chain(&it.solutions).chain(&it.link);
+                names.map(String::as_str).collect()
+            }
+            Self::Mutants(_)
+            | Self::Rolling(_)
+            | Self::Golden(_)
+            | Self::Bench(_)
+            | Self::Verbs
+            | Self::Completions { .. } => Vec::new(),
         }
     }
 }

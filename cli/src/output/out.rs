@@ -1,7 +1,7 @@
 //! Writes to stdout or the `--output` file, and to stderr. A closed pipe, as with `| head`, is ignored so that the exit code still
 //! reports the verdict. Any other failure to write results, such as a full disk, is an error.
 
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, ErrorKind, IsTerminal as _, Write as _};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
@@ -37,29 +37,12 @@ impl OutputFile {
     }
 }
 
-/// Sends all results to the file `name`. Fails now, rather than after a long run, if it is not writable or is the file `taken`.
-pub(crate) fn redirect(name: &str, taken: Option<&str>) -> Result<(), InputError> {
-    let wrong = |found: String| InputError::new("--output", found, "a writable file of its own");
-    let failed = |error: io::Error| wrong(format!("{name}: {error}"));
-    let is_new = crate::files::size(name).map_err(wrong)?.is_none();
-    File::options()
-        .append(true)
-        .create(true)
-        .open(name)
-        .map_err(failed)?;
-    let path = fs::canonicalize(name).map_err(failed)?;
-    let is_taken = taken.is_some_and(|other| fs::canonicalize(other).is_ok_and(|it| it == path));
-    if is_new {
-        fs::remove_file(path).map_err(failed)?;
-    }
-    if is_taken {
-        return Err(wrong(format!("{name}: another flag writes to it")));
-    }
+/// Sends all results to the file `name`.
+pub(crate) fn redirect(name: &str) {
     OUTPUT.get_or_init(|| OutputFile {
         name: name.to_owned(),
         file: Mutex::default(),
     });
-    Ok(())
 }
 
 /// Whether results go to a terminal.

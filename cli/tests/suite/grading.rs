@@ -20,7 +20,7 @@ fn with_urls(text: &str) -> String {
         .replace("ESCAPED", &RIGHT.replace('&', "&amp;"))
 }
 
-fn grade(arguments: &[&str]) -> Output {
+pub(crate) fn grade(arguments: &[&str]) -> Output {
     let challenge = TempFile::with_content("homework.md", CHALLENGE);
     let mut command = command(&format!("challenge {} --json", challenge.path()));
     command.args(arguments).output().unwrap()
@@ -31,7 +31,7 @@ fn grade_file(name: &str, content: impl AsRef<[u8]>, flags: &[&str]) -> Output {
     grade(&[&[file.path().to_string().as_str()], flags].concat())
 }
 
-fn rows(output: &Output) -> Vec<Value> {
+pub(crate) fn rows(output: &Output) -> Vec<Value> {
     let text = stdout(output);
     assert!(!text.is_empty(), "{output:?}");
     json_lines(&text)
@@ -45,7 +45,7 @@ fn verdicts(output: &Output) -> String {
     rows.collect::<Vec<_>>().join("|")
 }
 
-fn zip<T: AsRef<[u8]> + ?Sized>(files: &[(&str, &T)]) -> Vec<u8> {
+pub(crate) fn zip<T: AsRef<[u8]> + ?Sized>(files: &[(&str, &T)]) -> Vec<u8> {
     let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
     for (name, text) in files {
         zip.start_file(*name, zip::write::SimpleFileOptions::default())
@@ -93,7 +93,7 @@ fn workbook(sheet: &str, strings: &str) -> Vec<u8> {
     ])
 }
 
-fn ods(sheets: &str) -> Vec<u8> {
+pub(crate) fn ods(sheets: &str) -> Vec<u8> {
     let hidden = r#"<style:style style:name="h"><style:table-properties table:display="false"/></style:style>"#;
     let xml = with_urls(&format!(
         "{hidden}<office:spreadsheet>{sheets}</office:spreadsheet>"
@@ -102,7 +102,7 @@ fn ods(sheets: &str) -> Vec<u8> {
 }
 
 /// A sheet of `rows`, whose cells are separated by `|`.
-fn ods_sheet(name: &str, rows: &[&str]) -> String {
+pub(crate) fn ods_sheet(name: &str, rows: &[&str]) -> String {
     let cell = |text| format!("<table:table-cell><text:p>{text}</text:p></table:table-cell>");
     let row = |cells: &&str| {
         let cells: String = cells.split('|').map(|it| cell(it.to_owned())).collect();
@@ -116,6 +116,14 @@ fn grade_zip(files: &[(&str, &str)]) -> Output {
     let texts: Vec<String> = files.iter().map(|(_, text)| with_urls(text)).collect();
     let files: Vec<_> = files.iter().map(|(name, _)| *name).zip(&texts).collect();
     grade_file("download.zip", zip(&files), &[])
+}
+
+/// Returns a gradebook without its quotes and its last column.
+pub(crate) fn without_checksums(gradebook: &str, separator: char) -> String {
+    let rows = gradebook
+        .split_terminator("\r\n")
+        .map(|row| row.rsplit_once(separator).unwrap().0);
+    rows.collect::<Vec<_>>().join("\r\n").replace('"', "")
 }
 
 /// Formats each row's resubmission number, or `-`.
@@ -270,10 +278,10 @@ fn gradebook_keeps_input_columns_and_marks_duplicates() {
         "\u{feff}Name;Email;Note;URL;outcome;actions used;reason;resubmission;identical solution",
         "'=1+1;a@x.org;'@b;WRONG;out-of-time;1;Time ran out at 1.00 s, before the goal was reached.;1 of 2;",
         "'=1+1;A@x.org;'-2;RIGHT;solved;1;Goal reached at 0.10 s with 1 action.;2 of 2;group 1",
-        "Zoë;b@x.org;a\n;b;RIGHT&at=50;solved;1;Goal reached at 0.10 s with 1 action.;;group 1\r\n",
+        "Zoë;b@x.org;a\n;b;RIGHT&at=50;solved;1;Goal reached at 0.10 s with 1 action.;;group 1",
     ];
     assert_eq!(
-        book.text().replace('"', ""),
+        without_checksums(&book.text(), ';'),
         with_urls(&expected.join("\r\n"))
     );
     assert!(book.text().contains(";\"a\n;b\";"));
@@ -663,5 +671,207 @@ fn receipts_index_pages_and_footers_are_not_students() {
             verdicts(&grade_file("class.csv", with_urls(list), &[])),
             "Ada=solved|Total=solved"
         );
+    }
+}
+
+const ADA_AND_BOB: [[&str; 2]; 9] = [
+    ["cs244_2027_123456_ada.txt", "cs244_2027_123457_bob.txt"],
+    ["hw_2027_123456_ada.txt", "hw_2027_123457_bob.txt"],
+    ["cs244_2027_123456_ada/a.txt", "cs244_2027_123457_bob/a.txt"],
+    [
+        "2027-01 - Homework - Ada.txt",
+        "2027-01 - Homework - Bob.txt",
+    ],
+    [
+        "2027-11 - Homework - Ada 123456.txt",
+        "2027-11 - Homework - Bob 123457.txt",
+    ],
+    ["hw_assignsubmission_ada.txt", "hw_assignsubmission_bob.txt"],
+    ["download/hw1/ada.txt", "download/hw1/bob.txt"],
+    ["./ada.txt", "./bob.txt"],
+    ["~ada.txt", "~bob.txt"],
+];
+
+#[test]
+fn names_that_resemble_a_download_do_not_merge_students() {
+    for [ada, bob] in ADA_AND_BOB {
+        let found = verdicts(&grade_zip(&[(ada, "RIGHT"), (bob, "Sorry")])).to_lowercase();
+        let (first, second) = found.split_once('|').unwrap_or_else(|| panic!("{found}"));
+        assert!(
+            first.contains("ada") && first.ends_with("=solved"),
+            "{found}"
+        );
+        assert!(
+            second.contains("bob") && second.ends_with("=unreadable"),
+            "{found}"
+        );
+    }
+}
+
+#[test]
+fn files_with_solutions_of_their_own_are_not_merged() {
+    for [ada, bob, other] in [
+        [
+            "north_101_123456_ada.txt",
+            "north_101_123457_bob.txt",
+            "south_102_123458_cy.txt",
+        ],
+        ["north/ada.txt", "north/bob.txt", "south/cy.txt"],
+    ] {
+        let output = grade_zip(&[(ada, "RIGHT"), (bob, "RIGHT"), (other, "WRONG")]);
+        assert_refused(&output, &format!("{ada} and {bob}"));
+    }
+    let list = grade_zip(&[("late.txt", "Ada RIGHT\nBob WRONG"), ("cy.txt", "RIGHT")]);
+    assert_refused(&list, "late.txt: solution URLs on several lines");
+    let attachments = grade_zip(&[
+        ("ada/answer.txt", "RIGHT"),
+        ("ada/answer.html", "<p>ESCAPED</p>"),
+        ("libo_123_456_answer.txt", "WRONG"),
+        ("libo_123_457_explanation.txt", "I crashed R1."),
+        ("ngcy_124_458_answer.txt", "RIGHT"),
+    ]);
+    assert_eq!(
+        verdicts(&attachments),
+        "ada=solved|libo=out-of-time|ngcy=solved"
+    );
+}
+
+#[test]
+fn lists_in_subfolders_keep_their_students() {
+    let output = grade_zip(&[
+        ("north/class.csv", "Name,URL\nAda,RIGHT\nBo,\n"),
+        ("south/class.csv", "Name,URL\nCy,WRONG\n"),
+    ]);
+    assert_eq!(verdicts(&output), "Ada=solved|Bo=unreadable|Cy=out-of-time");
+}
+
+#[test]
+fn a_first_line_with_the_words_of_a_header_is_a_student() {
+    for list in [
+        "Ada Roe: my answer is in the email\nBo: RIGHT\n",
+        "Ada Roe sent her solution\nBo RIGHT\n",
+        "Ada Roe,my answer is in the email\nBo,RIGHT\n",
+        "Ada Roe,,forgot my login\nBo,RIGHT,\n",
+    ] {
+        let found = verdicts(&grade_file("class.txt", with_urls(list), &[]));
+        assert!(
+            found.starts_with("Ada Roe") && found.ends_with("=unreadable|Bo=solved"),
+            "{found}"
+        );
+    }
+}
+
+#[test]
+fn whatever_gets_no_verdict_is_reported() {
+    for list in [
+        "# Week 3\nName URL\nAda RIGHT\n# 2 Bo WRONG\nTotal 2\n",
+        "# Week 3\nName,URL\nAda,RIGHT\n# 2 Bo,WRONG\nTotal,2\n",
+    ] {
+        let output = grade_file("class.txt", with_urls(list), &[]);
+        assert_eq!(rows(&output).len(), 2, "{list}");
+        for note in [
+            ":1: skipped a comment: # Week 3",
+            ":2: skipped the header: Name",
+            ":5: skipped a summary: Total",
+        ] {
+            assert!(stderr(&output).contains(note), "{output:?}");
+        }
+    }
+    let output = grade_zip(&[("ada.txt", "RIGHT"), (".bo/answer.txt", "RIGHT")]);
+    assert!(stderr(&output).contains("skipped a hidden file or folder: .bo\n"));
+}
+
+#[test]
+fn a_stray_quote_does_not_swallow_rows() {
+    let list = with_urls("name,url\nAda,\"soon\nBo,RIGHT\nCy,\"WRONG\"\nDi,RIGHT\n");
+    assert_refused(&grade_file("class.csv", list, &[]), ":2: a quote");
+}
+
+#[test]
+fn only_the_announced_column_is_graded() {
+    for list in [
+        "name,url,comment\nAda,,same as RIGHT\nBo,RIGHT,\nCy,WRONG,\n",
+        "name,url,comment\nAda,none,like Bo, RIGHT\nBo,RIGHT,\nCy,WRONG,\n",
+        "name,url\nAda,,RIGHT\nBo,RIGHT\nCy,WRONG\n",
+    ] {
+        let output = grade_file("class.csv", with_urls(list), &[]);
+        assert_eq!(
+            verdicts(&output),
+            "Ada=unreadable|Bo=solved|Cy=out-of-time",
+            "{list}"
+        );
+        assert!(stderr(&output).contains("grading column 2"), "{output:?}");
+        assert!(
+            stdout(&output).contains("the one in column 3"),
+            "{output:?}"
+        );
+    }
+    let untitled = with_urls("Ada,,RIGHT\nBo,RIGHT,\nCy,,RIGHT\n");
+    assert_refused(
+        &grade_file("class.csv", untitled, &[]),
+        "solutions in several columns",
+    );
+    let only_comments = with_urls("name,url,comment\nAda,,same as RIGHT\nBo,,\n");
+    assert_refused(
+        &grade_file("class.csv", only_comments, &[]),
+        "no solution in column 2",
+    );
+    let unquoted = with_urls("name,url\nRoe, Ada,RIGHT\nBo,WRONG\n");
+    assert_eq!(
+        verdicts(&grade_file("class.csv", unquoted, &[])),
+        "Roe, Ada=solved|Bo=out-of-time"
+    );
+}
+
+const GRADEBOOK_OF_0_1_11: &str = concat!(
+    "\u{feff}",
+    r#""Name","Mark","URL","outcome","actions used","reason","resubmission","identical solution""#,
+    "\r\n",
+    r#""Ada","","https://example.org/#v=1&load=0&act=10.crash.1","out-of-time",1,"#,
+    r#""Time ran out at 1.00 s, before the goal was reached.","","""#,
+    "\r\n",
+);
+
+#[test]
+fn only_an_unedited_gradebook_is_replaced() {
+    let list = TempFile::with_content("class.csv", with_urls("Name,Mark,URL\nAda,,WRONG\n"));
+    let book = TempFile::named("grades.csv");
+    let regrade = || {
+        grade(&[
+            &list.path().to_string(),
+            "--gradebook",
+            &book.path().to_string(),
+        ])
+    };
+    regrade();
+    let current = book.text();
+    let released = GRADEBOOK_OF_0_1_11;
+    for text in [
+        current.as_str(),
+        released,
+        &released.replace("\",", "\";").replace(",\"", ";\""),
+    ] {
+        book.write(text);
+        assert_eq!(regrade().status.code(), Some(1), "{text}");
+        assert_eq!(book.text(), current);
+    }
+    let mut edited = vec![
+        "Name,Mark\nAda,9\n".to_owned(),
+        current.replace("\"Ada\",\"\"", "\"Ada\",9"),
+        current
+            .replace("\"Mark\"", "\"Mark\",\"Bonus\"")
+            .replace("\"Ada\"", "\"Ada\",1"),
+        current.replace("out-of-time", "solved"),
+    ];
+    for text in [current.as_str(), released] {
+        edited.push(text.replace("\r\n", ",9\r\n"));
+        edited.push(text.replace("\"out-of-time\"", "9"));
+        // As a spreadsheet saves it.
+        edited.push(text.replace("\"Ada\",\"\"", "Ada,9"));
+    }
+    for text in edited {
+        book.write(&text);
+        assert_refused(&regrade(), "is not a gradebook, or has been edited");
+        assert_eq!(book.text(), text);
     }
 }

@@ -3,6 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::challenges::example_below;
+use crate::grading::without_checksums;
 use crate::harness::{TempFile, command, json_lines, run_cli, stderr, stdout};
 
 const HEADING: &str = "## Break it, fix it, check it";
@@ -37,11 +38,11 @@ fn the_attack_is_graded_on_the_bug_and_the_fix_is_reported() {
     let fix = |text: &str, is_right: bool| json!({ "text": text, "is_right": is_right });
     let other = fix("settings that the lesson does not offer", false);
     let cases = [
-        (url(bug, BY_HAND), "solved", false, Value::Null),
-        (url(bug, SHOW_ME), "solved", true, Value::Null),
+        (url(bug, BY_HAND), "not-fixed", false, Value::Null),
+        (url(bug, SHOW_ME), "not-fixed", true, Value::Null),
         (
             url(bug, &format!("{SHOW_ME}_150.send.c0.fig")),
-            "solved",
+            "not-fixed",
             true,
             Value::Null,
         ),
@@ -53,14 +54,14 @@ fn the_attack_is_graded_on_the_bug_and_the_fix_is_reported() {
         ),
         (
             url("&rule-commit=acks.ge.2", SHOW_ME),
-            "solved",
+            "not-fixed",
             true,
             fix("acks >= 2", false),
         ),
-        (url("", BY_HAND), "solved", false, other.clone()),
+        (url("", BY_HAND), "not-fixed", false, other.clone()),
         (
             url("&rule-log=view.then.length", BY_HAND),
-            "solved",
+            "not-fixed",
             false,
             other,
         ),
@@ -104,6 +105,58 @@ fn the_attack_is_graded_on_the_bug_and_the_fix_is_reported() {
 }
 
 #[test]
+fn only_a_finished_lesson_is_solved() {
+    let rules = [
+        "&rule-commit=2.times.acks.gt.replicas",
+        "&mutations=M01",
+        "&rule-commit=acks.ge.1",
+    ];
+    let urls = rules.map(|rules| url(rules, BY_HAND));
+    let output = command("challenge fix-commit")
+        .args(&urls)
+        .output()
+        .unwrap();
+    let report = stdout(&output);
+    let verdicts: Vec<_> = report
+        .lines()
+        .filter_map(|line| line.split("  ").next())
+        .collect();
+    assert_eq!(
+        verdicts,
+        [
+            "solved",
+            "not fixed",
+            "not fixed",
+            "",
+            "1 of 3 solved, 2 not fixed"
+        ]
+    );
+    assert_eq!(output.status.code(), Some(1));
+    let output = run_cli(&format!("challenge fix-commit --json {}", urls[1]));
+    assert_eq!(json_lines(&stdout(&output))[0]["solved"], false);
+}
+
+#[test]
+fn the_right_answer_must_also_stop_the_students_own_attack() {
+    let lesson = "# Reply\n\nSettings: `load=0&own-client=yes&mutations=M01`\n\nGoal: `reply`\n\n\
+        Tools: crash, send\n\nShow me: `110.crash.1 110.crash.2 130.send.c0.pear`\n\n\
+        ## Get a reply\n\n    0.warm.1\n    100.expect-primary\n\nIt commits early.\n\n\
+        ## Fix it\n\n- [ ] Do nothing\n- [x] Wait for a majority\n\n## Done\n\nYes.\n";
+    let file = TempFile::with_content("lesson.md", lesson);
+    let grade = |attack: &str| {
+        let url = format!("v=1&load=0&own-client=yes&do=0.warm.1_100.expect-primary&act={attack}");
+        stdout(&run_cli(&format!("challenge {} {url}", file.path())))
+    };
+    let stopped = grade("111.crash.1_111.crash.2_130.send.c0.fig");
+    assert!(stopped.starts_with("solved"), "{stopped}");
+    let survives = grade("130.send.c0.fig");
+    assert!(
+        survives.starts_with("not fixed") && survives.contains("also works with the fix"),
+        "{survives}"
+    );
+}
+
+#[test]
 fn an_answer_may_change_the_cluster() {
     let lesson = example_below(HEADING, "markdown").replace("rule-commit=acks >= 2", "clients=3");
     let file = TempFile::with_content("lesson.md", lesson);
@@ -116,7 +169,7 @@ fn an_answer_may_change_the_cluster() {
         file.path()
     )));
     assert!(
-        report.starts_with("solved") && report.contains("Wrong fix: When two"),
+        report.starts_with("not fixed") && report.contains("Wrong fix: When two"),
         "{report}"
     );
 }
@@ -135,9 +188,8 @@ fn the_gradebook_of_a_lesson_has_its_columns_and_groups_equal_attacks() {
         class.path(),
         grades.path()
     ));
-    let text = std::fs::read_to_string(grades.path().to_string())
-        .unwrap()
-        .replace('"', "");
+    let text = without_checksums(&grades.text(), ',');
+    assert_eq!(text.matches(",not-fixed,").count(), 2, "{text}");
     let endings = [
         "identical solution,show me,fix,fix is right",
         "group 1,yes,,",

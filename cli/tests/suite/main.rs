@@ -10,6 +10,7 @@ mod crash_points;
 mod deployment;
 mod executor;
 mod grading;
+mod grading_property;
 mod harness;
 mod history;
 mod homework;

@@ -72,7 +72,7 @@ test("a teacher hands out a lesson, and a student's solution is graded with its 
   await expect(card.getByText("at most 2 actions, 0 used")).toBeVisible();
   await expect(page.getByText("It can be done in"), "the par is not the budget").toHaveCount(0);
   await press(person, "Show me", "Skip the wait");
-  await poll(gradeCopied).toEqual(["solved", null, true]);
+  await poll(gradeCopied).toEqual(["not-fixed", null, true]);
   await expect(page.getByText("It has your attack, but no fix.").first()).toBeVisible();
   await person.share();
   await expect(urlField(person)).toHaveValue(/^(?!.*&act=).*&text=/);
@@ -86,7 +86,7 @@ test("a teacher hands out a lesson, and a student's solution is graded with its 
   await card.getByRole("heading", { name: "Over budget" }).waitFor();
   await expect(card.getByText("You used 3 actions, and the limit is 2. Undo your last move")).toBeVisible();
   await press(person, "Undo", "Skip the wait", "Now fix it");
-  await poll(gradeCopied).toEqual(["solved", null, false]);
+  await poll(gradeCopied).toEqual(["not-fixed", null, false]);
   const fix = { is_right: true, text: "acks > replicas / 2" };
   await editorIn(page).check(fix.text);
   await person.button("Replay your attack").waitFor(CHECK);

@@ -33,6 +33,22 @@ export function lacksFix(state) {
   return Boolean(story?.lesson) && !story?.challenge?.fix && Object.keys(passedRule(state)).length === 0;
 }
 
+/** @param {Readonly<State>} state @returns {boolean} whether a rule has passed, and is not yet in the run */
+export function hasPendingRule(state) {
+  const isOnBug = state.route.screen === "guided" && !branchOf(state)?.telling?.challenge?.fix;
+  return isOnBug && Object.keys(passedRule(state)).length > 0;
+}
+
+/**
+ * Students also hand in the address bar, so it has their rule before they replay their attack on it.
+ * @param {Readonly<State>} state
+ * @param {string} link of the run on screen
+ * @returns {string}
+ */
+export function withPendingRule(state, link) {
+  return hasPendingRule(state) ? mergeLink(link, { ...passedRule(state), hash: null }) : link;
+}
+
 /** A rule is the fix once its check has passed, also before the replay. @param {Readonly<State>} state */
 function passedRule(state) {
   if (!branchOf(state)?.telling?.lesson) return {};

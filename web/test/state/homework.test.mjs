@@ -10,7 +10,7 @@ import { exceededLimit, limitsAt } from "../../pure/story/challenge-limits.js";
 import { nextSlice } from "../../sim/replay.js";
 import { RuleChecker } from "../../state/analysis/rule-checker.js";
 import { Lesson } from "../../state/challenge/lesson.js";
-import { lacksFix } from "../../state/challenge/solution.js";
+import { lacksFix, withPendingRule } from "../../state/challenge/solution.js";
 import { cardExercise } from "../../state/story/exercise.js";
 import { dist } from "../../tools/server.mjs";
 import { builtInChallenges } from "../../tools/story-files.mjs";
@@ -89,7 +89,7 @@ class Student {
   }
 
   get address() {
-    return pageUrl(this.app.now.link(), viewQuery(this.state));
+    return pageUrl(withPendingRule(this.state, this.app.now.link()), viewQuery(this.state));
   }
 
   get limits() {
@@ -113,7 +113,7 @@ const lessons = (await builtInChallenges(dist)).filter(({ lesson }) => lesson);
 assert.equal(lessons.length, 6);
 
 for (const { name } of lessons) {
-  test(`${name}: every URL of a finished attack is graded as solved, and Share gives none of it away`, async (t) => {
+  test(`${name}: every URL is graded as the course counts it, and Share gives none of it away`, async (t) => {
     useFakeWorkers(t);
     const student = await Student.open(`challenge=${name}`);
     const { lesson } = student;
@@ -121,13 +121,13 @@ for (const { name } of lessons) {
     assert.doesNotMatch(puzzle, /act=|rule-|step=/);
     const urls = { puzzle };
     const expected = { puzzle: ["no-actions", null, false] };
-    const handIn = (step, fix, fixInAddress = fix, isShowMe = false) => {
+    const handIn = (step, fix, isShowMe = false) => {
       assert.equal(puzzleUrl(shownPuzzle(student.state)), puzzle, step);
       urls[`copied-${step}`] = solutionUrl(student.state);
       urls[`address-${step}`] = student.address;
       assert.equal(lacksFix(student.state), fix === null, step);
-      expected[`copied-${step}`] = ["solved", fix, isShowMe];
-      expected[`address-${step}`] = ["solved", fixInAddress, isShowMe];
+      expected[`copied-${step}`] = [fix ? "solved" : "not-fixed", fix, isShowMe];
+      expected[`address-${step}`] = expected[`copied-${step}`];
     };
 
     await student.attack(() => {
@@ -140,7 +140,7 @@ for (const { name } of lessons) {
     handIn("fixing", null);
     const { text, replay, isWritten } = await student.fix();
     const fix = { is_right: true, text };
-    if (isWritten) handIn("passed", fix, null);
+    if (isWritten) handIn("passed", fix);
     await student.after(replay());
     assert.equal(lesson.phase, "replaying");
     handIn("replaying", fix);
@@ -148,7 +148,7 @@ for (const { name } of lessons) {
     handIn("done", fix);
     await student.after(lesson.showMe());
     await student.skipTo("broken");
-    handIn("shown", null, null, true);
+    handIn("shown", null, true);
 
     const verdicts = Object.entries(grade(name, urls));
     const found = verdicts.map(([step, { outcome, fix, is_show_me: isShowMe }]) => [step, [outcome, fix, isShowMe]]);

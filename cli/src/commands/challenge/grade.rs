@@ -10,7 +10,7 @@ use engine::scenario::{EPOCH, Run, commit_of_epoch, encode};
 use rayon::prelude::*;
 use serde_json::json;
 
-use super::fixes::{self, GradedFix};
+use super::fixes::{self, Attempt, GradedFix};
 use super::input::Submission;
 use crate::runner;
 use crate::watchdog::MONITOR;
@@ -30,14 +30,25 @@ pub(super) struct Grade {
     pub(super) resubmission: Option<(usize, usize)>,
     /// Submissions by different students share this number if their actions are identical.
     pub(super) identical_group: Option<usize>,
+    pub(super) is_lesson: bool,
     /// In a lesson: the fix that came with the attack.
     pub(super) fix: Option<GradedFix>,
-    /// In a lesson: the attack is solved, with the actions of `Show me:`.
+    /// In a lesson: the attack reaches the goal, with the actions of `Show me:`.
     pub(super) is_show_me: bool,
 }
 
 impl Grade {
     pub(super) fn is_solved(&self) -> bool {
+        self.reaches_goal() && !self.lacks_fix()
+    }
+
+    /// Whether this is a successful attack on a lesson, without a fix that finishes the lesson.
+    pub(super) fn lacks_fix(&self) -> bool {
+        let is_fixed = self.fix.as_ref().is_some_and(|fix| fix.finishes_lesson);
+        self.is_lesson && self.reaches_goal() && !is_fixed
+    }
+
+    pub(super) fn reaches_goal(&self) -> bool {
         self.ruling
             .as_ref()
             .is_some_and(|ruling| ruling.outcome == Outcome::Solved)
@@ -47,6 +58,7 @@ impl Grade {
         match &self.ruling {
             None => "unreadable".to_owned(),
             Some(_) if self.is_other_epoch => "other-epoch".to_owned(),
+            Some(_) if self.lacks_fix() => "not-fixed".to_owned(),
             Some(ruling) => json!(ruling.outcome)
                 .as_str()
                 .unwrap_or_default()
@@ -65,8 +77,8 @@ pub(super) fn grade(
 ) -> Vec<Grade> {
     let read = |submission: &Submission| match catch_errors(|| submission.run()) {
         Ok(run) => {
-            let (run, fix) = homework.map_or_else(|| (run.clone(), None), |it| it.split(&run));
-            (Ok((dedup_key(&run), run)), fix)
+            let (attack, fix) = homework.map_or_else(|| (run.clone(), None), |it| it.split(&run));
+            (Ok((dedup_key(&attack), attack)), fix.map(|fix| (fix, run)))
         }
         Err(error) => (Err(error), None),
     };
@@ -101,6 +113,7 @@ pub(super) fn grade(
                 },
                 resubmission: None,
                 identical_group: None,
+                is_lesson: homework.is_some(),
                 fix: None,
                 is_show_me: judged.is_ok_and(|(run, ruling)| {
                     ruling.outcome == Outcome::Solved
@@ -110,12 +123,25 @@ pub(super) fn grade(
         })
         .collect();
     // A fix says nothing about an attack that never worked.
-    let fixes = fixes
-        .iter()
-        .zip(&grades)
-        .map(|(fix, grade)| fix.as_ref().filter(|_| grade.is_solved()));
-    let fixes = fixes::grade(&fixes.collect::<Vec<_>>());
+    let fixes = fixes.iter().zip(&grades).map(|(fix, grade)| {
+        let (fix, run) = fix.as_ref().filter(|_| grade.reaches_goal())?;
+        let goal_tick = grade.ruling.as_ref()?.tick;
+        let mut replay = Run {
+            values: run.values.clone(),
+            acts: run.acts.clone(),
+            ..setup.clone()
+        };
+        replay.acts.retain(|it| it.tick.0 <= goal_tick);
+        Some(Attempt { fix, replay })
+    });
+    let fixes = fixes::grade(challenge, &fixes.collect::<Vec<_>>());
     for (grade, fix) in grades.iter_mut().zip(fixes) {
+        if fix
+            .as_ref()
+            .is_some_and(|it| it.is_right && !it.finishes_lesson)
+        {
+            grade.reason += " The attack also works with the fix.";
+        }
         grade.fix = fix;
     }
     let students = submissions

@@ -1,7 +1,10 @@
 //! Writes the gradebook: an Excel-compatible CSV of the input's columns plus the grades.
+//!
+//! Teachers add their marks to it, so an existing file is replaced only if it is exactly as it was written.
 
 use std::sync::Arc;
 
+use engine::digest::checksum_bytes;
 use engine::error::InputError;
 use engine::scenario::challenge::Unit;
 
@@ -16,23 +19,124 @@ const CELL_BYTES_MAX: usize = 32_000;
 const WORKBOOKS: [&str; 7] = ["xlsx", "xlsm", "xlsb", "xls", "ods", "fods", "numbers"];
 
 const LESSON_TITLES: [&str; 3] = ["show me", "fix", "fix is right"];
+/// The last column. Releases up to 0.1.11 did not write it.
+const CHECKSUM_TITLE: &str = "checksum";
+/// The outcomes that those releases wrote.
+const OUTCOMES_WITHOUT_CHECKSUM: &str = "solved no-actions not-reached out-of-time over-budget forbidden-tool \
+    changed-setup invalid-challenge unreadable other-epoch";
+/// Above the size of a gradebook for the largest input.
+const FILE_BYTES_MAX: u64 = 256 << 20;
 
-/// Refuses a path that is not a file, or that is one of the inputs.
-pub(super) fn check_path(path: &str, inputs: &[&str]) -> Result<(), InputError> {
-    let refused = |found| InputError::new("--gradebook", found, "the name of a new .csv file");
-    files::size(path).map_err(refused)?;
-    let target = std::fs::canonicalize(path).ok();
-    if target.is_some()
-        && inputs
-            .iter()
-            .any(|input| std::fs::canonicalize(input).ok() == target)
-    {
-        return Err(refused(format!("{path} is also an input")));
+fn grade_titles(unit: Unit, is_lesson: bool) -> Vec<&'static str> {
+    let used = match unit {
+        Unit::Action => "actions used",
+        Unit::Link => "links used",
+    };
+    let mut titles = vec![
+        "outcome",
+        used,
+        "reason",
+        "resubmission",
+        "identical solution",
+    ];
+    if is_lesson {
+        titles.extend(LESSON_TITLES);
     }
+    titles
+}
+
+/// Refuses a path under which a CSV file would not open, or whose file holds anything but an unedited gradebook.
+pub(super) fn check_path(path: &str) -> Result<(), InputError> {
+    let refused = |found| InputError::new("--gradebook", found, "the name of a new .csv file");
     if path == "-" || WORKBOOKS.contains(&extension(path).as_str()) {
         return Err(refused(path.to_owned()));
     }
+    let is_replaceable = match files::size(path).map_err(refused)? {
+        None | Some(0) => true,
+        Some(size) if size > FILE_BYTES_MAX => false,
+        Some(_) => {
+            let bytes = std::fs::read(path).map_err(|error| refused(format!("{path}: {error}")))?;
+            b",;"
+                .iter()
+                .any(|&separator| is_unedited(&bytes, separator))
+        }
+    };
+    if !is_replaceable {
+        return Err(refused(format!(
+            "{path} is not a gradebook, or has been edited"
+        )));
+    }
     Ok(())
+}
+
+/// Whether writing the file's rows again gives the same bytes. Without checksums, this still detects a spreadsheet's
+/// save, which quotes differently.
+fn is_unedited(bytes: &[u8], separator: u8) -> bool {
+    let reader = csv::ReaderBuilder::new()
+        .delimiter(separator)
+        .has_headers(false)
+        .from_reader(bytes);
+    let Ok(mut rows) = reader
+        .into_deserialize()
+        .collect::<Result<Vec<Vec<String>>, _>>()
+    else {
+        return false;
+    };
+    let header = rows.first().cloned().unwrap_or_default();
+    let header: Vec<&str> = header.iter().map(String::as_str).collect();
+    if header.last() == Some(&CHECKSUM_TITLE) {
+        for row in &mut rows {
+            row.pop();
+        }
+        add_checksums(&mut rows);
+    } else {
+        let layouts = [Unit::Action, Unit::Link]
+            .map(|unit| [false, true].map(|is_lesson| grade_titles(unit, is_lesson)));
+        let Some(titles) = layouts
+            .as_flattened()
+            .iter()
+            .find(|titles| header.ends_with(titles))
+        else {
+            return false;
+        };
+        let outcome = header.len() - titles.len();
+        let is_graded = |row: &Vec<String>| {
+            OUTCOMES_WITHOUT_CHECKSUM
+                .split(' ')
+                .any(|it| it == row[outcome])
+        };
+        if !rows[1..].iter().all(is_graded) {
+            return false;
+        }
+    }
+    to_csv(&rows, separator).is_ok_and(|written| written == bytes)
+}
+
+/// Appends to each row below the header a checksum of the header and that row.
+fn add_checksums(rows: &mut [Vec<String>]) {
+    let Some((header, rows)) = rows.split_first_mut() else {
+        return;
+    };
+    let titles = header.join("\0");
+    for row in rows {
+        let text = format!("{titles}\0{}", row.join("\0"));
+        // The prefix keeps a spreadsheet from reading it as a number.
+        row.push(format!("x{:016x}", checksum_bytes(text.as_bytes()).0));
+    }
+    header.push(CHECKSUM_TITLE.to_owned());
+}
+
+fn to_csv(rows: &[Vec<String>], separator: u8) -> std::io::Result<Vec<u8>> {
+    // Excel needs the byte order mark to detect UTF-8, and ignores it after a `sep=` line.
+    let mut writer = csv::WriterBuilder::new()
+        .delimiter(separator)
+        .quote_style(csv::QuoteStyle::NonNumeric)
+        .terminator(csv::Terminator::CRLF)
+        .from_writer("\u{feff}".as_bytes().to_vec());
+    for row in rows {
+        writer.write_record(row)?;
+    }
+    writer.into_inner().map_err(csv::IntoInnerError::into_error)
 }
 
 pub(super) fn write(
@@ -42,9 +146,6 @@ pub(super) fn write(
     submissions: &[Submission],
     grades: &[Grade],
 ) -> Result<(), InputError> {
-    let failed = |error: &dyn std::error::Error| {
-        InputError::new("--gradebook", format!("{path}: {error}"), "a writable file")
-    };
     // Merge the columns of all input files by title.
     let mut titles: Vec<String> = Vec::new();
     let mut layouts = Vec::new();
@@ -66,33 +167,12 @@ pub(super) fn write(
         }
         layouts.extend(std::iter::repeat_n(Arc::new(layout), rows.len()));
     }
-    let has_semicolons = submissions.iter().any(|row| row.source.has_semicolons);
-    // Excel needs the byte order mark to detect UTF-8, and ignores it after a `sep=` line.
-    let mut writer = csv::WriterBuilder::new()
-        .delimiter(if has_semicolons { b';' } else { b',' })
-        .quote_style(csv::QuoteStyle::NonNumeric)
-        .terminator(csv::Terminator::CRLF)
-        .from_writer("\u{feff}".as_bytes().to_vec());
-    let used = match unit {
-        Unit::Action => "actions used",
-        Unit::Link => "links used",
-    };
-    let added = [
-        "outcome",
-        used,
-        "reason",
-        "resubmission",
-        "identical solution",
-    ];
     let lesson_columns = if is_lesson { LESSON_TITLES.len() } else { 0 };
     let header = titles
         .iter()
         .map(String::as_str)
-        .chain(added)
-        .chain(LESSON_TITLES.into_iter().take(lesson_columns));
-    writer
-        .write_record(header.map(escape_cell))
-        .map_err(|error| failed(&error))?;
+        .chain(grade_titles(unit, is_lesson));
+    let mut rows: Vec<Vec<String>> = vec![header.map(escape_cell).collect()];
     for ((submission, grade), layout) in submissions.iter().zip(grades).zip(layouts) {
         let mut cells = vec![""; titles.len()];
         for (cell, &column) in submission.cells.iter().zip(layout.iter()) {
@@ -114,19 +194,24 @@ pub(super) fn write(
         ];
         cells.extend(added.iter().map(|cell| cell.as_deref().unwrap_or_default()));
         cells.extend(&lesson_cells(grade)[..lesson_columns]);
-        writer
-            .write_record(cells.into_iter().map(escape_cell))
-            .map_err(|error| failed(&error))?;
+        rows.push(cells.into_iter().map(escape_cell).collect());
     }
-    let bytes = writer.into_inner().map_err(|error| failed(&error))?;
-    std::fs::write(path, bytes).map_err(|error| failed(&error))
+    add_checksums(&mut rows);
+    let has_semicolons = submissions
+        .iter()
+        .any(|row| row.source.separator == Some(b';'));
+    to_csv(&rows, if has_semicolons { b';' } else { b',' })
+        .and_then(|bytes| std::fs::write(path, bytes))
+        .map_err(|error| {
+            InputError::new("--gradebook", format!("{path}: {error}"), "a writable file")
+        })
 }
 
 fn lesson_cells(grade: &Grade) -> [&str; LESSON_TITLES.len()] {
     let yes_or_no = |is_true| if is_true { "yes" } else { "no" };
     let fix = grade.fix.as_ref();
     [
-        if grade.is_solved() {
+        if grade.reaches_goal() {
             yes_or_no(grade.is_show_me)
         } else {
             ""

@@ -27,6 +27,9 @@ pub(crate) fn run(arguments: &ChallengeArgs) -> Result<u8, InputError> {
     if let Some(flag) = arguments.effort.first_given().filter(|_| !arguments.solve) {
         return Err(InputError::new(flag, "given alone", "--solve as well"));
     }
+    if let Some(path) = &arguments.gradebook {
+        gradebook::check_path(path)?;
+    }
     let Some(name) = &arguments.challenge else {
         return list(arguments.json);
     };
@@ -69,9 +72,6 @@ fn verify(
     let given = arguments.solutions.iter().chain(&arguments.link);
     let given: Vec<&str> = given.map(String::as_str).collect();
     let gradebook = arguments.gradebook.as_deref();
-    if let Some(path) = gradebook {
-        gradebook::check_path(path, &[&given[..], &[name]].concat())?;
-    }
     let options = input::Options {
         column: arguments.column.as_deref(),
         student: &arguments.student,
@@ -95,7 +95,7 @@ fn verify(
     if arguments.json {
         report::print_json(&submissions, &grades);
     } else {
-        report::print_text(&submissions, &grades, homework.is_some());
+        report::print_text(&submissions, &grades);
     }
     Ok(if grades.iter().all(grade::Grade::is_solved) {
         0

@@ -29,7 +29,7 @@ pub(super) fn print_json(submissions: &[Submission], grades: &[Grade]) {
     }
 }
 
-pub(super) fn print_text(submissions: &[Submission], grades: &[Grade], is_lesson: bool) {
+pub(super) fn print_text(submissions: &[Submission], grades: &[Grade]) {
     let mut sources = submissions
         .iter()
         .filter_map(|row| row.source.label.as_ref());
@@ -48,10 +48,11 @@ pub(super) fn print_text(submissions: &[Submission], grades: &[Grade], is_lesson
         let verdict = match grade.ruling {
             None => "unreadable",
             Some(_) if grade.is_solved() => "solved",
+            Some(_) if grade.lacks_fix() => "not fixed",
             Some(_) if grade.is_other_epoch => "unverified",
             Some(_) => "not solved",
         };
-        let lesson = (is_lesson && grade.is_solved()).then(|| lesson_notes(grade));
+        let lesson = (grade.is_lesson && grade.reaches_goal()).then(|| lesson_notes(grade));
         let reason =
             (grade.reason.clone() + &lesson.unwrap_or_default()).replace(char::is_control, " ");
         let note = grade
@@ -65,7 +66,14 @@ pub(super) fn print_text(submissions: &[Submission], grades: &[Grade], is_lesson
     }
     if grades.len() > 1 {
         let solved = grades.iter().filter(|grade| grade.is_solved()).count();
-        out::line(format_args!("\n{solved} of {} solved", grades.len()));
+        let not_fixed = match grades.iter().filter(|grade| grade.lacks_fix()).count() {
+            0 => String::new(),
+            count => format!(", {count} not fixed"),
+        };
+        out::line(format_args!(
+            "\n{solved} of {} solved{not_fixed}",
+            grades.len()
+        ));
     }
 }
 

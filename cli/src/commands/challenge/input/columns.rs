@@ -1,5 +1,7 @@
 //! Recognises the column titles of spreadsheets, forms and learning management systems.
 
+use super::answer::has_attempt;
+
 /// Words that mark a column of student names, as in "Last name" or "What is your name?".
 const NAME_WORDS: &str = "name surname firstname lastname fullname nom prénom vorname nachname \
     nombre apellido apellidos nome cognome sobrenome naam voornaam achternaam namn navn imię \
@@ -22,6 +24,8 @@ const FILLER_WORDS: &str = "your the to of for a paste enter here share online f
     hw challenge question q task playground";
 const OTHER_TITLES: &str = "timestamp date time section group status state grade score comments \
     horodateur zeitstempel";
+/// Other words allowed in a plain title, as in "What is your email address?".
+const JOINING_WORDS: &str = "what is and or address number given family";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Role {
@@ -58,13 +62,42 @@ pub(super) fn column_role(cell: &str) -> Option<Role> {
     })
 }
 
+/// Whether a cell has only the words of titles. "My answer is in the email" has some, but is a student's text.
+pub(super) fn is_plain_title(cell: &str) -> bool {
+    const LISTS: [&str; 8] = [
+        NAME_WORDS,
+        NAME_TITLES,
+        EMAIL_WORDS,
+        ID_WORDS,
+        ANSWER_WORDS,
+        FILLER_WORDS,
+        OTHER_TITLES,
+        JOINING_WORDS,
+    ];
+    let is_known = |word: &&str| word.len() == 1 || LISTS.iter().any(|list| is_in(list, word));
+    words(&cell.to_lowercase()).iter().all(is_known)
+}
+
+/// Whether a title asks for a URL and nothing else.
+pub(super) fn is_url_title(title: &str) -> bool {
+    let has_url = words(&title.to_lowercase())
+        .iter()
+        .any(|word| is_in("url link", word));
+    has_url && column_role(title) == Some(Role::Answer)
+}
+
 /// Whether a line without a URL is the header of a plain-text list of submissions.
 pub(super) fn is_header_line(line: &str) -> bool {
-    let line = line.to_lowercase();
-    let words = words(&line);
-    let excuses = "no not follow later soon missing forgot sorry";
-    words.iter().any(|word| is_in(ANSWER_WORDS, word))
-        && !words.iter().any(|word| is_in(excuses, word))
+    let has_answer = words(&line.to_lowercase())
+        .iter()
+        .any(|word| is_in(ANSWER_WORDS, word));
+    // "Student 1: link" is a student's line.
+    has_answer && is_plain_title(line) && !line.contains(|c: char| c == ':' || c.is_ascii_digit())
+}
+
+/// A line with a solution is never a comment, since `#` may also stand before a student's number.
+pub(super) fn is_comment(line: &str) -> bool {
+    line.starts_with("# ") && !has_attempt(line)
 }
 
 /// Whether a cell looks like a person's name: a few words, not all in lower case, without digits.

@@ -49,7 +49,7 @@ pub(super) fn read(given: &str, text: &str) -> Result<Option<Table>, InputError>
     };
     let source = Source {
         label: Some(given.to_owned()),
-        has_semicolons: separator == b';',
+        separator: Some(separator),
         ..Source::default()
     };
     Ok(Some(Table { source, rows }))
@@ -76,7 +76,7 @@ fn with_masked_entities(text: &str) -> String {
     masked
 }
 
-/// Returns the records that are not empty or comments.
+/// Returns the records that are not empty.
 fn parse(
     given: &str,
     text: &str,
@@ -107,11 +107,17 @@ fn parse(
         if record.as_slice() == END {
             break;
         }
-        if record.as_slice().ends_with(END) {
-            // If no cell spans lines, fall back to reading the text as a plain list.
-            if !is_declared && !rows.iter().any(Row::is_multiline) {
-                return Ok(Vec::new());
-            }
+        let is_open = record.as_slice().ends_with(END);
+        // If no cell spans lines, fall back to reading the text as a plain list.
+        if is_open && !is_declared && !rows.iter().any(Row::is_multiline) {
+            return Ok(Vec::new());
+        }
+        // The reader lets any later quote close a stray one, which puts the rows between them into one cell.
+        let raw = &text[start.byte() as usize..reader.position().byte() as usize];
+        let is_stray = |cell: &str| {
+            cell.contains('\n') && !raw.contains(&format!("\"{}\"", cell.replace('"', "\"\"")))
+        };
+        if is_open || record.iter().any(is_stray) {
             let found = "a quote that is never closed";
             return Err(InputError::new(
                 format!("{given}:{line}"),
@@ -119,7 +125,7 @@ fn parse(
                 "the complete file",
             ));
         }
-        if record.as_slice().contains(char::is_alphanumeric) && !record[0].starts_with("# ") {
+        if record.as_slice().contains(char::is_alphanumeric) {
             let cells = record.iter().map(|cell| cell.replace(ENTITY_END, ";"));
             rows.push(Row {
                 unread_formula: None,

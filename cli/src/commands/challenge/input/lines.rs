@@ -5,7 +5,7 @@ use std::sync::Arc;
 use engine::error::InputError;
 
 use super::answer::without_markup;
-use super::{SUBMISSIONS_MAX, Source, Submission, columns, display_name, missing_url};
+use super::{Source, Submission, columns, display_name, missing_url, skip};
 
 pub(super) fn is_url(text: &str) -> bool {
     text.contains('=') || text.contains("://") || text.to_ascii_lowercase().contains("%3d")
@@ -13,18 +13,24 @@ pub(super) fn is_url(text: &str) -> bool {
 
 pub(super) fn read(given: &str, text: &str) -> Result<Vec<Submission>, InputError> {
     let source = source(Some(given));
-    let mut rows: Vec<Submission> = (1..)
+    let mut rows = Vec::new();
+    for (number, line) in (1..)
         .zip(text.lines())
-        .filter(|(_, line)| line.contains(char::is_alphanumeric) && !line.starts_with("# "))
-        .map(|(number, line)| submission(&source, Some(number), line))
-        .filter(|row| row.answer.is_ok() || !columns::is_summary_row(&row.cells))
-        .take(SUBMISSIONS_MAX + 2)
-        .collect();
-    let is_header = |row: &Submission| row.answer.is_err() && columns::is_header_line(&row.name);
-    if rows.first().is_some_and(is_header) {
-        rows.remove(0);
+        .filter(|(_, line)| line.contains(char::is_alphanumeric))
+    {
+        let row = submission(&source, Some(number), line);
+        let skipped = match row.answer {
+            _ if columns::is_comment(line) => Some("a comment"),
+            Err(_) if columns::is_summary_row(&row.cells) => Some("a summary"),
+            Err(_) if rows.is_empty() && columns::is_header_line(line) => Some("the header"),
+            _ => None,
+        };
+        match skipped {
+            Some(what) => skip(format_args!("{given}:{number}"), line, what),
+            None => rows.push(row),
+        }
+        super::check_count(given, rows.len())?;
     }
-    super::check_count(given, rows.len())?;
     Ok(rows)
 }
 

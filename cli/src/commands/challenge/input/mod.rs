@@ -22,7 +22,6 @@ use engine::scenario::{Run, TEXT_BYTES_MAX, text_from_bytes};
 
 use crate::files;
 use crate::output::out;
-use students::Students;
 
 const SUBMISSIONS_MAX: usize = 10_000;
 const NAME_CHARS_MAX: usize = 200;
@@ -49,8 +48,10 @@ pub(super) struct Source {
     pub(super) label: Option<String>,
     /// The column titles. A record may have more cells than there are titles.
     pub(super) titles: Vec<String>,
-    /// The input is separated by semicolons, as Excel writes CSV in locales with a decimal comma.
-    pub(super) has_semicolons: bool,
+    /// The titles come from the input.
+    has_header: bool,
+    /// Of a CSV or TSV file. Excel writes semicolons in locales with a decimal comma.
+    pub(super) separator: Option<u8>,
 }
 
 impl Submission {
@@ -73,25 +74,19 @@ pub(super) struct Options<'a> {
 /// Reads every argument: a URL, a file, a folder, or `-` for standard input.
 pub(super) fn read(arguments: &[&str], options: &Options) -> Result<Vec<Submission>, InputError> {
     let student_files = students::student_files(arguments, options);
-    let mut students = Students::new(options);
-    // If file names repeat, as in `*/answer.txt`, the folder names identify the students.
-    let file_names = student_files
-        .iter()
-        .map(|given| Path::new(given).file_name());
-    let is_per_folder = file_names.collect::<BTreeSet<_>>().len() < student_files.len();
     let mut submissions = Vec::new();
-    for &given in arguments {
-        let path = Path::new(given);
-        if student_files.contains(given) {
-            students.add_argument(path, is_per_folder)?;
-        } else if path.is_dir() {
+    for &given in arguments
+        .iter()
+        .filter(|given| !student_files.contains(*given))
+    {
+        if Path::new(given).is_dir() {
             submissions.extend(students::read_folder(given, options)?);
         } else {
             submissions.extend(read_list(given, options)?);
         }
         check_count(given, submissions.len())?;
     }
-    submissions.extend(students.finish(None));
+    submissions.extend(students::read_arguments(&student_files, options)?);
     separate_shared_emails(&mut submissions);
     Ok(submissions)
 }
@@ -135,8 +130,8 @@ fn read_list(given: &str, options: &Options) -> Result<Vec<Submission>, InputErr
     parse_list(given, &bytes, options)
 }
 
-fn parse_list(given: &str, bytes: &[u8], options: &Options) -> Result<Vec<Submission>, InputError> {
-    let submissions = if workbook::is_workbook(bytes) {
+fn parse_rows(given: &str, bytes: &[u8], options: &Options) -> Result<Vec<Submission>, InputError> {
+    Ok(if workbook::is_workbook(bytes) {
         let mut submissions = Vec::new();
         for sheet in workbook::read(given, bytes)? {
             submissions.extend(sheet.submissions(options)?);
@@ -161,7 +156,11 @@ fn parse_list(given: &str, bytes: &[u8], options: &Options) -> Result<Vec<Submis
             }
             (None, _) => lines::read(given, &text)?,
         }
-    };
+    })
+}
+
+fn parse_list(given: &str, bytes: &[u8], options: &Options) -> Result<Vec<Submission>, InputError> {
+    let submissions = parse_rows(given, bytes, options)?;
     let has_url = |row: &Submission| row.answer.as_deref().is_ok_and(lines::is_url);
     if !submissions.iter().any(has_url) {
         let errors = submissions
@@ -231,6 +230,11 @@ fn check_count(given: &str, count: usize) -> Result<(), InputError> {
         return Err(too_many_submissions(given));
     }
     Ok(())
+}
+
+/// Reports input that gets no verdict. `what` says what it was taken for.
+fn skip(place: impl std::fmt::Display, text: &str, what: &str) {
+    out::note!("{place}: skipped {what}: {}", display_name([text]));
 }
 
 fn missing_url(place: &str) -> InputError {

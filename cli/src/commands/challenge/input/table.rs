@@ -7,7 +7,7 @@ use engine::error::InputError;
 
 use super::answer::{BOUNDARY, has_attempt, has_share_url};
 use super::columns::{self, Role};
-use super::{Options, SUBMISSIONS_MAX, Source, Submission, display_name, lines, missing_url};
+use super::{Options, SUBMISSIONS_MAX, Source, Submission, display_name, lines, missing_url, skip};
 use crate::output::out;
 
 /// Number of leading rows that are searched for the header.
@@ -37,6 +37,34 @@ impl Row {
         self.cells.iter().any(|cell| has_share_url(cell))
     }
 
+    fn text(&self) -> String {
+        let filled = self
+            .cells
+            .iter()
+            .map(|cell| cell.trim())
+            .filter(|cell| !cell.is_empty());
+        filled.collect::<Vec<_>>().join(", ")
+    }
+
+    /// Undoes the split at an unquoted comma and space, as in `Roe, Ada`, if exactly that gives the row `width` cells.
+    fn rejoin(&mut self, width: usize) {
+        if self.cells.len() <= width {
+            return;
+        }
+        let mut cells: Vec<String> = Vec::new();
+        for cell in &self.cells {
+            match cells.last_mut() {
+                Some(last) if cell.starts_with(' ') && !last.trim().is_empty() => {
+                    last.extend([",", cell])
+                }
+                _ => cells.push(cell.clone()),
+            }
+        }
+        if cells.len() == width {
+            self.cells = cells;
+        }
+    }
+
     fn cell(&self, column: usize) -> &str {
         self.cells.get(column).map_or("", |cell| cell.trim())
     }
@@ -49,33 +77,46 @@ impl Table {
             let found = format!("more than {COLUMNS_MAX} columns");
             return Err(super::too_large(self.label(), found));
         }
+        let mut skipped = Vec::new();
+        self.skip_rows(&mut skipped, "a comment", |row| {
+            columns::is_comment(&row.cells.join(" ")) && row.cell(0) != "#"
+        });
         if let Some(header) = self.header(options) {
-            if header > 0 {
-                let line = self.rows[header].line;
-                out::note!(
-                    "{}: skipped the lines above the header on line {line}",
-                    self.label()
-                );
+            let line = self.rows[header].line;
+            self.skip_rows(&mut skipped, "a line above the header", |row| {
+                row.line < line
+            });
+            let titles = self.rows[0].cells.clone();
+            self.skip_rows(&mut skipped, "the header", |row| row.cells == titles);
+            if self.source.separator == Some(b',') {
+                for row in &mut self.rows {
+                    row.rejoin(titles.len());
+                }
             }
-            self.source.titles = self
-                .rows
-                .drain(..=header)
-                .next_back()
-                .map_or(Vec::new(), |row| row.cells);
+            (self.source.titles, self.source.has_header) = (titles, true);
         }
-        let titles = &self.source.titles;
-        self.rows.retain(|row| {
-            row.cells != *titles && (row.has_run() || !columns::is_summary_row(&row.cells))
+        self.skip_rows(&mut skipped, "a summary", |row| {
+            !row.has_run() && columns::is_summary_row(&row.cells)
         });
         super::check_count(self.label(), self.rows.len())?;
+        let is_free_form = column.is_none() && self.is_free_form();
         let answer = match column.filter(|_| self.has_run()) {
             Some(wanted) => Some(self.chosen_answer_column(wanted)?),
-            None => self.answer_column()?,
+            None => self.answer_column(is_free_form)?,
         };
+        let roles = self.student_roles(options.student)?;
+        let label = self.label();
+        if let Some(answer) = answer.filter(|_| column.is_none() && !is_free_form) {
+            let answer = self.source.describe(answer);
+            out::note!("{label}: grading column {answer} (change with --column)");
+        }
+        for (row, what) in skipped {
+            skip(format_args!("{label}:{}", row.line), &row.text(), what);
+        }
         let layout = Layout {
-            roles: self.student_roles(options.student)?,
+            roles,
             answer,
-            is_chosen: column.is_some(),
+            is_free_form,
             source: Arc::new(self.source),
         };
         Ok(self
@@ -83,6 +124,33 @@ impl Table {
             .into_iter()
             .map(|row| layout.submission(row))
             .collect())
+    }
+
+    /// Moves rows that are not students to `skipped`, with what they are taken for.
+    fn skip_rows<'a>(
+        &mut self,
+        skipped: &mut Vec<(Row, &'a str)>,
+        what: &'a str,
+        is_skipped: impl Fn(&Row) -> bool,
+    ) {
+        skipped.extend(
+            self.rows
+                .extract_if(.., |row| is_skipped(row))
+                .map(|row| (row, what)),
+        );
+    }
+
+    /// Whether these are the lines of a text list, whose URLs may stand anywhere. Titles show that it has columns, and
+    /// so does an empty cell beside a URL, in a column where other rows have theirs.
+    fn is_free_form(&self) -> bool {
+        let has_urls =
+            |&column: &usize| self.rows.iter().any(|row| has_share_url(row.cell(column)));
+        let mut used = (0..self.width()).filter(has_urls);
+        let has_gap = |column: usize| {
+            let mut rows = self.rows.iter().filter(|row| column < row.cells.len());
+            rows.any(|row| row.cell(column).is_empty() && row.has_run())
+        };
+        self.source.titles.len() < 2 && self.source.separator.is_some() && !used.any(has_gap)
     }
 
     /// Whether the table has a URL, or a header with columns for a student and a solution.
@@ -128,9 +196,25 @@ impl Table {
             wanted
                 .any(|it| it.chars().count() > 2 && it.trim().to_lowercase() == cell.to_lowercase())
         };
+        // A student's row can have the words of titles too, as in "Ada, my answer is in the email".
+        let is_evidence = |index: usize, column: usize| {
+            let cell = self.rows[index].cell(column);
+            let has_urls = || {
+                self.rows[index + 1..]
+                    .iter()
+                    .any(|row| has_share_url(row.cell(column)))
+            };
+            match columns::column_role(cell) {
+                _ if is_wanted(cell) || self.is_column_title(index, column) => true,
+                Some(_) if columns::is_plain_title(cell) => true,
+                Some(Role::Name) => self.rows[index].cells.len() > 1 && !has_urls(),
+                _ => false,
+            }
+        };
         let candidates = self.rows.iter().enumerate().take(TITLE_ROWS_MAX);
         let candidates = candidates
             .take_while(|(_, row)| !row.cells.iter().any(|cell| has_attempt(cell)))
+            .filter(|&(index, row)| (0..row.cells.len()).any(|column| is_evidence(index, column)))
             .map(|(index, row)| {
                 let titles = (0..row.cells.len()).filter(|&column| {
                     columns::column_role(row.cell(column)).is_some()
@@ -185,7 +269,7 @@ impl Table {
         let roles = self.detected_roles();
         let found = match student_columns(&roles)[..] {
             [] => "every cell but the URL".to_owned(),
-            [column] => format!("column {}", self.describe(column)),
+            [column] => format!("column {}", self.source.describe(column)),
             ref columns => format!("columns {}", self.describe_columns(columns.to_vec())),
         };
         out::note!(
@@ -230,8 +314,8 @@ impl Table {
         values.collect::<BTreeSet<_>>().len()
     }
 
-    /// Returns the column with the solution URLs, or `None` if it varies from row to row.
-    fn answer_column(&self) -> Result<Option<usize>, InputError> {
+    /// Returns the column with the solution URLs, or `None` if there is none or a free-form list has several.
+    fn answer_column(&self, is_free_form: bool) -> Result<Option<usize>, InputError> {
         let titles = &self.source.titles;
         let counts = |holds: fn(&str) -> bool| -> Vec<(usize, usize)> {
             (0..self.width())
@@ -256,38 +340,43 @@ impl Table {
         if used.is_empty() {
             used = counts(has_share_url);
         }
+        // Cells beyond the titles are notes, or were shifted by an unquoted separator.
+        if !is_free_form && used.iter().any(|&(column, _)| column < titles.len()) {
+            used.retain(|&(column, _)| column < titles.len());
+        }
         let most = used.iter().map(|&(_, count)| count).max().unwrap_or(0);
-        // Ignore columns with only a few URLs, such as comments, unless titled as an answer.
         let is_titled = |column: usize| {
             titles.get(column).and_then(|it| columns::column_role(it)) == Some(Role::Answer)
         };
+        // Beside a column titled as an answer, others with only a few URLs are comments. Counts alone decide nothing.
+        let keeps_all = !is_free_form && !used.iter().any(|&(column, _)| is_titled(column));
         let main = used
             .iter()
-            .filter(|&&(column, count)| 2 * count > most || is_titled(column));
+            .filter(|&&(column, count)| keeps_all || 2 * count > most || is_titled(column));
         let main: Vec<usize> = main.map(|&(column, _)| column).collect();
+        let asked = titles.iter().position(|title| columns::is_url_title(title));
+        if let Some(asked) =
+            asked.filter(|_| !main.is_empty() && !main.iter().any(|&it| is_titled(it)))
+        {
+            let found = format!("no solution in column {}", self.source.describe(asked));
+            let expected = format!(
+                "solutions there, or --column with one of {}",
+                self.describe_columns(main)
+            );
+            return Err(InputError::new(self.label(), found, expected));
+        }
         let has_several = |row: &&Row| {
             main.iter()
                 .filter(|&&column| has_share_url(row.cell(column)))
                 .count()
                 > 1
         };
-        let is_ragged = titles.is_empty() || main.iter().any(|&column| column >= titles.len());
         match main[..] {
             [] => Ok(None),
-            [column] => {
-                for &(other, _) in used
-                    .iter()
-                    .filter(|&&(other, _)| other != column && other < titles.len())
-                {
-                    let (column, other) = (self.describe(column), self.describe(other));
-                    out::note!(
-                        "{}: grading column {column}; column {other} also has URLs",
-                        self.label()
-                    );
-                }
-                Ok(Some(column))
+            [column] => Ok(Some(column)),
+            _ if is_free_form && 2 * self.rows.iter().filter(has_several).count() <= most => {
+                Ok(None)
             }
-            _ if is_ragged && 2 * self.rows.iter().filter(has_several).count() <= most => Ok(None),
             _ => Err(InputError::new(
                 self.label(),
                 "solutions in several columns",
@@ -348,18 +437,22 @@ impl Table {
         ))
     }
 
+    fn describe_columns(&self, columns: impl IntoIterator<Item = usize>) -> String {
+        let columns = columns
+            .into_iter()
+            .map(|column| self.source.describe(column));
+        columns.collect::<Vec<_>>().join(", ")
+    }
+}
+
+impl Source {
     fn describe(&self, column: usize) -> String {
         const TITLE_CHARS_MAX: usize = 40;
-        let title = self.source.titles.get(column).map(|title| {
+        let title = self.titles.get(column).map(|title| {
             let title: String = title.trim().chars().take(TITLE_CHARS_MAX).collect();
             format!(" ({title:?})")
         });
         format!("{}{}", column + 1, title.unwrap_or_default())
-    }
-
-    fn describe_columns(&self, columns: impl IntoIterator<Item = usize>) -> String {
-        let columns = columns.into_iter().map(|column| self.describe(column));
-        columns.collect::<Vec<_>>().join(", ")
     }
 }
 
@@ -383,8 +476,8 @@ struct Layout {
     source: Arc<Source>,
     roles: Vec<Option<Role>>,
     answer: Option<usize>,
-    /// The answer column was given with `--column`, so other columns are not searched.
-    is_chosen: bool,
+    /// A row's URL may be in any cell. Otherwise only the answer column is graded.
+    is_free_form: bool,
 }
 
 impl Layout {
@@ -393,11 +486,16 @@ impl Layout {
         let is_aligned =
             (self.roles.len()..row.cells.len()).all(|column| row.cell(column).is_empty());
         let own = self.answer.map_or("", |column| row.cell(column));
-        let answer = if self.is_chosen || (is_aligned && has_share_url(own)) {
-            own.to_owned()
+        let answer = if self.is_free_form && !has_share_url(own) {
+            let urls = row.cells.iter().filter(|cell| has_share_url(cell));
+            let urls: Vec<&str> = urls.map(String::as_str).collect();
+            if urls.is_empty() {
+                own.to_owned()
+            } else {
+                urls.join(BOUNDARY)
+            }
         } else {
-            self.find_urls_in_row(&row)
-                .unwrap_or_else(|| own.to_owned())
+            own.to_owned()
         };
         // Microsoft Forms writes "anonymous" in place of an email address.
         let with_role = |wanted: &[Role]| {
@@ -435,24 +533,31 @@ impl Layout {
                     ),
                     "its result pasted as text",
                 )),
-                None => Err(missing_url("on this line")),
+                None => Err(self.missing_url(&row)),
             },
             cells: row.cells,
         }
     }
 
-    fn find_urls_in_row(&self, row: &Row) -> Option<String> {
+    /// Names any other column with a solution URL, which the teacher may want to move.
+    fn missing_url(&self, row: &Row) -> InputError {
         let is_key = |column: usize| {
             self.source
                 .titles
                 .get(column)
                 .is_some_and(|it| columns::is_answer_key(it))
         };
-        let cells = row.cells.iter().enumerate().filter(|&(column, cell)| {
-            !is_key(column) && (has_attempt(cell) || (self.roles.is_empty() && has_share_url(cell)))
-        });
-        let cells: Vec<&str> = cells.map(|(_, cell)| cell.as_str()).collect();
-        (!cells.is_empty()).then(|| cells.join(BOUNDARY))
+        let other =
+            (0..row.cells.len()).find(|&column| !is_key(column) && has_attempt(row.cell(column)));
+        match self.answer.zip(other) {
+            Some((answer, other)) => {
+                let (answer, other) = (self.source.describe(answer), self.source.describe(other));
+                missing_url(&format!(
+                    "in column {answer}; the one in column {other} is not graded"
+                ))
+            }
+            None => missing_url("on this line"),
+        }
     }
 
     fn name_from_all_cells(&self, row: &Row) -> String {

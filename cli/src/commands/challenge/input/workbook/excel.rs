@@ -9,7 +9,7 @@ use calamine::{
 };
 use engine::error::InputError;
 
-use super::{CELLS_MAX, Formula, Grid, biff, damaged};
+use super::{CELLS_MAX, Formula, Grid, HIDDEN, biff, damaged, skip};
 use crate::runner;
 
 const PADDED_DIGITS_MAX: usize = 30;
@@ -18,7 +18,7 @@ type Workbook<'a> = Xlsx<Cursor<&'a [u8]>>;
 
 pub(super) fn read_xlsx(bytes: &[u8], grid: &mut Grid) -> Result<(), InputError> {
     let mut workbook = Xlsx::new(Cursor::new(bytes)).map_err(|it| damaged(grid.given, it))?;
-    for (_, name) in visible(workbook.sheets_metadata()) {
+    for (_, name) in visible(grid.given, workbook.sheets_metadata()) {
         read_cells(&mut workbook, &name, grid)?;
         restore_leading_zeros(&mut workbook, &name, grid)?;
         read_hyperlinks(&mut workbook, &name, grid)?;
@@ -37,7 +37,7 @@ pub(super) fn read_xls(bytes: &[u8], grid: &mut Grid) -> Result<(), InputError> 
     let mut workbook = runner::catch_panic(|| Xls::new_with_options(Cursor::new(bytes), options))
         .map_err(|_| damaged(given, "a damaged workbook"))?
         .map_err(|it| damaged(given, it))?;
-    for (index, name) in visible(workbook.sheets_metadata()) {
+    for (index, name) in visible(given, workbook.sheets_metadata()) {
         let range = workbook.worksheet_range(&name);
         let range = range.map_err(|it| damaged(given, it))?;
         let (top, left) = range.start().unwrap_or_default();
@@ -68,7 +68,14 @@ fn finish_sheet(name: &str, merged: Vec<Dimensions>, grid: &mut Grid) -> Result<
     grid.finish_sheet(name)
 }
 
-fn visible(sheets: &[Sheet]) -> Vec<(usize, String)> {
+/// Returns the index and name of each visible sheet, and reports the hidden ones.
+fn visible(given: &str, sheets: &[Sheet]) -> Vec<(usize, String)> {
+    for sheet in sheets
+        .iter()
+        .filter(|it| it.visible != SheetVisible::Visible)
+    {
+        skip(given, &sheet.name, HIDDEN);
+    }
     let sheets = sheets.iter().enumerate();
     sheets
         .filter(|(_, it)| it.typ == SheetType::WorkSheet && it.visible == SheetVisible::Visible)

@@ -12,11 +12,12 @@ use engine::scenario::TEXT_BYTES_MAX;
 
 use super::answer::has_share_url;
 use super::table::{CELLS_MAX, ROWS_MAX, Row, Table};
-use super::{Source, archive, too_large, too_many_submissions};
+use super::{Source, archive, skip, too_large, too_many_submissions};
 use crate::output::out;
 use formula::Formula;
 
 const UNPACKED_BYTES_MAX: u64 = 32 << 20;
+const HIDDEN: &str = "a hidden sheet";
 /// Text that is scanned but not stored counts as one cell for this many bytes.
 const BYTES_PER_CELL: usize = 64;
 

@@ -56,6 +56,9 @@ pub(super) fn read(xml: &str, grid: &mut Grid) -> Result<(), InputError> {
                     (sheet, rows) = (attribute(&tag, "table:name").unwrap_or_default(), 0..0);
                 }
                 ("table:table" | "office:annotation", _) => {
+                    if let Some(name) = attribute(&tag, "table:name") {
+                        super::skip(given, &name, super::HIDDEN);
+                    }
                     let skipped = reader.read_to_end(tag.name());
                     skipped.map_err(|it| damaged(given, it))?;
                 }
