@@ -11,6 +11,7 @@ import { onFrame, wake } from "./browser/animation.js";
 import { preventDragSelection } from "./browser/dragging.js";
 import { loadFonts } from "./browser/fonts.js";
 import { listenToGifts } from "./browser/given.js";
+import { optionsInUrl } from "./browser/embed/parent.js";
 import { followSight, isEmbed, isSmallDevice } from "./browser/host.js";
 import { listenToKeys } from "./browser/keys.js";
 import { guardSliders } from "./browser/slider-swipes.js";
@@ -50,7 +51,7 @@ class App extends HTMLElement {
     const app = this.#app;
     const { store, commands } = app;
     if (isEmbed) commands.keepLaterActions();
-    const query = new URLSearchParams(location.search);
+    const query = new URLSearchParams(isEmbed ? optionsInUrl() : location.search);
     const calm = matchMedia("(prefers-reduced-motion: reduce)");
     const pressNextIfAsked = async () => {
       if (!document.documentElement.hasAttribute("data-next")) return;

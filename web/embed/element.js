@@ -278,7 +278,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
       this.#frame.referrerPolicy = "no-referrer";
       // Unlike a query, a frame's name is not sent to the host, and survives its redirects.
       this.#frame.name = `?${query}&${new URLSearchParams({ theme, settings })}`;
-      this.#frame.src = `${page}#${run.replace(/[%&\s]/g, encodeURIComponent)}`;
+      this.#frame.src = `${page}#${encodeURIComponent(run.toWellFormed())}`;
       this.#pending ??= [];
       this.#isVisible = true;
       this.#box.after(this.#frame, poster ? "" : this.#fallback);

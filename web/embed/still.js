@@ -227,6 +227,8 @@ document.adoptedStyleSheets = [sheet];
 addEventListener("message", receive);
 addEventListener(LISTENING, () => pending.splice(0).forEach(deliver));
 addEventListener("hashchange", () => {
+  // Other options need a new document, as they do in the query.
+  if (`${new URLSearchParams(optionsInUrl())}` !== `${query}`) return location.reload();
   still = "";
   if (!isStarted) void show();
 });

@@ -216,9 +216,9 @@ test("Find bugs, the course and the manual send nothing", async () => {
 
 test("an embed and its link to the playground send nothing", async () => {
   const post = await host.post(
-    `<vsr-playground link="${RUN}" caption="${WORD}" compare="seed=${NUMBER}1"></vsr-playground>
+    `<vsr-playground link="${RUN}" theme="dark" caption="${WORD}" compare="seed=${NUMBER}1"></vsr-playground>
     <vsr-playground link="${RUN}" controls="send" retry="${NUMBER}"></vsr-playground>
-    <vsr-playground rule="commit" expr="${NUMBER}"></vsr-playground>`,
+    <vsr-playground link="${host.site.url}?view=rule&rule=commit#v=1&expr=acks+%3E+${NUMBER}"></vsr-playground>`,
     { reducedMotion: "reduce", viewport: { width: 820, height: 2000 } },
   );
   const frames = (await post.page.locator("body iframe").all()).map((frame) => frame.contentFrame());
@@ -232,7 +232,9 @@ test("an embed and its link to the playground send nothing", async () => {
     await leave.focus();
     links.push(await leave.evaluate((link) => link.href));
   }
+  await expect(frames[0].locator("html"), "the running embed reads the frame's name too").toHaveAttribute("data-theme", "dark");
   assert.match(links[1], /#.*&compare=/);
+  assert.match(links.at(-2), new RegExp(`#.*&expr=acks\\+%3E\\+${NUMBER}`));
   assert.match(links.at(-1), new RegExp(`#.*&expr=${WORD}`));
   for (const link of links) {
     await post.page.goto("about:blank");
@@ -240,6 +242,16 @@ test("an embed and its link to the playground send nothing", async () => {
     await post.page.waitForFunction(() => document.querySelector("vsr-app")?.runHash);
   }
   await post.context.close();
+  assertNothingSent();
+});
+
+test("a plain iframe follows a change of its private parameters", async () => {
+  const source = (caption) => `${host.site.url}embed.html#v=1&caption=${caption}`;
+  const post = await host.post(`<iframe src="${source("First")}"></iframe>`);
+  await post.embed.getByText("First").waitFor();
+  await post.page.locator("iframe").evaluate((frame, src) => Object.assign(frame, { src }), source(WORD));
+  await post.embed.getByText(WORD).waitFor();
+  await post.close();
   assertNothingSent();
 });
 

@@ -26,7 +26,7 @@ import { Panel, shared } from "../panel.js";
 import "./embeds-copy.js";
 import { exportStyles } from "./export-styles.js";
 import { ALTERNATIVE_MAX, codeField, copyCode, FORMAT_CHOICES, HEIGHT, parseHeight, posterNote, select, typed } from "./figure-fields.js";
-import { frameUrl, posterUrl } from "./own-copy.js";
+import { frameSource, posterUrl } from "./own-copy.js";
 import "./public-address.js";
 import "./range-strip.js";
 import { fragmentForm } from "../../pure/share/url-forms.js";
@@ -410,7 +410,7 @@ export class FigureMaker extends Panel {
     page.search = String(screenQuery(viewsIn(query.get("show"), false)));
     return figureCode(edits.format, {
       changes,
-      address: frameUrl(new URL(`embed.html?${query}#${link}`, location.href).href),
+      ...frameSource(new URL(`embed.html?${query}#${link}`, location.href).href),
       page: embedUrl(page.href),
       image: posterUrl(this.#savedPoster),
       caption: this.#draft.caption,

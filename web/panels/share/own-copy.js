@@ -2,6 +2,7 @@
 
 import { parseFolder } from "../../pure/share/address.js";
 import { embedUrl } from "../../browser/public-address.js";
+import { fragmentForm } from "../../pure/share/url-forms.js";
 
 /** @typedef {"copy" | "posters"} Folder */
 
@@ -26,11 +27,10 @@ export function setAddress(folder, address) {
   }
 }
 
-/** @param {string} url of a frame on this site @returns {string} where a post loads that frame from */
-export function frameUrl(url) {
+/** @param {string} url of a frame on this site @returns {{ address: string, isOwnCopy: boolean }} where a post loads that frame from */
+export function frameSource(url) {
   const copy = addressOf("copy");
-  // A copy of 0.1.11 refuses private parameters in the fragment. Its host also serves the post, so it has their values already.
-  return copy ? url.replace(/^[^?#]*\//, () => copy) : embedUrl(url);
+  return { address: copy ? fragmentForm(url.replace(/^[^?#]*\//, () => copy)) : embedUrl(url), isOwnCopy: copy !== "" };
 }
 
 /** @param {string} name of a saved poster, or an empty string @returns {string} where a post loads it from */

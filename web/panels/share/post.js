@@ -35,7 +35,7 @@ import { shownCue, shownMarks } from "../stage/pointing.js";
 import { imageName } from "./portrait.js";
 import "./embeds-copy.js";
 import { exportStyles } from "./export-styles.js";
-import { frameUrl } from "./own-copy.js";
+import { frameSource } from "./own-copy.js";
 import "./public-address.js";
 import { sceneOf } from "./scenes.js";
 
@@ -140,7 +140,7 @@ export class Post extends Panel {
     const height = this.#height ?? (isTall ? HEIGHT.combined : HEIGHT.usual);
     const preview = fragmentForm(address);
     const embed = {
-      address: frameUrl(address),
+      ...frameSource(address),
       page: embedUrl(shareUrl(this.app)),
       image: imageName(this.state, "png"),
       caption: this.#caption,

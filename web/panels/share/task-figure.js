@@ -23,7 +23,7 @@ import { Panel, shared } from "../panel.js";
 import "./embeds-copy.js";
 import { exportStyles } from "./export-styles.js";
 import { ALTERNATIVE_MAX, codeField, copyCode, FORMAT_CHOICES, HEIGHT, parseHeight, posterNote, select, typed } from "./figure-fields.js";
-import { frameUrl, posterUrl } from "./own-copy.js";
+import { frameSource, posterUrl } from "./own-copy.js";
 import "./public-address.js";
 import { fragmentForm } from "../../pure/share/url-forms.js";
 
@@ -175,7 +175,7 @@ export class TaskFigure extends Panel {
     const isCrashes = query.has("from");
     const page = isCrashes ? `?view=crashes#${mergeLink(link, { at: query.get("from") })}` : `?${query}#${link}`;
     return figureCode(this.#format, {
-      address: frameUrl(new URL(`embed.html?${options}#${link}`, location.href).href),
+      ...frameSource(new URL(`embed.html?${options}#${link}`, location.href).href),
       page: embedUrl(new URL(FRONT_PAGE + page, location.href).href),
       image: posterUrl(this.#savedPoster),
       markdown: "",

@@ -5,6 +5,7 @@ import { queryForm } from "./url-forms.js";
 /**
  * @typedef {object} Embed
  * @property {string} address the URL of the frame, which may be a path
+ * @property {boolean} [isOwnCopy] whether that is in the author's own copy of the site
  * @property {string} page the URL of the run in the playground
  * @property {string} image the file name of the saved image
  * @property {string} caption
@@ -41,6 +42,18 @@ export function frameName(address) {
   return `?${query}`;
 }
 
+/**
+ * A copy of 0.1.11 refuses private parameters in the fragment, but reads all options from the name. Elsewhere they stay in the URL,
+ * since a blog's editor may remove the name.
+ * @param {string} address
+ * @param {boolean} isOwnCopy
+ */
+function frameAttributes(address, isOwnCopy) {
+  const [, page, query, run] = /^([^?#]*)([^#]*)(.*)/s.exec(queryForm(address)) ?? [];
+  const [src, name] = isOwnCopy ? [page + run, query] : [address, frameName(address)];
+  return `src="${escaped(src)}" name="${escaped(name)}"`;
+}
+
 /** @param {string} address of a frame @returns {string} that of the element's script */
 export const scriptUrl = (address) => address.replace(/[^/?#]*([?#].*)?$/s, "embed.js");
 
@@ -51,10 +64,10 @@ export const scriptUrl = (address) => address.replace(/[^/?#]*([?#].*)?$/s, "emb
  * @param {Embed} embed
  * @returns {string}
  */
-export function codeFor(kind, { address, page, image, caption, height }) {
+export function codeFor(kind, { address, isOwnCopy = false, page, image, caption, height }) {
   const name = caption.trim() || "VSR Playground";
-  const [src, href, title, text] = [escaped(address), escaped(page), escaped(name), inline(name)];
-  const frame = `src="${src}" name="${escaped(frameName(address))}" title="${title}" width="100%" height="${height}"`;
+  const [href, title, text] = [escaped(page), escaped(name), inline(name)];
+  const frame = `${frameAttributes(address, isOwnCopy)} title="${title}" width="100%" height="${height}"`;
   switch (kind) {
     case "url":
       return address;

@@ -40,7 +40,9 @@ test("the poster of a step shows its card's tasks or seeds", () => {
 });
 
 test("the poster of two runs' messages names both seeds", () => {
-  assert.match(poster("?show=messages&compare=seed%3D8&to=50#v=1&seed=7"), />seed 7<.*>seed 8<.*>Prepare/);
+  for (const url of ["?show=messages&compare=seed%3D8&to=50#v=1&seed=7", "?show=messages&to=50#v=1&seed=7&compare=seed%3D8"]) {
+    assert.match(poster(url), />seed 7<.*>seed 8<.*>Prepare/);
+  }
 });
 
 test("reader modes, which see no shadow DOM, get no figure's script", () => {

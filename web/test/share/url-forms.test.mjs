@@ -6,6 +6,7 @@ import * as fc from "fast-check";
 import { optionsOf } from "../../pure/embed-options.js";
 import { PRIVATE_PARAMETERS } from "../../pure/share/private-parameters.js";
 import { fragmentForm, queryForm } from "../../pure/share/url-forms.js";
+import { codeFor } from "../../pure/share/snippets.js";
 
 test("each form has the private parameters in its own place", () => {
   for (const [query, fragment] of [
@@ -50,4 +51,10 @@ test("any value survives both moves, never reaches the query, and leaves no fina
     assert.deepEqual([searchParams.get(key), hash], [value, "#v=1&seed=7"]);
   });
   fc.assert(property, { seed: 1, numRuns: 500 });
+});
+
+test("an iframe for the author's own copy has its options in the name, where 0.1.11 reads them too", () => {
+  const embed = { address: "/vsr/embed.html?theme=dark#v=1&caption=Hi", page: "/", image: "", caption: "Hi", height: 420 };
+  assert.match(codeFor("html", { ...embed, isOwnCopy: true }), /src="\/vsr\/embed\.html#v=1" name="\?theme=dark&amp;caption=Hi"/);
+  assert.match(codeFor("html", embed), /src="\/vsr\/embed\.html\?theme=dark#v=1&amp;caption=Hi" name="\?theme=dark"/);
 });

@@ -9,6 +9,7 @@ import { isTitled, narrationFor } from "../../pure/story/playback.js";
 import { STORY_BYTES_MAX, splitChallenge, splitStory } from "../../pure/story/url.js";
 import { cardTicks, renderPoster } from "../../sim/poster.js";
 import { lacksCards } from "../../sim/violation-cards.js";
+import { queryForm } from "../../pure/share/url-forms.js";
 
 /** @typedef {import("../../pure/types.js").Telling} Telling */
 
@@ -18,7 +19,7 @@ import { lacksCards } from "../../sim/violation-cards.js";
  * @returns {string} SVG
  */
 export function posterOfUrl({ engine, readStory, site }, url) {
-  const [, query = "", fragment = url] = /^[^#?]*(?=[#?])(\?[^#]*)?#?(.*)/s.exec(url.replaceAll("&amp;", "&")) ?? [];
+  const [, query = "", fragment = url] = /^[^#?]*(?=[#?])(\?[^#]*)?#?(.*)/s.exec(queryForm(url.replaceAll("&amp;", "&"))) ?? [];
   const options = new URLSearchParams(query);
   const faces = SANS.map((face) => faceRule(face, readFileSync(new URL(`fonts/${face.file}`, site), "base64"))).join("");
   if (options.has("bug") || options.has("rule")) return renderPoster(engine, { link: "", at: null, story: null }, options, faces);
