@@ -10,6 +10,7 @@ import { PANEL_NAMES } from "../pure/routes.js";
 import { showsFinale } from "../pure/rule/exercise.js";
 import { noteIn, withNote } from "../pure/share/note.js";
 import { queryForm } from "../pure/share/url-forms.js";
+import { hasPendingRule, withPendingRule } from "../state/challenge/solution.js";
 import { openLayers } from "../state/navigation/layers.js";
 import { pausedCard } from "../state/navigation/places.js";
 import { receivedNote } from "../state/slices/notes.js";
@@ -92,11 +93,12 @@ export class Address {
   }
 
   /** The bare address stays bare while the opening plays, since a visitor may want to copy or bookmark it. @param {State} state */
-  #linkOf({ run, story }) {
+  #linkOf(state) {
+    const { run, story } = state;
     const { hash } = this.#known;
     // Back at the cover, the address must not keep the position of a later card.
     const isReading = hash !== "" && story.caption !== null && (story.caption.told.number > 0 || valueIn(hash, "at") !== null);
-    return run.hasActed || isReading ? this.#app.now.link() : hash;
+    return run.hasActed || isReading || hasPendingRule(state) ? this.#app.now.link() : hash;
   }
 
   /** A URL that was rejected keeps its note while it is being corrected. @param {State} state */
@@ -122,7 +124,7 @@ export class Address {
     this.#previous = state;
     const { given, earlier } = state.run;
     if (given && given !== previous.run.given) {
-      if (!earlier && this.#restoring === 0) this.#put("replaceState", previous);
+      if (!earlier && this.#restoring === 0) this.#leave(previous);
       this.#position = newVisit();
       // The new entry gets its query once its run is shown.
       const url = pageUrl(given.link, "");
@@ -142,7 +144,8 @@ export class Address {
     // An action, a new run or another rule to write must survive a reload or Back that follows at once.
     const isRunChanged = branchOf(state)?.acts !== branchOf(previous)?.acts || state.run.hasActed !== previous.run.hasActed;
     const isStepChanged = state.story.isFixing !== previous.story.isFixing;
-    const isUrgent = isRunChanged || isStepChanged || state.jobs.exercise !== previous.jobs.exercise;
+    const isRuleChanged = hasPendingRule(state) !== hasPendingRule(previous);
+    const isUrgent = isRunChanged || isStepChanged || isRuleChanged || state.jobs.exercise !== previous.jobs.exercise;
     if (isUrgent) this.#writtenAt = -WRITE_MS;
     if (isUrgent || this.#timer === 0) this.#writeIn(this.#writtenAt + WRITE_MS - performance.now());
   }
@@ -155,9 +158,19 @@ export class Address {
 
   /** @param {State} previous @param {State} state @param {ReturnType<typeof newVisit>} position */
   #push(previous, state, position) {
-    this.#put("replaceState", previous);
+    this.#leave(previous);
     this.#position = position;
     this.#put("pushState", state);
+  }
+
+  /** Without a pending rule, so that Back returns to its editor and not to its replay. @param {State} state */
+  #leave(state) {
+    this.#put("replaceState", state, this.#urlOf(state, this.#linkOf(state)));
+  }
+
+  /** @param {State} state @param {string} link */
+  #urlOf(state, link) {
+    return withNote(pageUrl(link, viewQuery(state)), this.#noteOf(state));
   }
 
   #write() {
@@ -174,7 +187,7 @@ export class Address {
   }
 
   /** @param {"pushState" | "replaceState"} method @param {State} state @param {string} url */
-  #put(method, state, url = withNote(pageUrl(this.#linkOf(state), viewQuery(state)), this.#noteOf(state))) {
+  #put(method, state, url = this.#urlOf(state, withPendingRule(state, this.#linkOf(state)))) {
     /** @type {Entry} */
     const entry = {
       ...this.#position,

@@ -91,6 +91,10 @@ test("a teacher hands out a lesson, and a student's solution is graded with its 
   await editorIn(page).check(fix.text);
   await person.button("Replay your attack").waitFor(CHECK);
   await poll(gradeCopied).toEqual(["solved", fix, false]);
+  await poll(() => grade(page.url())).toEqual(["solved", fix, false]);
+  const passed = page.url();
+  await press(person, "Replay your attack");
+  await page.goBack();
   await press(person, "Replay your attack", "Skip the wait");
   await page.getByText("Your attack no longer works.").waitFor();
   const solution = await copySolution(person);
@@ -123,6 +127,11 @@ test("a teacher hands out a lesson, and a student's solution is graded with its 
   await person.button("Close").click();
   await person.share();
   await expect(urlField(person), "each opening starts with the puzzle").toHaveValue(handedOut);
+
+  await page.goto("about:blank");
+  await page.goto(passed);
+  await press(person, "Skip the wait");
+  await page.getByText("Your attack no longer works.").waitFor();
 
   await page.goto(`${site.url}embed.html${new URL(solution).hash}`);
   await person.button(/Play/).click();
