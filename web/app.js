@@ -22,6 +22,7 @@ import { limitCheckpoints } from "./sim/engine.js";
 import { isReturning } from "./state/course/progress-keys.js";
 import { draftBeforeReload } from "./state/editor/draft-keys.js";
 import { makeParts } from "./state/parts.js";
+import { keepBranches } from "./state/run/stored-branches.js";
 import { goOn, goToCard } from "./state/story/moves.js";
 import { keepBesideCard } from "./state/what-happened/arrivals.js";
 import { followTheme } from "./browser/theme.js";
@@ -101,6 +102,7 @@ class App extends HTMLElement {
       listenToGifts(store, (text) => {
         void commands.open(text, { isCalm: true, isGiven: true });
       }),
+      ...(isEmbed ? [] : [keepBranches(app, () => sessionStorage, VERSION)]),
       ...(isEmbed ? [] : [listenToKeys(app), app.places.follow(), new Address(app).follow(onOpened)]),
       store.subscribe(wake),
       animate(this.#parts),

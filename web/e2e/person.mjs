@@ -27,6 +27,17 @@ export const QUICK =
 /** The shared page of each site, while no test is using it. @type {WeakMap<object, Person>} */
 const idle = new WeakMap();
 
+/** Runs in the page, so that the next one starts without this one's branches. */
+function forgetBranchesOnLeaving() {
+  addEventListener("pagehide", () => {
+    try {
+      for (const key of Object.keys(sessionStorage)) if (key.startsWith("vsr-branches")) sessionStorage.removeItem(key);
+    } catch {
+      // Some tests block storage.
+    }
+  });
+}
+
 /** One visit to the page, in a browser context of its own. */
 export class Person {
   #isShared = false;
@@ -125,6 +136,7 @@ export class Person {
   async open(fragment, query = "") {
     if (this.page.url() !== "about:blank") {
       if (this.#isShared && fragment !== "" && query === "") return this.visit(fragment);
+      await this.page.evaluate(forgetBranchesOnLeaving);
       await this.page.goto("about:blank");
     }
     await this.page.goto(`${this.url}${query}${fragment === "" ? "" : `#${fragment}`}`);

@@ -5,6 +5,7 @@
 
 import { counted, secondsText } from "../pure/format.js";
 import { actsUpTo, comparePositions, mergeLink, positionText, tickOf } from "../pure/link.js";
+import { withSource } from "../pure/story/url.js";
 
 /**
  * @typedef {import("../pure/link.js").Position} Position
@@ -15,6 +16,8 @@ import { actsUpTo, comparePositions, mergeLink, positionText, tickOf } from "../
  * @property {string} cluster the link of its run without acts
  * @property {number} run branches of one run share an engine; another run has another number
  * @property {import("../pure/types.js").Telling | null} telling the words of its run, where it has some
+ * @property {import("./run/stored-branches.js").StoredStory | null} [storedStory] after a reload, stands for
+ *   `telling` until that is loaded
  * @property {number | null} parent
  * @property {Position} fork where it left its parent
  * @property {string[]} acts all of them, from the start of the run
@@ -162,6 +165,14 @@ export function changeBranch(branches, id, change) {
 }
 
 /**
+ * @param {import("../pure/types.js").Telling} telling
+ * @returns {string} what tells it apart from other stories of the same cluster: its source, and its chosen answer
+ */
+export function storyKey(telling) {
+  return `${withSource("", telling)} ${telling.given ?? ""}`;
+}
+
+/**
  * @param {Branch[]} branches
  * @param {string} cluster
  * @param {string[]} acts
@@ -169,5 +180,10 @@ export function changeBranch(branches, id, change) {
  * @returns {Branch | undefined} the newest branch that plays exactly this run
  */
 export function findBranch(branches, cluster, acts, telling) {
-  return branches.findLast((branch) => branch.cluster === cluster && branch.acts.join() === acts.join() && branch.telling?.words === telling?.words && branch.telling?.name === telling?.name);
+  const hasStory = (/** @type {Branch} */ { storedStory, telling: own }) => {
+    if (storedStory) return telling !== null && storedStory.key === storyKey(telling);
+    return own?.words === telling?.words && own?.name === telling?.name;
+  };
+  const hasActs = (/** @type {Branch} */ branch) => branch.acts.join() === acts.join();
+  return branches.findLast((branch) => branch.cluster === cluster && hasActs(branch) && hasStory(branch));
 }

@@ -18,14 +18,25 @@ import { actsUpTo, tickOf } from "../pure/link.js";
 
 /** @typedef {{ words: string, branch: number, at: Position, result: string[] }} Undone where Undo was pressed, and the actions that it left */
 
+/** @typedef {{ done: Step[], undone: Undone[] }} Stacks */
+
 /** @typedef {(action: string) => string} Describe gives the engine's words for an action without its tick */
 
 /** A step applies to a branch that has exactly its result, so that switching branches never offers another branch's action. */
 export class History {
-  /** @type {Step[]} */
-  #done = [];
-  /** @type {Undone[]} */
-  #undone = [];
+  #done;
+  #undone;
+
+  /** @param {Stacks} stacks */
+  constructor({ done, undone } = { done: [], undone: [] }) {
+    this.#done = done;
+    this.#undone = undone;
+  }
+
+  /** @returns {Stacks} */
+  get stacks() {
+    return { done: this.#done, undone: this.#undone };
+  }
 
   /** @param {Step} step */
   add(step) {
@@ -57,7 +68,7 @@ export class History {
 }
 
 /**
- * Actions that came in a URL, as after a reload, are undone a tick at a time.
+ * Actions that came in a URL are undone a tick at a time.
  * @param {Branch} branch
  * @param {Position} shown
  * @param {Describe} describe

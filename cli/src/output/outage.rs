@@ -25,8 +25,8 @@ const LIFT_BUDGET: &str = "To lift their budget, add `--prove full`.";
 #[derive(Debug)]
 pub(crate) struct WorstOutage {
     card: OutageCard,
-    /// For each cause, the share link of the run without it.
-    links: Vec<String>,
+    /// For each cause, the share link of the run without it, unless that is too long to open.
+    links: Vec<Option<String>>,
     note: Option<String>,
     /// The time that the replays took, unless they are turned off.
     pub(crate) wall: Option<Duration>,
@@ -37,7 +37,7 @@ pub(crate) struct WorstOutage {
 struct CauseJson<'a> {
     faults: &'a str,
     proof: &'a str,
-    link: &'a str,
+    link: Option<&'a str>,
 }
 
 impl WorstOutage {
@@ -50,8 +50,10 @@ impl WorstOutage {
         };
         let card = prove_worst_within(sim, events)?;
         let run = decode(&sim.link()).ok()?;
+        // Removing a fault from a story repeats the rest of its script in the link.
+        let links = card.causes.iter().map(|it| it.removal.link(&run));
         Some(Self {
-            links: card.causes.iter().map(|it| it.removal.link(&run)).collect(),
+            links: Vec::from_iter(links.map(|link| decode(&link).is_ok().then_some(link))),
             note: note(&card, prove),
             wall: (prove != Prove::Off).then(|| began.elapsed()),
             card,
@@ -82,7 +84,8 @@ impl WorstOutage {
             Vec::from_iter(facts.map(|it| format!("tick {:>digits$}  {}", it.tick.0, it.text)));
         for (cause, link) in self.card.causes.iter().zip(&self.links) {
             lines.push(format!("Cause: {}. {}", cause.removal.label, cause.proof));
-            lines.push(format!("To see that run: {}", replay_command(link)));
+            let command = link.as_deref().map(replay_command);
+            lines.extend(command.map(|it| format!("To see that run: {it}")));
         }
         lines.extend(self.note.clone());
         let labels = std::iter::once("reason").chain(std::iter::repeat(""));
@@ -97,7 +100,7 @@ impl WorstOutage {
         let causes = causes.map(|(cause, link)| CauseJson {
             faults: &cause.removal.label,
             proof: &cause.proof,
-            link,
+            link: link.as_deref(),
         });
         serde_json::json!({
             "from": self.card.from,

@@ -15,6 +15,7 @@ use crate::fuzz::reproduction::{Reproduction, failure_of};
 use crate::fuzz::rewrite::{faults_to_script, packet_faults_to_script_monitored};
 use crate::fuzz::{Goal, candidates, weaken};
 use crate::ids::Tick;
+use crate::scenario::link_size::free_bytes;
 use crate::scenario::{Cursor, EPOCH, LINK_BYTES_MAX, Run, Setting, TimedAction, decode, encode};
 
 /// Suppressing random faults stops once this few remain, and they become script actions.
@@ -211,9 +212,9 @@ impl Witness {
     }
 }
 
-/// Whether a share URL can hold the run.
+/// Whether a share URL can hold the run, at any position.
 fn fits_in_url(run: &Run) -> bool {
-    decode(&encode(run)).is_ok_and(|decoded| decoded == *run)
+    free_bytes(run).is_some() && decode(&encode(run)).is_ok_and(|decoded| decoded == *run)
 }
 
 struct Shrinker<'a> {

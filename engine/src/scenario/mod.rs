@@ -9,6 +9,7 @@ pub(crate) mod fault;
 mod faults;
 mod golden;
 mod link;
+pub(crate) mod link_size;
 mod mutations;
 pub mod network;
 mod pasted;

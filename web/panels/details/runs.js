@@ -121,8 +121,8 @@ export class Runs extends Panel {
   }
 
   /** @param {Branch} branch */
-  #branch({ id, name, fork, live, telling, cluster }) {
-    const origin = telling?.title ?? `seed ${valueIn(cluster, "seed")}`;
+  #branch({ id, name, fork, live, telling, storedStory, cluster }) {
+    const origin = (telling ?? storedStory)?.title ?? `seed ${valueIn(cluster, "seed")}`;
     const { commands, beside, store } = this.app;
     const isShown = id === this.state.run.branch;
     const openBeside = () => {

@@ -116,7 +116,7 @@ export class RunBar extends Panel {
   /** @override */
   render() {
     const { app, state } = this;
-    if (state.run.branches.length === 0) return nothing;
+    if (!state.run.frame) return nothing;
     const strip = wholeStrip(app);
     const form = { width: this.#width, until: endOf(state), live: liveOf(state).tick, colours: PAGE_COLOURS };
     const markup = guard([strip, ...Object.values(form)], () => (strip ? drawRunBar(strip, form) : ""));

@@ -2,8 +2,9 @@
 
 import { counted, secondsText } from "../../pure/format.js";
 import { actsAfter, actsUpTo, comparePositions, tickOf } from "../../pure/link.js";
+import { sizeRefusal } from "../../pure/share/link-size.js";
 import { EngineTrap } from "../../sim/engine.js";
-import { branchWith, changeBranch, forkBranch, nameAfterActions } from "../branches.js";
+import { branchWith, changeBranch, forkBranch, linkOf, nameAfterActions } from "../branches.js";
 import { guarded, messageOf } from "../errors.js";
 import { History } from "../history.js";
 import { branchOf } from "../store.js";
@@ -105,9 +106,10 @@ export class Actions {
     const { shown, trap } = this.#store.state.run;
     const parent = branchOf(this.#store.state);
     if (!parent || trap) return false;
-    this.#store.takeOver();
     const tick = tickOf(act);
     const acts = sortedByTick([...parent.acts.filter((other) => !isOutdated(other)), act]);
+    if (!this.#checkFits(parent, acts)) return false;
+    this.#store.takeOver();
     const fork = this.#fork(parent, { tick: tick - 1, step: 0 }, `${words} at ${secondsText(tick)}`, acts);
     this.#history.add({ branch: fork.id, at: shown, from: parent.id, words, result: acts });
     return this.#seeker.go(fork.id, { tick, step: 0 });
@@ -119,9 +121,10 @@ export class Actions {
    * @param {Position} to
    * @returns {Promise<boolean>} whether it is shown
    */
-  continueWith({ parent, at, acts, name }, to) {
-    this.#store.takeOver();
+  async continueWith({ parent, at, acts, name }, to) {
     const { branches, branch, shown } = this.#store.state.run;
+    if (!this.#checkFits(branchWith(branches, parent), acts)) return false;
+    this.#store.takeOver();
     const known = branches.find((other) => other.parent === parent && other.acts.join() === acts.join());
     const { id } = known ?? this.#fork(branchWith(branches, parent), at, name, acts);
     if (id !== branch) this.#history.add({ branch: id, at: shown, from: branch, words: name, result: acts });
@@ -176,11 +179,29 @@ export class Actions {
     await this.#seeker.go(undone.branch, undone.at);
   }
 
-  get #history() {
-    const run = branchOf(this.#store.state)?.run;
+  /** @param {number | undefined} run */
+  historyOf(run) {
     const history = this.#histories.get(run) ?? new History();
     this.#histories.set(run, history);
     return history;
+  }
+
+  /** @param {number} run @param {import("../history.js").Stacks} stacks from before a reload */
+  restoreHistory(run, stacks) {
+    this.#histories.set(run, new History(stacks));
+  }
+
+  get #history() {
+    return this.historyOf(branchOf(this.#store.state)?.run);
+  }
+
+  /** Shows a refusal unless a URL can hold the fork. @param {Branch} parent @param {string[]} acts of the fork */
+  #checkFits(parent, acts) {
+    // A stored URL may be over the limit already, and can still lose actions.
+    const isLonger = acts.join().length > parent.acts.join().length;
+    const refusal = isLonger ? sizeRefusal(linkOf({ ...parent, acts }, null)) : "";
+    if (refusal) this.#store.notices.notify(refusal, "warn");
+    return refusal === "";
   }
 
   /** @param {Branch} parent @param {Position} at @param {string} name @returns {Branch} */

@@ -145,9 +145,11 @@ export class Commands {
         const retryMs = loaded.kind === "earlier" ? loaded.retryMs : 0;
         const isValid = loaded.kind !== "rejected" && loaded.kind !== "failed";
         const shown = await this.send(isValid ? "open" : "edit", async (controls) => {
-          const { branches } = controls.store.state.run;
+          const { branches, frame } = controls.store.state.run;
           if (!(await controls.runs.show(text, loaded, { ...how, isGiven }, screen))) return false;
-          this.#arrivals.opened(!how.isOwn && branches.every(({ id }) => id !== controls.store.state.run.branch));
+          // The page's first run may be a shared one, also if a reload has kept its branch.
+          const isNew = frame === null || branches.every(({ id }) => id !== controls.store.state.run.branch);
+          this.#arrivals.opened(!how.isOwn && isNew);
           if (retryMs === 0) await afterwards?.(controls);
           return true;
         });
@@ -206,7 +208,9 @@ export class Commands {
 
   /** @param {number} id */
   switchBranch(id) {
-    return this.send("switch", ({ moves }) => moves.switchBranch(id));
+    return this.send("switch", async ({ runs, moves }) => {
+      if (await runs.loadStoredStory(id)) await moves.switchBranch(id);
+    });
   }
 
   stepEvent() {
@@ -251,5 +255,10 @@ export class Commands {
 
   get redoable() {
     return this.#controls.actions.redoable;
+  }
+
+  /** @param {number} run @returns its undo and redo stacks */
+  stacksOf(run) {
+    return this.#controls.actions.historyOf(run).stacks;
   }
 }

@@ -8,7 +8,7 @@ import { isAboutExecutor } from "../../pure/story/playback.js";
 import { withSource } from "../../pure/story/url.js";
 import { Engine, EngineTrap } from "../../sim/engine.js";
 import { StoryLoadError, storyIndex } from "../../sim/stories.js";
-import { findBranch, rootBranch } from "../branches.js";
+import { branchWith, findBranch, rootBranch } from "../branches.js";
 import { messageOf, tellTrap } from "../errors.js";
 import { branchOf, challengeOf } from "../store.js";
 import { loadRun } from "./load.js";
@@ -33,6 +33,8 @@ export class Runs {
   #wait;
   #openAgain;
   #count = 0;
+  /** The branch that was shown before a reload. Other branches may have the same URL. @type {number | null} */
+  #lastShown = null;
 
   /**
    * @param {import("../store.js").Store} store
@@ -45,6 +47,32 @@ export class Runs {
     this.#seeker = seeker;
     this.#wait = wait;
     this.#openAgain = openAgain;
+  }
+
+  /**
+   * Lists the branches from before a reload, so that the page's URL returns to one of them.
+   * @param {import("../branches.js").Branch[]} branches
+   * @param {number} shown
+   */
+  restore(branches, shown) {
+    this.#count = Math.max(0, ...branches.map(({ run }) => run));
+    this.#lastShown = shown;
+    this.#store.run.restore(branches);
+  }
+
+  /**
+   * Loads the story of a branch from before a reload, if it has one.
+   * @param {number} id
+   * @returns {Promise<boolean>} whether the branch can be shown
+   */
+  async loadStoredStory(id) {
+    const { run, notices } = this.#store;
+    const branch = run.value.branches.find((other) => other.id === id);
+    if (!branch?.storedStory) return true;
+    const loaded = await this.#wait(loadRun(branch.storedStory.link, {}));
+    if (loaded.kind === "run") run.reviseStory(branch.run, loaded.telling);
+    if ("error" in loaded) notices.notify(`The branch was not opened. ${messageOf(loaded.error)}`, "warn");
+    return loaded.kind === "run";
   }
 
   /**
@@ -208,7 +236,7 @@ export class Runs {
     this.#count += 1;
     const cluster = mergeLink(sim.link(), { act: null, at: null, hash: null });
     const at = parsePosition(valueIn(link, "at") ?? "");
-    const known = reusesBranch ? findBranch(run.value.branches, cluster, actsOf(link), telling) : undefined;
+    const known = reusesBranch ? this.#findKnown(cluster, actsOf(link), telling) : undefined;
     const root = known ?? rootBranch(run.nextBranch(), this.#count, cluster, actsOf(link), name, telling);
     if (note !== null) notes.attach(root, note);
     if (run.value.earlier) run.set({ earlier: null, phase: "loading" });
@@ -217,6 +245,18 @@ export class Runs {
     const isShown = await (known ? this.#seeker.go(root.id, to) : this.#seeker.goToNew(root, to));
     if (isShown && !isCalm && !at) playback.play();
     return isShown;
+  }
+
+  /** @param {string} cluster @param {string[]} acts @param {Telling | null} telling @returns the branch of that run */
+  #findKnown(cluster, acts, telling) {
+    const { run } = this.#store;
+    const { branches } = run.value;
+    const lastShown = branches.filter(({ id }) => id === this.#lastShown);
+    this.#lastShown = null;
+    const known = findBranch([...branches, ...lastShown], cluster, acts, telling);
+    if (!known?.storedStory) return known;
+    run.reviseStory(known.run, telling);
+    return branchWith(run.value.branches, known.id);
   }
 
   /** Compares the link's hash with the replay's. @param {Sim} sim @param {string} link @param {boolean} isHashComputed */

@@ -12,6 +12,11 @@ import { Slice } from "./slice.js";
 /** @param {Noted} branch */
 const keyOf = ({ run, acts }) => `${run} ${acts.join("_")}`;
 
+/** @param {Record<string, string>} notes @param {number} run */
+export function notesOfRun(notes, run) {
+  return Object.fromEntries(Object.entries(notes).filter(([key]) => key.startsWith(`${run} `)));
+}
+
 /** @extends {Slice<Record<string, string>>} */
 export class NotesSlice extends Slice {
   /** @param {() => void} onChange */
@@ -23,6 +28,11 @@ export class NotesSlice extends Slice {
   attach(branch, note) {
     const key = keyOf(branch);
     if ((this.value[key] ?? "") !== note) this.set({ [key]: note });
+  }
+
+  /** @param {Record<string, string>} notes from `notesOfRun`, before a reload */
+  restore(notes) {
+    this.set(notes);
   }
 }
 

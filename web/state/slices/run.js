@@ -88,6 +88,12 @@ export class RunSlice extends Slice {
     this.set({ branches: [...this.value.branches, branch] });
   }
 
+  /** Lists the branches from before a reload. No run may be open yet. @param {Branch[]} branches */
+  restore(branches) {
+    this.#branches = Math.max(0, ...branches.map(({ id }) => id));
+    this.set({ branches });
+  }
+
   /** @param {number | null} run the run whose branches are dropped */
   discard(run) {
     this.set({ branches: this.value.branches.filter((branch) => branch.run !== run) });
@@ -95,7 +101,8 @@ export class RunSlice extends Slice {
 
   /** Replaces the text of a run's story. @param {number | undefined} run @param {Branch["telling"]} telling */
   reviseStory(run, telling) {
-    this.set({ branches: this.value.branches.map((branch) => (branch.run === run ? { ...branch, telling } : branch)) });
+    const revise = (/** @type {Branch} */ branch) => ({ ...branch, telling, storedStory: null });
+    this.set({ branches: this.value.branches.map((branch) => (branch.run === run ? revise(branch) : branch)) });
   }
 
   /** @param {RunState["lastStep"]} lastStep */

@@ -8,7 +8,7 @@ import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { runOf, valueIn } from "../../pure/link.js";
 import { branchOf } from "../../state/store.js";
-import { loadPage, SCENES } from "./scenes.mjs";
+import { loadScene, SCENES } from "./scenes.mjs";
 import { microtasks, reset, runTask, runTasks, withSlowDownload } from "./scheduler.mjs";
 
 /**
@@ -35,7 +35,7 @@ async function finish(promise) {
 
 async function start(scene, seed, isEarly) {
   reset(seed);
-  const page = await finish(loadPage(scene.link));
+  const page = await finish(loadScene(scene));
   await finish(scene.setUp?.(page));
   // An editor's first preview is not part of its set-up.
   if (!isEarly || page.editor) await runTasks();

@@ -43,6 +43,12 @@ test("an action during a seek lands at its end, also if another seek follows", a
   assert.match(shown, /^50\.0 /);
 });
 
+test("after a reload, an action waits for the story of the branch that was chosen before it", async () => {
+  const { link, branches } = await send("reloaded", ["stored story", "crash R1"]);
+  assert.match(link, /story=one-write.*crash\.1/);
+  assert.equal(branches.length, 3);
+});
+
 test("an action after Undo during a seek is shown", async () => {
   const { acts } = await send("free play", ["seek far", "undo", "crash R1"]);
   assert.deepEqual(acts, ["101.crash.1"]);

@@ -2,11 +2,12 @@
 
 import { makeParts, named } from "../state/node-page.mjs";
 import "./scheduler.mjs";
+import { enterFragment, openTab } from "./tab.mjs";
 import { Address } from "../../browser/address.js";
 import { Lesson } from "../../state/challenge/lesson.js";
 import { EditorSession } from "../../state/editor/session.js";
 import { addSpares, restartWith } from "../../state/resize.js";
-import { enterFragment, openTab } from "./tab.mjs";
+import { keepBranches } from "../../state/run/stored-branches.js";
 
 const at = (tick) => ({ tick, step: 0 });
 const paste = (text) => (page) => page.commands.open(text, { isCalm: true, isGiven: true });
@@ -77,6 +78,21 @@ export const SCENES = {
       "add a spare": rerun(({ commands }) => commands.send("rerun", (controls) => addSpares(controls, 1))),
     },
   },
+  reloaded: {
+    link: "v=1&seed=1&load=0&act=51.crash.0&at=60",
+    /** Leaves a story as branch 1, and two versions of the run as branches 2 and 3. */
+    async beforeReload({ commands }) {
+      await commands.open("v=1&seed=1&load=0&act=101.crash.2&at=200", { isCalm: true, isGiven: true });
+      await commands.seek(at(50));
+      await commands.actAndFinishTick("crash.0");
+    },
+    inputs: {
+      ...COMMON,
+      ...NAVIGATION,
+      "stored story": { ...goTo(({ commands }) => commands.switchBranch(1)), isSwitch: true },
+      "stored branch": { ...goTo(({ commands }) => commands.switchBranch(2)), isSwitch: true },
+    },
+  },
   "shared run": {
     link: "v=1&seed=1&load=0&act=101.crash.2_300.restart.2&at=50",
     async setUp(page) {
@@ -139,10 +155,26 @@ export const SCENES = {
   },
 };
 
-/** Loads the page at a URL, as `app.js` does. @returns {Promise<object>} its `app`, once the run is shown */
-export function loadPage(link) {
+/** @returns {Promise<object>} the `app` of a new tab, once the scene's run is shown */
+export async function loadScene({ link, beforeReload }) {
+  const items = new Map();
+  const storage = { getItem: (key) => items.get(key), setItem: (key, value) => items.set(key, value) };
+  if (beforeReload) {
+    const { app } = makeParts();
+    openTab("");
+    const stop = keepBranches(app, () => storage, "test");
+    await app.commands.open(named("one-write").link, { isCalm: true });
+    await beforeReload(app);
+    stop();
+  }
+  return loadPage(link, storage);
+}
+
+/** Loads the page at a URL, as `app.js` does. */
+function loadPage(link, storage) {
   openTab(link);
   const { app } = makeParts();
+  keepBranches(app, () => storage, "test");
   app.places.follow();
   return new Promise((resolve) => new Address(app).follow(() => resolve(app)));
 }

@@ -1,6 +1,10 @@
-/** The address bar and history of a browser tab, which Node lacks. */
+/** The address bar and history of a browser tab, which Node lacks. Import this before any module of `browser/`. */
 
 const PAGE = "http://localhost/";
+
+// `browser/site.js` reads these as it loads.
+globalThis.document = { documentElement: { dataset: {} } };
+globalThis.location = new URL(PAGE);
 
 /** Replaces the last tab. @param {string} fragment without `#` */
 export function openTab(fragment) {

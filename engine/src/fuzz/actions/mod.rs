@@ -22,6 +22,7 @@ mod view_change;
 
 use crate::ids::{ClientId, GROUP_METADATA, GROUP_PARTITION_0};
 use crate::run::Simulation;
+use crate::scenario::link_size::{CLOSING_BYTES, free_bytes};
 use crate::scenario::{Action, LINK_BYTES_MAX, Plane, Run, Verb};
 use adversary::{Adversary, Rounds};
 pub(super) use arguments::{Aim, draw_aimed_action};
@@ -130,6 +131,8 @@ pub(super) struct ActionFuzzer {
     pacing: Pacing,
     ticks: u32,
     script_bytes: usize,
+    /// Less than [`SCRIPT_BYTES_MAX`] if the run came with a long script of its own.
+    script_bytes_max: usize,
 }
 
 impl ActionFuzzer {
@@ -164,6 +167,7 @@ impl ActionFuzzer {
                 adversary(Rounds::Staged(mixes.into_iter()), &mut sampler)
             }
         };
+        let room = free_bytes(run).unwrap_or(0).saturating_sub(CLOSING_BYTES);
         Self {
             generator,
             late: pacing
@@ -177,6 +181,7 @@ impl ActionFuzzer {
             pacing,
             ticks,
             script_bytes: 0,
+            script_bytes_max: SCRIPT_BYTES_MAX.min(room),
         }
     }
 
@@ -185,7 +190,7 @@ impl ActionFuzzer {
     pub(super) fn advance(&mut self, sim: &mut Simulation, ticks: u32) -> bool {
         for _ in 0..ticks {
             let percent_done = self.percent_done(sim);
-            if self.script_bytes > SCRIPT_BYTES_MAX || percent_done >= 100 {
+            if self.script_bytes > self.script_bytes_max || percent_done >= 100 {
                 return false;
             }
             let (simulator, sampler) = (sim.simulator(), &mut self.sampler);

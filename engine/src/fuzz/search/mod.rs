@@ -27,13 +27,10 @@ use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::challenge::{ATTEMPT_TICKS_MAX, Challenge, Term};
 use crate::scenario::duration::time_text;
-use crate::scenario::{
-    Action, Cursor, EPOCH, GroupName, LINK_BYTES_MAX, Predicate, Run, TimedAction, Verb, encode,
-};
+use crate::scenario::link_size::free_bytes;
+use crate::scenario::{Action, Cursor, EPOCH, GroupName, Predicate, Run, TimedAction, Verb};
 use crate::trace::{Recorder, Recording};
 
-/// Room in a URL for its position and hash.
-const POSITION_BYTES: usize = 48;
 /// The least room in a URL that is worth a search.
 const CONTINUATION_BYTES_MIN: usize = 100;
 
@@ -138,7 +135,7 @@ impl Search {
         if ends_story {
             notes.push(format!("The story's script stops after {start_time}."));
         }
-        if encode(&past).len() + POSITION_BYTES + CONTINUATION_BYTES_MIN > LINK_BYTES_MAX {
+        if free_bytes(&past).unwrap_or(0) < CONTINUATION_BYTES_MIN {
             let found = "no room for more actions";
             return Err(InputError::new("URL", found, "an earlier position"));
         }
@@ -238,7 +235,7 @@ impl Search {
             })
         };
         self.is_within_budget(actions)
-            && encode(&run).len() + POSITION_BYTES <= LINK_BYTES_MAX
+            && free_bytes(&run).is_some()
             && (!self.is_challenge || is_solution())
     }
 }

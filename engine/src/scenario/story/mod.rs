@@ -34,6 +34,7 @@ mod values;
 mod write_step;
 
 use super::challenge::Challenge;
+use super::link::{LINK_BYTES_MAX, encode};
 use super::mutations::parse_mutation;
 use super::run::{Run, Story};
 use super::stories::BuiltIn;
@@ -274,9 +275,22 @@ impl ParsedStory {
         {
             problems.add(settings_line.unwrap_or(1), error.found, error.expected);
         }
+        story.check_url_size(&mut problems);
         story.problems = problems.0;
         story.problems.sort_by_key(|problem| problem.line);
         story
+    }
+
+    /// A story's text may be longer than its URL, which has the whole script.
+    fn check_url_size(&self, problems: &mut Problems) {
+        let bytes = encode(&self.run).len();
+        if bytes > LINK_BYTES_MAX {
+            problems.add(
+                self.action_lines.last().copied().unwrap_or(1),
+                format!("a script whose URL has {bytes} bytes"),
+                format!("fewer actions, for a URL of at most {LINK_BYTES_MAX} bytes"),
+            );
+        }
     }
 
     fn check_challenge_fields(&self, problems: &mut Problems) {
