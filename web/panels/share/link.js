@@ -29,9 +29,8 @@ const PUZZLE_PURPOSES = {
   review: "opens the same three rules, and does not say which one is wrong.",
 };
 
-/** Chats cut longer links; longer still is better sent as a file. */
+/** Chats cut longer links. */
 const LONG = 1800;
-const TOO_LONG = 8000;
 
 const DENIED = "Clipboard access was denied. The text is selected: copy it with your keyboard or menu.";
 
@@ -48,9 +47,7 @@ function hasRelativePreviews() {
 /** @param {number} length of the URL */
 function lengthWarning(length) {
   if (length <= LONG) return nothing;
-  return length > TOO_LONG
-    ? html`<p class="warn">This URL is too long for most apps. Save it as a file, and drop the file on the page to open it.</p>`
-    : html`<p class="warn">Some chat apps truncate URLs longer than ${countText(LONG)} characters. A file is safer.</p>`;
+  return html`<p class="warn">Some chat apps truncate URLs longer than ${countText(LONG)} characters.</p>`;
 }
 
 export class ShareLink extends Panel {
@@ -140,7 +137,7 @@ export class ShareLink extends Panel {
         <button class="main" ?disabled=${isRefused} @click=${this.#copy}>Copy URL</button>
         ${isOfScreen ? button("Copy as Markdown", this.#copyMarkdown) : nothing}
         ${"share" in navigator ? button("Send to an app…", this.#send) : nothing}
-        ${route.screen === "library" ? nothing : button("Save as a file", this.#save)}
+        ${this.#hasRun ? button("Save as a file", this.#save) : nothing}
         <span class="soft num">${countText(this.#url.length)} characters</span>
         <span role="status">${this.#status}</span>
       </div>
@@ -237,6 +234,7 @@ export class ShareLink extends Panel {
     }
   }
 
+  /** A file opens only its run, so a screen without one is not saved. */
   #save() {
     const { frame, shown } = this.state.run;
     save(new Blob([`${this.#url}\n`], { type: "text/plain" }), `vsr-run-${frame?.seed ?? ""}-${shown.tick}.txt`);

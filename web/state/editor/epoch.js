@@ -10,6 +10,9 @@ const PLACES_MAX = 12;
 /** Records the epoch in a text that does not parse. */
 const COMMENT = /\n*<!-- epoch=(\d+) -->\n?/;
 
+/** @param {string} text @returns whether it is the editor's file of a draft that does not parse */
+export const isUnfinishedDraft = (text) => COMMENT.test(text);
+
 /** @type {number | null} */
 let current = null;
 

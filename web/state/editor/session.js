@@ -1,7 +1,7 @@
 /** The editor's state: the open draft, its errors and warnings, and the last version that played. */
 
 import { mergeLink } from "../../pure/link.js";
-import { packStory, withStory } from "../../pure/story/url.js";
+import { packStory, STORY_BYTES_MAX, withStory } from "../../pure/story/url.js";
 import { builtInMarkdown, callParser } from "../../sim/stories.js";
 import { messageOf } from "../errors.js";
 import { branchOf } from "../store.js";
@@ -160,11 +160,13 @@ export class EditorSession {
     this.open(drafts.save(this.draft, text, epoch));
   }
 
-  /** @returns {Promise<string>} the draft as a file, which states its epoch */
+  /** @returns {Promise<string>} the draft as a file, which states its epoch if the size limit leaves room */
   async fileText() {
     if (!this.draft) return "";
     const { text, epoch } = this.draft;
-    return (await statedEpoch(text)) === null ? withEpoch(text, epoch) : text;
+    const pinned = (await statedEpoch(text)) === null ? await withEpoch(text, epoch) : text;
+    const fits = (/** @type {string} */ story) => new Blob([story]).size <= STORY_BYTES_MAX;
+    return fits(text) && !fits(pinned) ? text : pinned;
   }
 
   /** @returns {Promise<string | null>} the text that the view must now show; null if the author typed meanwhile */

@@ -1,13 +1,9 @@
 /** Files that are opened in the story editor. */
 
-import "../sim/node-engine.mjs";
+import { makeParts } from "./node-page.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { openFiles } from "../../panels/editor/files.js";
-
-// The bundler provides this for the page.
-globalThis.STORIES = { opening: {}, index: [] };
-const { makeParts } = await import("../../state/parts.js");
 
 test("what was wrong with the files is still shown once one of them has opened", async (context) => {
   context.mock.timers.enable({ apis: ["setTimeout"] });
