@@ -3,14 +3,21 @@
  * data: must never know wasm, the clock or the page.
  */
 
+import { PAGE_BYTES } from "./packs.js";
+
 /**
  * @typedef {{ tick: number, branch: number, image: import("./image.js").Image }} Checkpoint
  * @typedef {{ branch: number, until: number }} Ancestor a branch, and the last tick at which it is one's own past
  */
 
+/** A page that does not compress takes a little more than its size. */
+const STORED_PAGE_BYTES_MAX = 1.25 * PAGE_BYTES;
+
 /** Checkpoints of one run, in order of tick. */
 export class CheckpointTable {
   #images;
+  /** Once one image alone exceeds the budget, so do all later ones, since wasm memory never shrinks. */
+  #isOutgrown = false;
 
   /**
    * @param {number} budgetBytes
@@ -32,15 +39,19 @@ export class CheckpointTable {
    * Keeps an image of the memory as it is. What it has in common with the one before is shared with it.
    * @param {number} tick
    * @param {number} branch
-   * @returns {Checkpoint}
+   * @returns {Checkpoint | null} null if it does not fit the budget, which is not exceeded even while it is taken
    */
   add(tick, branch) {
-    const later = this.entries.findIndex((other) => other.tick > tick);
-    const place = later < 0 ? this.entries.length : later;
-    const like = this.entries[place - 1] ?? this.entries[place];
-    const entry = { tick, branch, image: this.#images.take(like ? like.image : []) };
-    this.entries.splice(place, 0, entry);
-    this.#thin();
+    if (this.#isOutgrown) return null;
+    const like = this.entries.findLast((other) => other.tick <= tick) ?? this.entries[0];
+    const image = this.#images.take(like?.image ?? [], () => this.#makeRoom(tick, like));
+    if (!image) {
+      this.#isOutgrown = !like || like === this.entries[0];
+      if (like && !this.#isOutgrown) this.remove(like);
+      return this.add(tick, branch);
+    }
+    const entry = { tick, branch, image };
+    this.entries.splice(this.entries.findLastIndex((other) => other.tick <= tick) + 1, 0, entry);
     return entry;
   }
 
@@ -70,12 +81,22 @@ export class CheckpointTable {
     for (const { image } of this.entries.splice(0)) this.#images.drop(image);
   }
 
-  #thin() {
-    while (this.#images.bytes > this.budgetBytes && this.entries.length > 2) {
-      const victim = this.entries[thinnest(this.entries.map((entry) => entry.tick))];
-      if (!victim) return;
-      this.remove(victim);
+  /**
+   * Thins the table until one more page fits.
+   * @param {number} tick of the image that is being taken
+   * @param {Checkpoint | undefined} like the checkpoint that it is compared with, which stays, as does the first
+   * @returns {boolean} false if nothing is left to remove
+   */
+  #makeRoom(tick, like) {
+    while (this.#images.bytes + STORED_PAGE_BYTES_MAX > this.budgetBytes) {
+      const others = this.entries.filter((entry, index) => index === 0 || entry !== like);
+      if (others.length < 2) return false;
+      // The new image stands in for `like`, and is the last unless a later one exists.
+      const ticks = [...others.map((entry) => entry.tick), tick].sort((a, b) => a - b);
+      const victimTick = ticks[thinnest(ticks)];
+      this.remove(others.find((entry, index) => index > 0 && entry.tick >= victimTick) ?? others[1]);
     }
+    return true;
   }
 }
 

@@ -79,14 +79,19 @@ export class Images {
 
   /**
    * @param {Image} before an earlier snapshot to share pages with
-   * @returns {Image} a snapshot of the current memory
+   * @param {() => boolean} makeRoom called before a page is stored; false gives up. It must not drop `before`
+   * @returns {Image | null} a snapshot of the current memory; null if it was given up
    */
-  take(before) {
+  take(before, makeRoom) {
     const words = new Int32Array(this.#memory.buffer);
     const pages = [];
     for (let start = 0; start < words.length; start += PAGE_WORDS) {
       const last = before[start / PAGE_WORDS] ?? ZEROS;
       const sum = this.#sumAt(start * Int32Array.BYTES_PER_ELEMENT);
+      if (sum !== this.#checksums[last] && !makeRoom()) {
+        this.drop(pages);
+        return null;
+      }
       const page = sum === this.#checksums[last] ? last : this.#storePage(sum, words.subarray(start, start + PAGE_WORDS), last);
       this.#retain(page);
       pages.push(page);

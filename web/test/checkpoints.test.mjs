@@ -5,6 +5,7 @@ import { test } from "node:test";
 import { CheckpointTable, thinnest } from "../sim/checkpoints.js";
 import { Images } from "../sim/image.js";
 import { PAGE_BYTES, Packer } from "../sim/packs.js";
+import { Slots } from "../sim/slots.js";
 import { sumsOf } from "../sim/sums.js";
 import { bytesOf } from "../tools/wat.mjs";
 
@@ -151,6 +152,27 @@ test("thinning keeps to the budget, the ends, and an even spread", () => {
   assert.equal(ticks.at(-1), 400);
   const gaps = ticks.slice(1).map((tick, index) => tick - (ticks[index] ?? 0));
   assert.ok(Math.max(...gaps) <= 160, `gaps ${gaps}`);
+});
+
+test("images that outgrow the budget never exceed it, even while they are taken", (t) => {
+  const kept = new Kept(8);
+  const { keep } = Slots.prototype;
+  let peak = 0;
+  t.mock.method(Slots.prototype, "keep", function (bytes) {
+    const slot = keep.call(this, bytes);
+    peak = Math.max(peak, this.bytes);
+    return slot;
+  });
+  const pages = (count, tick) => Array.from({ length: count }, (_, page) => 0x1234_5678 + (tick + page) * 0x101_0101);
+  const first = kept.add(0, pages(1, 0));
+  kept.add(1, pages(5, 1));
+  const alone = kept.add(2, pages(5, 2));
+  assert.deepEqual(kept.table.entries, [first, alone], "an image that fits only by itself replaces the last");
+  assert.equal(kept.restored(alone)[0], pages(1, 2)[0]);
+
+  assert.equal(kept.add(3, pages(16, 3)), null);
+  assert.ok(peak <= 8 * PAGE_BYTES, `${peak} bytes`);
+  assert.equal(kept.restored(kept.table.nearest(3, own))[0], pages(1, 0)[0]);
 });
 
 test("the tick that is missed least has the nearest neighbours", () => {
