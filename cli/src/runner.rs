@@ -56,6 +56,10 @@ pub(crate) struct Outcome {
     /// The reason for the verdict, in one sentence. Empty if there is no verdict yet.
     pub(crate) explanation: String,
     pub(crate) violations: Vec<ViolationFrame>,
+    /// Where the run stopped, if it reached its memory limit. A violation before that is still the verdict.
+    pub(crate) memory_stop: Option<String>,
+    /// Why the report lacks What happened, and perhaps all else that takes a replay.
+    pub(crate) replay_refusal: Option<String>,
     /// What led to the first violation. Only a single run is explained, since that takes several replays.
     pub(crate) history: Option<History>,
     /// Only for a single run that makes a proof, or that has a violation or a loss.
@@ -109,6 +113,7 @@ pub(crate) fn exit_code(verdict: VerdictKind) -> u8 {
         VerdictKind::Stuck => 4,
         VerdictKind::Excused => 5,
         VerdictKind::StoryStuck => 6,
+        VerdictKind::MemoryLimit => 7,
         VerdictKind::EngineFault => 70,
         VerdictKind::Violation => 101,
     }
@@ -124,8 +129,14 @@ pub(crate) fn simulate(
     let began = Instant::now();
     let ending = run.at.map_or(Ending::Finished, |_| Ending::Paused);
     let finish = |sim: &Simulation| {
-        let mut outcome = outcome(sim, began).explained();
-        outcome.what_happened = outcome.tell(ending, prove);
+        let mut outcome = outcome(sim, began);
+        if sim.copy_refusal().is_none() {
+            outcome = outcome.explained();
+        }
+        outcome.replay_refusal = sim.what_happened_refusal();
+        if outcome.replay_refusal.is_none() {
+            outcome.what_happened = outcome.tell(ending, prove);
+        }
         (outcome.lanes, outcome.worst_outage) = (lanes(sim), WorstOutage::prove(sim, prove));
         let reason = outcome.account.iter_mut().find(|it| it.topic == "reason");
         if let Some((reason, worst)) = reason.zip(outcome.worst_outage.as_ref()) {
@@ -273,6 +284,8 @@ fn outcome(sim: &Simulation, began: Instant) -> Outcome {
         verdict: verdict.kind,
         explanation: verdict.text,
         violations: violations(sim),
+        memory_stop: sim.memory_stop(),
+        replay_refusal: None,
         history: None,
         what_happened: None,
         link: sim.link(),

@@ -9,7 +9,7 @@ use std::cell::Cell;
 use std::fmt;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering::Relaxed};
 use std::sync::mpsc::{self, RecvTimeoutError};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::thread;
 use std::time::Duration;
 
@@ -42,6 +42,9 @@ const VALGRIND_SLOWDOWN: u32 = 50;
 pub(crate) const MONITOR: Monitor = Monitor::new(|| Box::new(WATCHDOG.watch()));
 
 static WATCHDOG: Watchdog = Watchdog::new();
+
+/// The value of `--memory-limit`, which reaches each simulation through [`MONITOR`].
+pub(crate) static MEMORY_LIMIT: OnceLock<Option<u32>> = OnceLock::new();
 
 thread_local! {
     static STRATEGY: Cell<Option<&'static str>> = const { Cell::new(None) };
@@ -289,6 +292,10 @@ impl Watch for SlotWatch<'_> {
 
     fn leave(&mut self) {
         self.slot.age.store(0, Relaxed);
+    }
+
+    fn memory_limit(&self) -> Option<u32> {
+        *MEMORY_LIMIT.get()?
     }
 }
 

@@ -71,7 +71,13 @@ impl WhatHappenedReplay {
     }
 
     /// Simulates a few ticks. Returns what happened up to tick `until`, or null if there is more to do.
+    ///
+    /// # Errors
+    /// If the run turns out too large or too long.
     pub fn advance(&mut self, until: u32) -> Result<JsValue, JsError> {
+        if let Some(refusal) = self.0.refusal() {
+            return Err(JsError::new(&refusal));
+        }
         to_js(&self.0.advance(Tick(until.into())))
     }
 }

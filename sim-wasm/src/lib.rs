@@ -84,7 +84,29 @@ impl Playground {
         self.sim.advance_ticks(ticks);
     }
 
-    /// Runs one tick and returns its task schedule, or null if the simulator has livelocked.
+    pub fn set_memory_limit(&mut self, mebibytes: u32) {
+        self.sim.set_memory_limit(mebibytes);
+    }
+
+    /// Says where the run stopped, if it has reached its memory limit.
+    #[must_use]
+    pub fn memory_stop(&self) -> Option<String> {
+        self.sim.memory_stop()
+    }
+
+    /// Says why, if the run is too large to copy or replay.
+    #[must_use]
+    pub fn copy_refusal(&self) -> Option<String> {
+        self.sim.copy_refusal()
+    }
+
+    /// Says why, if the run is too large or too long for What happened.
+    #[must_use]
+    pub fn what_happened_refusal(&self) -> Option<String> {
+        self.sim.what_happened_refusal()
+    }
+
+    /// Runs one tick and returns its task schedule, or null if the simulation has failed.
     pub fn trace_tick(&mut self) -> Result<JsValue, JsError> {
         to_js(&engine::bindings::trace_tick(&mut self.sim))
     }

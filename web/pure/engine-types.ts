@@ -3653,7 +3653,8 @@ export type VerdictKind = "running"
   | "excused"
   | "vacuous"
   | "story-stuck"
-  | "engine-fault";
+  | "engine-fault"
+  | "memory-limit";
 
 /** A view number, like a term in Raft. The primary is the view modulo the replica count. If some machines are spares, or the members have changed, the number also encodes the view's configuration and members. Views still compare in order. Use [`View::count`] and [`View::primary`] to read one. */
 export type View = number;

@@ -105,8 +105,10 @@ export type Playground = {
   advance_until(condition: string, max: number): boolean;
   begin_lookahead(question: Engine.Question, acts: string): void;
   catalog(): Engine.Catalog;
+  set_memory_limit(mebibytes: number): void;
   setting_refusal(key: string, value: string): Engine.SettingRefusal | null;
   compact_frame(): Engine.CompactFrame;
+  copy_refusal(): string | undefined;
   describe_action(action: string): string;
   disks(): Engine.DiskTable[];
   events(from: number, max: number): Engine.LogRow[];
@@ -121,6 +123,7 @@ export type Playground = {
   impact(): Engine.Impact;
   strip(from: number, until: number, columns: number): Engine.Strip;
   outage_card(from: number, results: Uint32Array): Engine.OutageCard | null;
+  what_happened_refusal(): string | undefined;
   without_fault(id: number): Engine.Removal | null;
   service_during(id: number): string | undefined;
   begin_trial(from: number, until: number, ticks: number, clients: Uint8Array): void;
@@ -130,6 +133,7 @@ export type Playground = {
   link(): string;
   log_entries(replica: number, ops: Uint32Array): Engine.OpFrame[] | null;
   marks(from: number, max: number): Engine.LogRow[];
+  memory_stop(): string | undefined;
   moments(from: number, max: number, kinds: string, all_groups: boolean): Engine.Moment[];
   event_count(): number;
   event_detail(number: number): Engine.EventDetail | null;

@@ -33,6 +33,7 @@ export function verdictOf(frame, violationAhead) {
     return { state: "violated", label: `${violated.length} ${violated.length === 1 ? "invariant" : "invariants"} violated`, detail: violated[0].first.words };
   }
   if (kind === "engine-fault" || kind === "stuck") return { state: "violated", label: kind === "stuck" ? "Unexpected stall" : "Engine error", detail: "" };
+  if (kind === "memory-limit") return { state: "suspended", label: "Memory limit reached", detail: "" };
   if (frame.lost_ops > 0) {
     const detail = lossText(frame) + (isLossPermitted(frame) ? " No invariant is violated." : "");
     return { state: "lost", label: "Data lost", detail };

@@ -42,6 +42,8 @@ import { sumsOf } from "./sums.js";
 
 /** What the checkpoints of a run may take. */
 let checkpointBytes = 192 * 1024 * 1024;
+/** Replaces the engine's memory limit. @type {number | null} */
+let runMebibytes = null;
 /** Checkpoints stand evenly by replay work; a seek then costs about as much. */
 const WORK_MS = 3;
 /** So much lies between two where one more is worth its while, in the midst of a run that was played before. */
@@ -58,12 +60,23 @@ export class EngineTrap extends Error {
   }
 }
 
+/** A run is too large for a copy or a second replay. Whatever survives a replay's trap survives this too. */
+export class RunTooLarge extends EngineTrap {}
+
 /**
  * Lowers the checkpoint budget of every run from now on.
  * @param {number} bytes
  */
 export function limitCheckpoints(bytes) {
   checkpointBytes = bytes;
+}
+
+/**
+ * Lowers the memory limit of every run from now on.
+ * @param {number} mebibytes
+ */
+export function limitRunMemory(mebibytes) {
+  runMebibytes = mebibytes;
 }
 
 /** One for all runs: it keeps nothing. @type {Packer | null} */
@@ -268,10 +281,9 @@ export class Engine {
    * @returns {Sim}
    */
   start(link) {
-    return new Sim(
-      guard(() => new this.#glue.Playground(link)),
-      this.#memory,
-    );
+    const handle = guard(() => new this.#glue.Playground(link));
+    if (runMebibytes !== null) handle.set_memory_limit(runMebibytes);
+    return new Sim(handle, this.#memory);
   }
 }
 
@@ -291,6 +303,8 @@ export class Sim {
   #tookMs = Number.POSITIVE_INFINITY;
   #isDead = false;
   #fork;
+  /** When and why the run became too large to copy. A rewind keeps it, since wasm memory never shrinks. */
+  #tooLarge = /** @type {{ tick: number, reason: string } | null} */ (null);
 
   /**
    * @param {Playground} handle
@@ -315,6 +329,21 @@ export class Sim {
   /** @returns {{ memory: number, checkpoints: number, budget: number, lastMs: number }} bytes held and allowed, and what the last checkpoint took */
   get footprint() {
     return { memory: this.#memory.buffer.byteLength, checkpoints: this.#images.bytes, budget: this.#table.budgetBytes, lastMs: this.#costMs };
+  }
+
+  /** @returns {{ tick: number, reason: string } | null} since when this instance is too large to copy, and why */
+  get tooLarge() {
+    return this.#tooLarge;
+  }
+
+  /** @returns {string | null} where the run stopped, if it is at its memory limit. It then advances no further */
+  memoryStop() {
+    return this.#call(() => this.#handle.memory_stop()) ?? null;
+  }
+
+  /** @returns {string | null} why, if the run is too large or too long for What happened */
+  whatHappenedRefusal() {
+    return this.#call(() => this.#handle.what_happened_refusal()) ?? null;
   }
 
   /** @returns {number[]} ticks at which a checkpoint stands */
@@ -636,12 +665,18 @@ export class Sim {
    * @returns {import("../pure/types.js").Acted}
    */
   act(act) {
+    this.#refuseAtMemoryLimit();
     return this.#call(() => this.#handle.act(act));
   }
 
   /** Runs actions at once, and leaves their tick open for more. @param {string[]} acts */
   actNow(acts) {
+    this.#refuseAtMemoryLimit();
     return this.#timed(() => this.#handle.act_now(acts.join("_")));
+  }
+
+  #refuseAtMemoryLimit() {
+    if (this.memoryStop() !== null) throw new Error("The run has stopped at its memory limit. Rewind it first.");
   }
 
   /** @returns {boolean} whether `actNow` would add to the current tick */
@@ -754,6 +789,11 @@ export class Sim {
     const start = performance.now();
     const result = this.#call(work);
     this.#workMs += performance.now() - start;
+    const reason = this.#handle.copy_refusal();
+    if (reason === undefined) return result;
+    // Only a shown run has checkpoints. Any other is a copy or a second replay.
+    if (!this.#start) throw new RunTooLarge(reason);
+    this.#tooLarge ??= { tick: this.tick(), reason };
     return result;
   }
 

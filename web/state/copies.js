@@ -4,7 +4,7 @@
  */
 
 import { actsAfter, comparePositions } from "../pure/link.js";
-import { Engine } from "../sim/engine.js";
+import { Engine, RunTooLarge } from "../sim/engine.js";
 import { replayRun, replayTo } from "../sim/replay.js";
 import { lineageOf, linkOf } from "./branches.js";
 import { branchOf } from "./store.js";
@@ -27,14 +27,22 @@ export class Copies {
     this.#seeker = seeker;
   }
 
+  /** Throws `RunTooLarge` if the shown run must not be copied, nor replayed a second time. */
+  checkSize() {
+    const tooLarge = this.#seeker.sim?.tooLarge;
+    if (tooLarge) throw new RunTooLarge(tooLarge.reason);
+  }
+
   /**
    * A copy has the shown group selected, and the branch's later actions planned. Dropping it frees its wasm instance.
    * @param {Position | number} position of the shown branch, past or future; a number is the end of that tick
    * @param {IsWanted} isWanted
    * @param {Sim | null} spare an earlier copy to overwrite, which saves making an instance
-   * @returns {Promise<Sim | null>} null if cancelled, or if another branch or run has been opened meanwhile
+   * @returns {Promise<Sim | null>} null if cancelled, or if another branch or run has been opened meanwhile.
+   *   Rejects with `RunTooLarge` if the run is, or becomes so on the way
    */
   async at(position, isWanted = () => true, spare = null) {
+    this.checkSize();
     const at = typeof position === "number" ? { tick: Math.max(0, position), step: 0 } : position;
     const { branch: id, frame } = this.#store.state.run;
     const isCurrent = () => this.#store.state.run.branch === id && isWanted();

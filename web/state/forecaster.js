@@ -136,7 +136,8 @@ export class Forecaster {
   async #run() {
     this.#timer = 0;
     const sim = this.#seeker.standing;
-    if (!sim || !this.#nextQuestion()) return;
+    if (sim?.tooLarge) this.#spare = null;
+    if (!sim || sim.tooLarge || !this.#nextQuestion()) return;
     this.#isRunning = true;
     let costMs = 0;
     // Bound the loop, because during playback the first prediction may expire before the last is done.
@@ -155,7 +156,7 @@ export class Forecaster {
     const [key, faults] = [this.#keyOf(question), this.#faultsKey()];
     const isCurrent = () => isWanted() && key === this.#keyOf(question);
     const copyStart = performance.now();
-    const copy = await this.#copies.at(shown, isCurrent, this.#spare);
+    const copy = await this.#copies.at(shown, isCurrent, this.#spare).catch(ignoreTrap);
     if (!copy) return 0;
     // Waiting for a new instance does not block the main thread.
     let costMs = copy === this.#spare ? performance.now() - copyStart : 0;

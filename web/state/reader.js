@@ -80,7 +80,10 @@ export class Reader {
     this.#player.observe(frame, isMoving && isPlaying && !this.#store.state.whatHappened.watch ? sim : null);
     const fresh = this.#recorder.collect(sim, frame, isMoving && isPlaying);
     const marks = this.#recorder.collectMarks(sim, id, frame);
+    const memoryStop = sim.memoryStop();
     this.#store.batch(() => {
+      if (memoryStop !== null) this.#store.playback.pause();
+      this.#store.run.set({ memoryStop, whatHappenedRefusal: sim.whatHappenedRefusal() });
       this.#store.run.set({ frame, packets, ...figure?.filter?.(frame, packets), shown, isTickOpen: sim.isTickOpen() });
       this.#store.selection.selectPoll(cursorOf(this.#store.state));
     });

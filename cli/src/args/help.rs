@@ -33,6 +33,7 @@ Exit codes:
   4    stuck: a liveness failure; the healed replicas should have converged
   5    excused: an expected stall, printed with its reason
   6    story stuck: a story's condition or expectation was never met
+  7    memory limit: the run outgrew --memory-limit, and stopped before its end
   70   engine fault: a simulator bug, a hang, or a replay with a different hash
   101  violation: a safety or liveness invariant was violated, other than convergence
   130  interrupted: partial results were printed

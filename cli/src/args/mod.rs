@@ -51,6 +51,16 @@ pub(crate) struct Arguments {
         help_heading = "Output"
     )]
     pub(crate) output: Option<String>,
+    /// Stop any run that takes more memory than this [default: 512]
+    #[arg(
+        long,
+        global = true,
+        value_name = "MIB",
+        value_parser = clap::value_parser!(u32).range(1..),
+        hide_short_help = true,
+        help_heading = "Limits"
+    )]
+    pub(crate) memory_limit: Option<u32>,
     #[command(subcommand)]
     pub(crate) command: Option<Command>,
 }

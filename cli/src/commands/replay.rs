@@ -34,7 +34,11 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
             return Ok(exit_code(VerdictKind::EngineFault));
         }
     };
-    let hash_matches = run.expected_hash.map(|expected| expected == outcome.hash);
+    // The hash of a tick that the run never reached cannot be checked.
+    let is_cut_short =
+        outcome.memory_stop.is_some() && run.at.is_none_or(|at| at.tick.0 > outcome.tick);
+    let expected_hash = run.expected_hash.filter(|_| !is_cut_short);
+    let hash_matches = expected_hash.map(|expected| expected == outcome.hash);
     if arguments.json {
         let mut value = report::outcome_json(&run, phases.ticks, &outcome);
         value["verified"] = hash_matches.into();
@@ -45,12 +49,12 @@ pub(crate) fn run(arguments: &ReplayArgs) -> Result<u8, InputError> {
         out::line(value);
     } else if summarize {
         out::text(&summary::outcome(&outcome));
-        if let Some(expected) = run.expected_hash {
+        if let Some(expected) = expected_hash {
             out::text(&summary::hash_check(expected, outcome.hash));
         }
     } else {
         out::text(&report::outcome_text(run.seed, &outcome));
-        match (hash_matches, run.expected_hash) {
+        match (hash_matches, expected_hash) {
             (Some(true), _) => out::line("hash              verified"),
             (Some(false), Some(expected)) => out::line(format_args!(
                 "hash              differs: the link says {}, this run has {}",

@@ -351,6 +351,7 @@ fn describe_verdict(played: &AsWritten) -> &'static str {
         }
         VerdictKind::Violation => "an invariant was violated",
         VerdictKind::EngineFault => "internal simulator error",
+        VerdictKind::MemoryLimit => "not finished: the run stopped at its memory limit",
     }
 }
 

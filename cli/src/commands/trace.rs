@@ -2,7 +2,7 @@
 
 use engine::error::InputError;
 use engine::ids::{ReplicaId, Tick, View};
-use engine::run::Simulation;
+use engine::run::{Simulation, VerdictKind};
 use engine::scenario::{Run, encode};
 use engine::trace::{Event, Line, Perfetto, Recorder, Row, SHIVIZ_HEADER, ShiViz};
 use serde::Serialize;
@@ -12,6 +12,7 @@ use crate::args::values::{tick, ticks};
 use crate::links;
 use crate::output::history::History;
 use crate::output::out;
+use crate::runner::exit_code;
 use crate::watchdog::MONITOR;
 
 /// An event of a JSON Lines trace. Where `view` also encodes a configuration, two more keys give its parts.
@@ -70,6 +71,10 @@ pub(crate) fn run(arguments: &TraceArgs) -> Result<u8, InputError> {
     let is_open = writer.begin(&run, from, to) && write_ticks(&mut sim, &mut writer, from, to);
     if is_open {
         writer.end(sim.cursor().tick, sim.hash());
+    }
+    if let Some(stop) = sim.memory_stop().filter(|_| sim.now().0 < to) {
+        out::note!("the trace is incomplete: {stop}");
+        return Ok(exit_code(VerdictKind::MemoryLimit));
     }
     Ok(0)
 }

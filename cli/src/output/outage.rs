@@ -43,7 +43,9 @@ struct CauseJson<'a> {
 impl WorstOutage {
     pub(crate) fn prove(sim: &Simulation, prove: Prove) -> Option<Self> {
         let began = Instant::now();
+        let refusal = sim.copy_refusal();
         let events = match prove {
+            _ if refusal.is_some() => 0,
             Prove::Off => 0,
             Prove::Quick => PROOF_EVENTS,
             Prove::Full => u64::MAX,
@@ -54,7 +56,10 @@ impl WorstOutage {
         let links = card.causes.iter().map(|it| it.removal.link(&run));
         Some(Self {
             links: Vec::from_iter(links.map(|link| decode(&link).is_ok().then_some(link))),
-            note: note(&card, prove),
+            note: match refusal.filter(|_| !is_complete(&card)) {
+                Some(refusal) => Some(format!("Its cause cannot be proved: {refusal}.")),
+                None => note(&card, prove),
+            },
             wall: (prove != Prove::Off).then(|| began.elapsed()),
             card,
         })

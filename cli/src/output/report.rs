@@ -291,6 +291,7 @@ pub(crate) fn verdict_name(verdict: VerdictKind) -> &'static str {
         VerdictKind::Vacuous => "vacuous",
         VerdictKind::StoryStuck => "story-stuck",
         VerdictKind::EngineFault => "engine-fault",
+        VerdictKind::MemoryLimit => "memory-limit",
     }
 }
 

@@ -154,6 +154,14 @@ pub(crate) fn account(outcome: &Outcome, row: &dyn Fn(&str, &str) -> String) -> 
             .as_ref()
             .map(|it| row("script", it)),
     );
+    if let Some(stop) = &outcome.memory_stop
+        && outcome.verdict != VerdictKind::MemoryLimit
+    {
+        text += &row("limit", stop);
+    }
+    if let Some(refusal) = &outcome.replay_refusal {
+        text += &row("limit", &format!("What happened is left out: {refusal}"));
+    }
     if outcome.totals.histories > 0 && outcome.totals.replies >= HISTORY_MAX as u64 {
         text += &row(
             "limit",

@@ -18,7 +18,7 @@ pub(crate) enum Ending {
     Paused,
 }
 
-/// Replays a run that ends at `run.at`.
+/// Replays a run that ends at `run.at`. Returns `None` if it turns out too large or too long.
 pub(crate) fn tell(run: &Run, ending: Ending) -> Option<WhatHappened> {
     let replay = WhatHappenedReplay::new(run, "run", GROUP_PARTITION_0).ok()?;
     let replay = match ending {
@@ -26,7 +26,13 @@ pub(crate) fn tell(run: &Run, ending: Ending) -> Option<WhatHappened> {
         Ending::Failed => replay.with_final_checks(),
         Ending::Paused => replay.looking_ahead(),
     };
-    Some(replay.monitored(MONITOR).finish(run.at?.tick))
+    let (mut replay, until) = (replay.monitored(MONITOR), run.at?.tick);
+    while replay.refusal().is_none() {
+        if let Some(told) = replay.advance(until) {
+            return Some(told);
+        }
+    }
+    None
 }
 
 /// Formats it as a paragraph under a label that is padded to `width` columns. Every other line is indented, so that

@@ -17,6 +17,7 @@ mod homework;
 mod iggy;
 mod installing;
 mod links;
+mod memory;
 mod messages;
 mod mutants;
 mod outages;

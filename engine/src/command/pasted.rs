@@ -138,7 +138,7 @@ fn parse_flags(words: &[&str]) -> Result<(RunFlags, Option<u64>), InputError> {
         let twice = || InputError::new(name, "given twice", "each flag once");
         match (name, Flag::from_name(name), inline) {
             ("--json" | "--verbose" | "-v" | "--summary", ..) => {}
-            ("--output" | "-o" | "--prove", ..) => _ = value()?,
+            ("--output" | "-o" | "--prove" | "--memory-limit", ..) => _ = value()?,
             ("--seed", ..) if seed.is_some() => return Err(twice()),
             ("--seed", ..) => seed = Some(seed_from_text(name, value()?)?),
             (_, Some(flag), _) if flag != Flag::Set && flags.has(flag) => return Err(twice()),

@@ -13,8 +13,9 @@ impl Simulation {
     /// [`finish`](Self::finish).
     ///
     /// # Errors
-    /// The first violation. A livelock in the simulator counts as a failed assertion (I0). After an empty line, its
-    /// text says [what happened](Self::what_happened) until then, for which the first failing call replays the run.
+    /// The first violation. A livelock in the simulator, or a stop at the memory limit, counts as a failed assertion
+    /// (I0). After an empty line, its text says [what happened](Self::what_happened) until then, for which the first
+    /// failing call replays the run.
     pub fn check_invariants(&self) -> Result<(), Violation> {
         let Some(mut violation) = self.first_violation() else {
             return Ok(());
@@ -33,6 +34,9 @@ impl Simulation {
     }
 
     fn what_happened_until(&self, until: Tick) -> String {
+        if let Some(refusal) = self.what_happened_refusal() {
+            return format!("It cannot be told: {refusal}.");
+        }
         let has_failed = self.first_violation().is_some();
         let replay = WhatHappenedReplay::new(self.run(), "run", GROUP_PARTITION_0);
         match replay.map(|it| it.monitored(self.monitor())) {

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 
 use super::goal::{EngineFails, Goal, MonitoredGoal, Reaches};
-use super::probe::{Limit, play_unless};
+use super::probe::{Limit, simulate};
 use crate::error::InputError;
 use crate::oracle::Invariant;
 use crate::run::Simulation;
@@ -49,8 +49,14 @@ impl FirstFailure {
         monitor: Monitor,
     ) -> Result<Option<Self>, InputError> {
         let goal = AnyFailure(Cell::new(Self::Nothing));
-        let probe = play_unless(run, None, &MonitoredGoal(&goal, monitor), limit, stop)?;
-        Ok(probe.map(|_| goal.0.get()))
+        let Some(attempt) = simulate(run, None, &MonitoredGoal(&goal, monitor), limit, stop)?
+        else {
+            return Ok(None);
+        };
+        if goal.0.get() == Self::Nothing {
+            attempt.session.check_memory()?;
+        }
+        Ok(Some(goal.0.get()))
     }
 }
 

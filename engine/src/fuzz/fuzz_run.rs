@@ -128,7 +128,8 @@ impl FuzzRun {
             if self.fault_ticks_left == 0 && self.options.heal {
                 self.simulation.heal();
             }
-            if self.stops_at_violation && !self.simulation.violations().is_empty() {
+            let is_decided = self.stops_at_violation && !self.simulation.violations().is_empty();
+            if is_decided || self.simulation.is_at_memory_limit() {
                 (self.fault_ticks_left, self.is_over) = (0, true);
             }
         } else if !self.is_over {

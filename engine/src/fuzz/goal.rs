@@ -96,6 +96,6 @@ impl Goal for EngineFails {
     }
 
     fn is_met(&self, sim: &Simulation) -> bool {
-        sim.has_failed()
+        sim.has_failed() && !sim.is_at_memory_limit()
     }
 }

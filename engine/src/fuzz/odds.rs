@@ -109,7 +109,9 @@ impl OutcomeQuery {
             sim.advance_to(Cursor { tick, step: 0 });
         }
         sim.cancel_actions_and_reseed(seed);
-        Ok(self.is_met_unless(&mut sim, stop))
+        let is_met = self.is_met_unless(&mut sim, stop);
+        sim.check_memory()?;
+        Ok(is_met)
     }
 
     fn is_met_unless(&self, fork: &mut Simulation, stop: &dyn Fn() -> bool) -> Option<bool> {

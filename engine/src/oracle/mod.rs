@@ -75,7 +75,7 @@ use crate::vsr::{ReplicaConfig, ReplicaSet};
 
 use explain::audit_findings::AuditedEvent;
 use explain::causes::Causes;
-use explain::request_owners::RequestOwners;
+use explain::request_owners::{EntryCounts, RequestOwners};
 use group::Group;
 use liveness::active_faults::{self, LazyConnectivity};
 use liveness::deadlines::Transit;
@@ -273,6 +273,11 @@ impl Oracles {
             }
             EventKind::Ended { .. } | EventKind::Skipped(_) | EventKind::Violated(_) => {}
         }
+    }
+
+    /// One item for each group.
+    pub(crate) fn entry_counts(&self) -> impl Iterator<Item = EntryCounts> {
+        self.owners.iter().map(RequestOwners::counts)
     }
 
     /// Stands in for [`Self::observe`] of an [`EventKind::Sent`].

@@ -26,6 +26,7 @@ impl Simulation {
             run,
             gates: Gates::default(),
             fault: None,
+            memory: Default::default(),
             violations_seen: 0,
             stuck_quote: String::new(),
             failure_account: std::cell::OnceCell::new(),

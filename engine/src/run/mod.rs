@@ -12,6 +12,7 @@ mod events;
 pub(crate) mod goals;
 #[cfg(test)]
 mod golden_tests;
+mod memory;
 mod moments;
 #[doc(hidden)]
 pub mod monitor;
@@ -58,6 +59,7 @@ pub struct Simulation {
     simulator: Simulator,
     gates: Gates,
     fault: Option<Livelock>,
+    memory: memory::MemoryUse,
     violations_seen: usize,
     /// The diagnosis at the moment when convergence failed.
     stuck_quote: String,

@@ -8,7 +8,7 @@ use super::Simulation;
 use crate::ids::Tick;
 use crate::scenario::{Cursor, EPOCH, Run, encode};
 
-/// A watchdog's view of one simulation. It cannot change the run.
+/// A watchdog's view of one simulation. It cannot change the run, only where that stops.
 pub trait Watch {
     /// Precedes the first tick, and the next one after the script has changed. `is_replayable` is false once the
     /// simulation has been altered in a way that `run` does not record.
@@ -18,6 +18,10 @@ pub trait Watch {
     fn leave(&mut self) {}
     /// The linearizability search begins. It can take seconds, and has its own step limit.
     fn begin_search(&mut self) {}
+    /// Replaces the default [memory limit](Simulation::set_memory_limit), in MiB.
+    fn memory_limit(&self) -> Option<u32> {
+        None
+    }
 }
 
 /// Creates a [`Watch`] for each simulation. The default watches nothing.
@@ -99,6 +103,14 @@ impl Simulation {
         self.monitoring.monitor = monitor;
         self.monitoring.watch = monitor.0.map(|watch| watch());
         self.monitoring.on_script_changed();
+        if let Some(limit) = self
+            .monitoring
+            .watch
+            .as_ref()
+            .and_then(|it| it.memory_limit())
+        {
+            self.set_memory_limit(limit);
+        }
     }
 
     /// The monitor for simulations that are derived from this one.

@@ -104,12 +104,15 @@ impl Simulation {
         }
     }
 
-    /// Runs one tick and returns its task schedule, or `None` if the simulator has livelocked.
+    /// Runs one tick and returns its task schedule, or `None` if the simulation [has failed](Self::has_failed).
     pub fn trace_tick(&mut self) -> Option<TickSchedule> {
         Some(self.trace_tick_with_facts()?.schedule)
     }
 
     pub(crate) fn trace_tick_with_facts(&mut self) -> Option<TracedTick> {
+        if self.is_at_memory_limit() {
+            return None;
+        }
         self.enter_tick();
         let traced = self.simulator.trace_tick();
         self.diagnose_tick();
@@ -156,7 +159,7 @@ impl Simulation {
 
     /// Returns false if the simulator failed first.
     fn advance_to_end_of(&mut self, last: Tick) -> bool {
-        loop {
+        while !self.is_at_memory_limit() {
             self.simulator.skip_idle_ticks(last);
             if self.simulator.tick() >= last && self.simulator.is_between_ticks() {
                 return true;
@@ -165,13 +168,16 @@ impl Simulation {
                 return false;
             }
         }
+        false
     }
 
-    /// Keeps what only this moment shows: the quorum, the goals reached, and the blockers of a new liveness violation.
+    /// Keeps what only this moment shows: the quorum, the goals reached, the memory in use, and the blockers of a new
+    /// liveness violation.
     #[inline]
     fn diagnose_tick(&mut self) {
         self.quorum_log.observe(&self.simulator);
         self.goal_log.observe(&self.simulator);
+        self.memory.observe(&self.simulator);
         while self.violations_seen < self.record().oracles.violations().len() {
             self.quote_diagnosis(self.violations_seen);
             self.violations_seen += 1;
@@ -194,8 +200,11 @@ impl Simulation {
         }
     }
 
-    /// Advances to the next `stop`. Returns whether a tick ended, or `None` after a livelock.
+    /// Advances to the next `stop`. Returns whether a tick ended, or `None` after a livelock or at the memory limit.
     pub(super) fn advance(&mut self, stop: StopAt) -> Option<bool> {
+        if self.is_at_memory_limit() {
+            return None;
+        }
         self.enter_tick();
         let ended = match self.simulator.advance(stop) {
             Ok(ended) => {

@@ -36,6 +36,8 @@ pub enum VerdictKind {
     StoryStuck,
     /// The simulator itself failed.
     EngineFault,
+    /// The run stopped at its memory limit, so the rest of it was not checked.
+    MemoryLimit,
 }
 
 impl VerdictKind {
@@ -44,7 +46,11 @@ impl VerdictKind {
     pub fn is_failure(self) -> bool {
         match self {
             Self::Running | Self::Converged | Self::Excused | Self::Vacuous => false,
-            Self::Violation | Self::Stuck | Self::StoryStuck | Self::EngineFault => true,
+            Self::Violation
+            | Self::Stuck
+            | Self::StoryStuck
+            | Self::EngineFault
+            | Self::MemoryLimit => true,
         }
     }
 }
@@ -58,14 +64,17 @@ impl Simulation {
         if let Some(first) = self.record().oracles.violations().first() {
             return Some(first.clone());
         }
-        self.fault.map(|livelock| Violation {
-            property: Invariant::Assertions,
-            tick: self.now(),
-            group: GROUP_METADATA,
-            op: None,
-            replicas: ReplicaSet::NONE,
-            text: livelock.to_string(),
-        })
+        let livelock = self.fault.map(|livelock| livelock.to_string());
+        livelock
+            .or_else(|| self.memory_stop())
+            .map(|text| Violation {
+                property: Invariant::Assertions,
+                tick: self.now(),
+                group: GROUP_METADATA,
+                op: None,
+                replicas: ReplicaSet::NONE,
+                text,
+            })
     }
 
     /// Ends the run with the [quiesce phase](Self::quiesce) and the final checks, and returns the verdict.
@@ -125,10 +134,11 @@ impl Simulation {
         ))
     }
 
-    /// Whether the simulator itself has failed with a livelock. Time then no longer advances.
+    /// Whether the simulator itself has failed with a livelock, or the run has stopped at its
+    /// [memory limit](Self::set_memory_limit). Time then no longer advances.
     #[must_use]
     pub fn has_failed(&self) -> bool {
-        self.fault.is_some()
+        self.fault.is_some() || self.is_at_memory_limit()
     }
 
     /// Whether the run is a story that demonstrates a bug and has gone as written: its script has
@@ -158,6 +168,9 @@ impl Simulation {
         if let Some(violation) = of_safety {
             let text = format!("{}: {}", violation.property.id(), violation.text);
             return verdict(VerdictKind::Violation, text);
+        }
+        if let Some(text) = self.memory_stop() {
+            return verdict(VerdictKind::MemoryLimit, text);
         }
         if let Some(stuck) = self.simulator.story_failure() {
             return verdict(VerdictKind::StoryStuck, stuck.to_string());

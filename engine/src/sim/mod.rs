@@ -12,6 +12,7 @@ pub mod disk;
 mod facade;
 pub mod faults;
 mod loss;
+mod memory;
 pub mod network;
 mod observe;
 mod probe;

@@ -26,7 +26,7 @@ pub use crate::sim::cluster::node::{DurableState, INBOX_FRAMES_MAX, Node};
 pub use self::{DurableState as Known, Node as Place, WireFrame as Parcel};
 
 /// How often expired pages are written back, and the state of deleted groups is freed.
-const BACKGROUND_INTERVAL_TICKS: u64 = 64;
+pub(crate) const BACKGROUND_INTERVAL_TICKS: u64 = 64;
 
 /// The phases of a tick, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

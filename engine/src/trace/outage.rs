@@ -240,6 +240,10 @@ impl OutageTracker {
         self.open.retain(|it| groups.contains(&it.group));
     }
 
+    pub(crate) fn ended_count(&self) -> usize {
+        self.ended.len()
+    }
+
     /// The outages that have ended, in that order, and then those that continue at `now`.
     pub(crate) fn outages(&self, now: Tick) -> Vec<Wait> {
         let mut outages = self.ended.clone();

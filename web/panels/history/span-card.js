@@ -27,7 +27,6 @@ const ACTORS = {
   nemesis: "It was injected at random",
   settle: "The quiesce phase injected it",
 };
-const TRAPPED = "The engine crashed in a replay.";
 const VIEW_CHANGE =
   "In a view change, a quorum votes to replace the primary. " + "The next replica in turn collects their logs, and starts the view with the newest.";
 /** A fault without a duration is shown with the messages of this many ticks after it. */
@@ -105,9 +104,9 @@ export class SpanCard extends DetailsCard {
 
   /** @param {Strip | null} strip @param {Inspected} inspected @returns {Content} */
   #outage(strip, { id: from, tick: to }) {
-    const { outage, hasFailed } = this.#findings;
+    const { outage, failure } = this.#findings;
     const name = "Outage";
-    if (hasFailed) return { title: name, headline: TRAPPED };
+    if (failure) return { title: name, headline: failure };
     if (outage === null) return { title: name, headline: "This run has no such outage." };
     const zoom = showMessages(this.app, { from, to });
     const subtitle = outageIn(strip, from)?.title;
@@ -130,9 +129,9 @@ export class SpanCard extends DetailsCard {
 
   /** @param {Strip | null} strip @param {number} id @returns {Content} */
   #fault(strip, id) {
-    const { removal, service, hasFailed } = this.#findings;
+    const { removal, service, failure } = this.#findings;
     const name = "Fault";
-    if (hasFailed) return { title: name, headline: TRAPPED };
+    if (failure) return { title: name, headline: failure };
     // The summary of a long run leaves out brief faults.
     const fault = faultIn(strip, id) ?? this.#findings.fault;
     const isBusy = removal === undefined;
@@ -160,9 +159,9 @@ export class SpanCard extends DetailsCard {
 
   /** @returns {Content} */
   #view() {
-    const { change, steps = [], hasFailed } = this.#findings;
+    const { change, steps = [], failure } = this.#findings;
     const name = "View";
-    if (hasFailed) return { title: name, headline: TRAPPED };
+    if (failure) return { title: name, headline: failure };
     if (change === null) return { title: name, headline: "This run has no such view." };
     if (!change) return { title: name, text: "Replaying…", isBusy: true };
     const hasChange = change.from !== change.until || steps.length > 0;

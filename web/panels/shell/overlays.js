@@ -144,7 +144,8 @@ export class Banners extends Panel {
   /** @override @param {Readonly<import("../../state/store.js").State>} state */
   watched(state) {
     const { broken, epoch, problems, commandSeed, refusedNote } = state.notices;
-    return [broken, epoch, problems, commandSeed, refusedNote, bannerNote(state), state.run.trap, state.run.proof];
+    const { trap, proof, memoryStop } = state.run;
+    return [broken, epoch, problems, commandSeed, refusedNote, bannerNote(state), trap, proof, memoryStop];
   }
 
   /** @override */
@@ -174,6 +175,7 @@ export class Banners extends Panel {
             </div>`
           : nothing
       }
+      ${this.#memoryStop()}
       ${epoch ? this.#epoch(epoch) : nothing}
       ${commandSeed !== null && !isEmbed ? this.#command(commandSeed) : nothing}
       ${refusedNote !== null && !isEmbed ? this.#refusedNote(refusedNote) : nothing}
@@ -187,6 +189,12 @@ export class Banners extends Panel {
           : nothing
       }
     `;
+  }
+
+  #memoryStop() {
+    const { memoryStop } = this.state.run;
+    if (memoryStop === null) return nothing;
+    return html`<div class="banner" role="alert"><p><b>Too large to continue:</b> ${memoryStop}.</p></div>`;
   }
 
   #senderNote() {

@@ -86,7 +86,12 @@ export function sweepCommand(mutations, first, seeds, run = "") {
  */
 
 /** @type {Record<string, string>} */
-const VERDICTS = { stuck: "Unexpected stall", "engine-fault": "Engine error", "story-stuck": "Script did not finish" };
+const VERDICTS = {
+  stuck: "Unexpected stall",
+  "engine-fault": "Engine error",
+  "story-stuck": "Script did not finish",
+  "memory-limit": "Memory limit reached",
+};
 
 /**
  * @param {Finding[]} findings

@@ -8,6 +8,6 @@ export const FAULT_PHASE_TICKS = 10_000;
 export const QUIESCE_ACTION = `${FAULT_PHASE_TICKS + 1}.settle`;
 
 /** Verdicts that end a run. */
-export const FINAL_VERDICTS = new Set(["violation", "converged", "excused", "stuck", "engine-fault"]);
+export const FINAL_VERDICTS = new Set(["violation", "converged", "excused", "stuck", "engine-fault", "memory-limit"]);
 /** Verdicts of a run in which nothing has gone wrong yet. */
 export const PENDING_VERDICTS = new Set(["running", "vacuous"]);

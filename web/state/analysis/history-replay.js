@@ -81,6 +81,7 @@ class HistoryReplay {
       this.#replay = { key, resume: null, until: live };
       return this.#show(retained);
     }
+    this.#app.copies.checkSize();
     const resume = this.#replay?.resume ?? replayHistory(link, subject, group);
     const until = isOp ? live : live + LOOKAHEAD_TICKS;
     const history = await resume((advance) => advance(until), isWanted);

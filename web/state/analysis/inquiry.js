@@ -2,7 +2,7 @@
 
 import { actsAfter } from "../../pure/link.js";
 import { viewsOf } from "../../pure/strip/spans.js";
-import { EngineTrap } from "../../sim/engine.js";
+import { EngineTrap, RunTooLarge } from "../../sim/engine.js";
 import { inSlices } from "../../sim/replay.js";
 import { liveOf } from "../store.js";
 
@@ -17,7 +17,7 @@ import { liveOf } from "../store.js";
  * @property {string | undefined} [service] throughput and latency before and during that fault
  * @property {import("../../pure/strip/spans.js").ViewChange | null} [change] null if the run has no such view
  * @property {import("../../pure/types.js").Moment[]} [steps] of that view change
- * @property {boolean} [hasFailed] the engine crashed in a replay
+ * @property {string} [failure] why a replay gave no result, as a sentence
  */
 
 /**
@@ -34,7 +34,9 @@ export async function inquire({ copies }, { kind, id, tick }, isWanted, report) 
     else report(kind === "view" ? findView(run, id) : findFault(run, id));
   } catch (error) {
     if (!(error instanceof EngineTrap)) throw error;
-    if (isWanted()) report({ hasFailed: true });
+    const isTooLarge = error instanceof RunTooLarge;
+    const failure = isTooLarge ? `No details are available: ${error.message}.` : "The engine crashed in a replay.";
+    if (isWanted()) report({ failure });
   }
 }
 

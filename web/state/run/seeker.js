@@ -21,7 +21,7 @@ const FAR_TICKS = 5000;
 const PROGRESS_MS = 100;
 /** A longer seek offers "Stop here". */
 const LONG_SEEK_MS = 350;
-/** Wasm memory never shrinks, so a larger instance is replaced. */
+/** Wasm memory never shrinks, and a rewound run grows it again. So a larger instance is replaced instead. */
 const MEMORY_MAX = 256 * 1024 * 1024;
 
 /** @param {Position} at @returns {number} the ticks that are complete there */
@@ -148,10 +148,23 @@ export class Seeker {
     sim.maybeCheckpoint(0, root.id, true);
   }
 
-  /** @param {Branch} branch @returns {Promise<Sim>} a simulator of its run */
-  async #simOf(branch) {
-    const held = this.sim;
-    if (held && !held.isDead && this.run === branch.run && held.footprint.memory < MEMORY_MAX) return held;
+  /** @param {Sim} sim @param {Branch} branch @param {number} to @returns {boolean} whether it needs no rewind */
+  #isOnTheWay(sim, branch, to) {
+    const here = sim.place();
+    return this.branch === branch.id && here.step === 0 && here.tick <= to;
+  }
+
+  /** @param {Sim} sim @param {Branch} branch @param {number} to @returns {boolean} */
+  #isReusable(sim, branch, to) {
+    if (sim.isDead || this.run !== branch.run) return false;
+    if (this.#isOnTheWay(sim, branch, to)) return true;
+    // Where the run was still small, a new instance can be copied again.
+    return sim.footprint.memory < MEMORY_MAX && to >= (sim.tooLarge?.tick ?? 0);
+  }
+
+  /** @param {Branch} branch @param {number} to @returns {Promise<Sim>} a simulator of its run */
+  async #simOf(branch, to) {
+    if (this.sim && this.#isReusable(this.sim, branch, to)) return this.sim;
     const sim = await this.#wait(startRun(linkOf(branch, null)));
     this.#hold(sim, branch);
     // Starting an engine and taking its first checkpoint cost a frame each.
@@ -162,8 +175,8 @@ export class Seeker {
   /** @param {Branch} branch @param {Position} at @returns {Promise<Sim>} at that position, or where it was stopped */
   async #replay(branch, at) {
     const startedAt = performance.now();
-    const sim = await this.#simOf(branch);
     const to = wholeTicks(at);
+    const sim = await this.#simOf(branch, to);
     const from = this.#rewind(sim, branch, to);
     this.#reached = from;
     let readAt = performance.now();
@@ -178,6 +191,7 @@ export class Seeker {
       // Ticks differ a thousandfold in cost, so the size of a chunk follows the time of the last.
       chunk = performance.now() - chunkStart < SLICE_MS / 4 ? chunk * 2 : Math.max(1, chunk >> 1);
       this.#reached = sim.tick();
+      if (sim.memoryStop() !== null) return sim;
       sim.maybeCheckpoint(this.#reached, branch.id);
       const now = performance.now();
       if (now - readAt < SLICE_MS) continue;
@@ -219,9 +233,7 @@ export class Seeker {
   #rewind(sim, branch, to) {
     const lineage = lineageOf(this.#store.state.run.branches, branch.id);
     const nearest = sim.nearest(to, lineage);
-    const here = sim.place();
-    const isOnTheWay = this.branch === branch.id && here.step === 0 && here.tick <= to;
-    if (isOnTheWay && (nearest === null || nearest <= here.tick)) return here.tick;
+    if (this.#isOnTheWay(sim, branch, to) && (nearest ?? 0) <= sim.tick()) return sim.tick();
     const tick = sim.restore(to, lineage);
     if (tick === null) throw new Error("no checkpoint to start from");
     sim.plan(actsAfter(branch.acts, tick));

@@ -35,6 +35,8 @@ import { Slice } from "./slice.js";
  * @property {import("../../pure/types.js").Story | null} script of the run, in words
  * @property {import("../../pure/proof.js").Proof | null} proof
  * @property {{ link: string, tick: number, text: string } | null} trap
+ * @property {string | null} memoryStop where the run stopped, while it is shown at its memory limit
+ * @property {string | null} whatHappenedRefusal why, if the run is too large or too long for What happened
  * @property {Earlier | null} earlier a run that is shown by the build of its own epoch
  * @property {{ link: string } | null} given the run that was last opened by the visitor, which gets an entry in the browser history
  * @property {boolean} hasActed the visitor has played, sought or acted, so the address bar follows the run
@@ -62,6 +64,8 @@ const initial = () => ({
   script: null,
   proof: null,
   trap: null,
+  memoryStop: null,
+  whatHappenedRefusal: null,
   earlier: null,
   given: null,
   hasActed: false,

@@ -35,8 +35,13 @@ const isSameRun = (a, b) => a.link === b.link && a.looksAhead === b.looksAhead;
 const isSameQuestion = (a, b) => isSameRun(a, b) && isSameSubject(a.subject, b.subject) && a.choice === b.choice;
 
 export class Narrator {
-  /** What happened in a run, whether or not it is shown. */
-  inRun = whatHappenedIn;
+  /** What happened in a run, whether or not it is shown. @type {typeof whatHappenedIn} */
+  inRun = async (link, ...rest) => {
+    const { state } = this.#store;
+    const refusal = state.run.whatHappenedRefusal;
+    if (refusal !== null && link === runLink(state)) throw new Error(refusal);
+    return whatHappenedIn(link, ...rest);
+  };
 
   #store;
   /** The last one is on top of the others. @type {{ subject: Subject }[]} */
@@ -170,6 +175,8 @@ export class Narrator {
   /** @param {Request} request */
   async #replayFor(request) {
     const { link, subject, looksAhead } = request;
+    const { whatHappenedRefusal } = this.#store.state.run;
+    if (whatHappenedRefusal !== null) throw new Error(whatHappenedRefusal);
     const last = this.#replay;
     // A replay cannot go back, and the same run may have been opened again at an earlier tick.
     const kept = last && isSameRun(last.request, request) && last.request.until <= request.until ? last : null;

@@ -335,6 +335,7 @@ pub(super) fn worst_failure(verdicts: &BTreeMap<VerdictKind, u64>) -> Option<Ver
         VerdictKind::EngineFault,
         VerdictKind::Stuck,
         VerdictKind::StoryStuck,
+        VerdictKind::MemoryLimit,
     ];
     worst_first.into_iter().find(|it| verdicts.contains_key(it))
 }

@@ -156,6 +156,12 @@ impl WhatHappenedReplay {
         None
     }
 
+    /// Why the replay should be abandoned, once the run has turned out too large or too long.
+    #[must_use]
+    pub fn refusal(&self) -> Option<String> {
+        self.survey.sim.what_happened_refusal()
+    }
+
     /// Returns what happened up to `until`.
     #[must_use]
     pub fn finish(mut self, until: Tick) -> WhatHappened {

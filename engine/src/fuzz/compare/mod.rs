@@ -309,6 +309,7 @@ impl Experiment {
             }
             meter.retain_groups(sim.groups());
         }
+        sim.check_memory()?;
         let mut measurement = meter.finish(&sim);
         if measurement.failover.is_none() {
             measurement.fault_tick = stats::narrow(self.script.first_tick());

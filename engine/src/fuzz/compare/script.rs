@@ -95,6 +95,7 @@ impl Script {
                 meter.observe(&event);
             }
         }
+        sim.check_memory()?;
         script.has_primary_fault = meter.has_scripted_fault;
         Ok(script)
     }

@@ -64,6 +64,7 @@ pub(super) fn list(run: Run, scope: &Scope) -> Result<CrashPoints, ListError> {
         }
     }
     sim.tick();
+    sim.check_memory()?;
     listed.points[0].tick = last + 1;
     listed.points[0].has_story = has_story(sim.simulator());
     let has_point = |it: &DiskOperation| it.before.or(it.after).is_some();

@@ -287,6 +287,7 @@ fn replay_past(
     if is_there {
         return Ok(sim);
     }
+    sim.check_memory()?;
     let (why, expected) = match sim.has_failed() {
         true => ("the simulator failed", "an earlier position"),
         false => ("time ran out", "an earlier position or more time"),

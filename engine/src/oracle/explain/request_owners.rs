@@ -21,6 +21,16 @@ pub(in crate::oracle) struct RequestOwners {
     entries: VecDeque<Option<Rc<Prepare>>>,
     /// Entries that conflict with the first one seen at their op, oldest first.
     conflicts: VecDeque<Rc<Prepare>>,
+    /// The number of ops that have had an entry, and the total size of those bodies.
+    seen: u64,
+    seen_body_bytes: u64,
+}
+
+/// How many entries a group has had, and how many of them the checkers still keep.
+pub(crate) struct EntryCounts {
+    pub(crate) seen: u64,
+    pub(crate) kept: u64,
+    pub(crate) mean_body_bytes: u64,
 }
 
 impl Default for RequestOwners {
@@ -29,6 +39,8 @@ impl Default for RequestOwners {
             base: Op(1),
             entries: VecDeque::new(),
             conflicts: VecDeque::new(),
+            seen: 0,
+            seen_body_bytes: 0,
         }
     }
 }
@@ -51,7 +63,19 @@ impl RequestOwners {
         match &mut self.entries[index] {
             Some(known) if known.header.checksum == checksum => {}
             Some(_) => self.record_conflict(prepare),
-            empty => *empty = Some(Rc::clone(prepare)),
+            empty => {
+                *empty = Some(Rc::clone(prepare));
+                self.seen += 1;
+                self.seen_body_bytes += prepare.body.len() as u64;
+            }
+        }
+    }
+
+    pub(in crate::oracle) fn counts(&self) -> EntryCounts {
+        EntryCounts {
+            seen: self.seen,
+            kept: self.entries.len() as u64,
+            mean_body_bytes: self.seen_body_bytes / self.seen.max(1),
         }
     }
 

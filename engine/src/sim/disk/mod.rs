@@ -7,6 +7,7 @@ pub(super) mod failures;
 pub mod faults;
 pub(crate) mod page_cache;
 pub(super) mod sparse;
+mod usage;
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;

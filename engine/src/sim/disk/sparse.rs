@@ -25,6 +25,10 @@ impl<T> SparseArray<T> {
         page.get(offset_in_page(address))?.as_ref()
     }
 
+    pub(in crate::sim) fn page_count(&self) -> usize {
+        self.pages.len()
+    }
+
     /// Returns the slot for `address`, allocating its page if needed.
     pub(in crate::sim) fn slot_mut(&mut self, address: u64) -> &mut Option<T> {
         let page = self.pages.entry(address / PAGE_LEN).or_default();

@@ -118,6 +118,10 @@ impl Record {
         }
     }
 
+    pub(crate) fn counters(&self) -> &Totals {
+        &self.counters
+    }
+
     /// Starts a tick and resets the step counter.
     pub fn enter_tick(&mut self, tick: Tick) {
         self.tick = tick;

@@ -40,6 +40,10 @@ impl Snapshots {
         self.writing.iter().chain(&self.next)
     }
 
+    pub(in crate::vsr) fn all(&self) -> impl Iterator<Item = &Rc<Snapshot>> {
+        self.kept.iter().chain(self.pending())
+    }
+
     /// Whether a snapshot beyond the op `executed` is waiting to become durable.
     pub(in crate::vsr) fn has_pending_beyond(&self, executed: Op) -> bool {
         self.pending().any(|snapshot| snapshot.op() > executed)

@@ -34,6 +34,12 @@ struct Receiver {
 }
 
 impl Replica {
+    /// Every snapshot that this replica keeps in memory. One can be listed several times.
+    pub(crate) fn held_snapshots(&self) -> impl Iterator<Item = &Rc<Snapshot>> {
+        let pinned = self.state_server.receivers.iter().flat_map(|it| &it.pinned);
+        self.snapshots.all().chain(pinned)
+    }
+
     /// Returns a peer that has recently requested a state transfer, if there is one.
     #[must_use]
     pub fn peer_in_transfer(&self) -> Option<ReplicaId> {
