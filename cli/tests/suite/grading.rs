@@ -145,7 +145,7 @@ fn each_csv_record_gets_one_verdict() {
         "Last name,First name,Text\n\"Roe,\",Zoë,\"<p><a href=\"\"ESCAPED\"\">mine</a>&nbsp;</p>\"\nBo,,WRONG\nCy,,",
         "Timestamp,Your name,Solve https://example.org/#v=1&load=0\n\
          1/2/26,\"Roe, Zoë\",\"From https://example.org/#v=1&load=0 I got:\n\nRIGHT\nThanks\"\n\
-         1/2/26,Bo,\"https://example.org/#v=1&load=0&act=1\n0.crash.1\"\n1/3/26,Cy,\"No\ntime\"",
+         1/2/26,Bo,\"https://example.org/#v=1&load=0&act=10.crash.1\nBye\"\n1/3/26,Cy,\"No\ntime\"",
         "Name,Response 1,Right answer 1\n\"Roe, Zoë\",RIGHT,RIGHT\nBo,WRONG,RIGHT\nCy,,RIGHT",
     ] {
         assert_eq!(

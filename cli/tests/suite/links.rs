@@ -32,8 +32,45 @@ fn assert_replayed((output, out, notes): (Output, String, String), expected_note
 
 #[test]
 fn link_is_found_in_quoted_email_on_stdin() {
-    let mail = "> It stops here:\r\n> <https://example.org/#v=1&amp;seed=3&amp;act=20.cra\r\n> sh.1&amp;at=100>\r\n";
+    let mail = "> It stops here:\r\n> <https://example.org/#v=1&amp;seed=3&amp;act=20.crash.1&amp;at=100>\r\n";
     assert_replayed(replay("-", mail.as_bytes()), "");
+    let wrapped = replay("-", mail.replace("crash", "cra\r\n> sh").as_bytes());
+    crate::harness::assert_refused(&wrapped.0, "a line break interrupts it before sh.1");
+}
+
+#[test]
+fn a_typed_unit_or_an_encoded_hash_gives_the_run_that_was_meant() {
+    for given in [
+        "v=1&seed=3&act=200 ms.crash.1&at=1 s",
+        "https://example.org/?x%23v=1&seed=3&act=20.crash.1&at=1s",
+        "https://r.example/?url=https%3A%2F%2Fexample.org%2F%2523v%3D1%26seed%3D3%26act%3D20.crash.1%26at%3D100&data=05",
+    ] {
+        assert_replayed(replay(given, b""), "");
+    }
+}
+
+#[test]
+fn the_report_can_be_replayed() {
+    let (_, report, _) = replay("v=1&load=0.2&act=200.crash.0_300.clog.1to2.50&at=1500", b"");
+    let (_, again, _) = replay("-", report.as_bytes());
+    assert_eq!(
+        report_value(&again, "link "),
+        report_value(&report, "link ")
+    );
+}
+
+#[test]
+fn private_parameters_are_skipped_and_the_fragments_note_is_shown() {
+    let private = format!(
+        "note=Not+%23v%3D1%26seed%3D9&expr={}&name=A+b",
+        "%20".repeat(10_000)
+    );
+    let replayed = replay(
+        &format!("https://example.org/?note=old#{LINK}&{private}"),
+        b"",
+    );
+    assert_eq!(report_value(&replayed.1, "sender note"), "Not #v=1&seed=9");
+    assert_replayed(replayed, "");
 }
 
 #[test]

@@ -86,7 +86,7 @@ fn rolling_restart_matches_the_report_of_iggy_4433() {
         let note = engine::scenario::sender_note(url).unwrap().unwrap();
         let count = format!(" {} of {acknowledged} ", row["unreadable"]);
         assert!(note.contains(&count), "{note}");
-        assert_eq!(url.split_once('#').unwrap().1, row["link"]);
+        assert_eq!(url[1..].split_once("&note=").unwrap().0, row["link"]);
     }
 }
 

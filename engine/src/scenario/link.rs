@@ -10,6 +10,7 @@ use super::duration::{parse_duration, to_ticks};
 use super::epoch::EPOCH;
 use super::faults::Profile;
 use super::mutations::{parse_mutations, write_mutations};
+use super::private::is_private;
 use super::problem::{Problem, excerpt_for_error, parse_u32, parse_u64};
 use super::run::{Cursor, Run, Story};
 use super::script::{parse_acts, parse_story, write_acts, write_story};
@@ -51,7 +52,7 @@ pub(crate) fn keys() -> impl Iterator<Item = &'static str> {
     KEYS_BEFORE.into_iter().chain(settings).chain(KEYS_AFTER)
 }
 
-/// Decodes a run from a URL fragment. A leading `#` is allowed.
+/// Decodes a run from a URL fragment. A leading `#` is allowed, and the page's parameters, such as `note`, are skipped.
 ///
 /// # Errors
 /// The first error, with its key, the invalid value and the expected value.
@@ -63,16 +64,36 @@ pub fn decode(text: &str) -> Result<Run, InputError> {
 
 /// Like [`decode`], but the run's settings and actions may conflict.
 pub(crate) fn decode_unchecked(text: &str) -> Result<Run, InputError> {
-    if text.len() > LINK_BYTES_MAX {
-        let found = format!("{} bytes", text.len());
-        let expected = format!("at most {LINK_BYTES_MAX}");
-        return Err(InputError::new("URL", found, expected));
-    }
     let text = text.strip_prefix('#').unwrap_or(text);
-    check_alphabet(text)?;
-    let pairs = Pairs::split(text)?;
+    let text = without_private(text.split('&').collect()).join("&");
+    if text.len() > LINK_BYTES_MAX {
+        return Err(too_long_error(text.len()));
+    }
+    check_alphabet(&text)?;
+    let pairs = Pairs::split(&text)?;
     check_format_version(&pairs)?;
     read_run(&pairs)
+}
+
+/// Removes the page's private parameters from the pairs of a fragment.
+pub(super) fn without_private(mut pairs: Vec<&str>) -> Vec<&str> {
+    let key = |pair: &str| {
+        pair.split('=')
+            .next()
+            .unwrap_or_default()
+            .to_ascii_lowercase()
+    };
+    let has_vary = pairs.iter().any(|pair| key(pair) == "vary");
+    pairs.retain(|pair| !is_private(&key(pair), has_vary));
+    pairs
+}
+
+pub(super) fn too_long_error(bytes: usize) -> InputError {
+    InputError::new(
+        "URL",
+        format!("{bytes} bytes"),
+        format!("at most {LINK_BYTES_MAX}"),
+    )
 }
 
 impl StoryScript {
@@ -125,10 +146,8 @@ pub fn encode(run: &Run) -> String {
     if !run.acts.is_empty() {
         pair("act", &write_acts(&run.acts));
     }
-    match run.at {
-        Some(Cursor { tick, step: 0 }) => pair("at", &tick.to_string()),
-        Some(Cursor { tick, step }) => pair("at", &format!("{tick}.{step}")),
-        None => {}
+    if let Some(at) = run.at {
+        pair("at", &at.url_value());
     }
     pair("epoch", &run.epoch.to_string());
     if let Some(hash) = run.expected_hash {
@@ -316,11 +335,22 @@ fn parse_size(text: &str, high: u8) -> Result<u8, Problem> {
     u8::try_from(value).map_err(|_| Problem::invalid(text, format!("at most {high}")))
 }
 
-fn parse_cursor(text: &str) -> Result<Cursor, Problem> {
+impl Cursor {
+    pub(super) fn url_value(self) -> String {
+        match self.step {
+            0 => self.tick.to_string(),
+            step => format!("{}.{step}", self.tick),
+        }
+    }
+}
+
+pub(super) fn parse_cursor(text: &str) -> Result<Cursor, Problem> {
     let wrong = || {
         Problem::invalid(
             text,
-            format!("a tick up to {TICK_MAX} with an optional step, such as 1234 or 1234.7"),
+            format!(
+                "a tick up to {TICK_MAX} with an optional step, such as 1234 or 1234.7, or a time such as 15s"
+            ),
         )
     };
     let parts = text.split_once('.').filter(|_| to_ticks(text).is_none());

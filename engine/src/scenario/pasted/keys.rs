@@ -91,16 +91,6 @@ pub(super) fn is_ignored_key(text: &str) -> bool {
 }
 
 /// Whether `text` is any known URL key, including tracking and display parameters.
-pub(super) fn is_key(text: &str) -> bool {
+pub(in crate::scenario) fn is_key(text: &str) -> bool {
     run_key(text).is_some() || is_ignored_key(text)
-}
-
-/// Whether `text` is the start of a URL key that defines the run, or of a tracking parameter.
-pub(super) fn is_key_prefix(text: &str) -> bool {
-    let text = text.to_ascii_lowercase();
-    let begins = |key: &str| key.starts_with(&text);
-    keys().any(begins)
-        || "utm_".starts_with(&text)
-        || text.starts_with("utm_")
-        || TRACKING_KEYS.iter().any(|key| begins(key))
 }

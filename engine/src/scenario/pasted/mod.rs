@@ -1,15 +1,14 @@
-//! Extracts a share URL from pasted text: prose, email, HTML, a command or a run's JSON. Repairs
-//! line wrapping, changed case and tracking parameters before strict decoding. Input that could
-//! mean two different runs is an error.
+//! Finds the run in a share URL, or in other text that has one: prose, an email, HTML, a command or a report.
+//!
+//! `scan` decides where a URL ends, `url` finds its pairs, and `pairs` repairs them for the strict decoder. Input that
+//! could mean two different runs is an error.
 
-mod continuation;
-mod keys;
-mod messages;
+pub(super) mod keys;
 mod note;
 mod pairs;
-mod rules;
 mod scan;
-pub(super) mod unescape;
+pub(super) mod text;
+pub(super) mod url;
 
 use super::link::decode;
 use super::problem::excerpt_for_error;
@@ -18,12 +17,8 @@ use crate::error::InputError;
 pub use note::{sender_note, url_with_note};
 pub(super) use pairs::normalize_action_case;
 use pairs::{RepairedUrl, repair};
-pub(super) use rules::{Within, respell_rules};
-use scan::{BYTES_MAX, UrlMatch, find_matches};
-pub use unescape::text_from_bytes;
-
-/// The maximum number of URLs examined in one text.
-const URLS_MAX: usize = 1_000;
+use scan::{UrlMatch, find_matches};
+pub use text::text_from_bytes;
 
 /// The maximum length of the text to search. The URL in it has a separate limit.
 pub const TEXT_BYTES_MAX: usize = 16 << 20;
@@ -58,24 +53,24 @@ fn best_candidate(text: &str) -> Result<Candidate, InputError> {
         let expected = format!("at most {TEXT_BYTES_MAX}");
         return Err(InputError::new("URL", found, expected));
     }
-    let text = messages::with_hex_messages(&note::without_notes(text));
-    let text = with_url_rules(&text, Within::Text)?;
-    let text = join_listed_pairs(&text).unwrap_or(text);
-    let matches = find_matches(&text).take(URLS_MAX);
-    let mut candidates = Vec::from_iter(matches.map(|url_match| Candidate {
-        rank: Rank::classify(&url_match),
-        link: decode_match(&url_match),
-        is_ambiguous: false,
-    }));
+    let text = text::plain_text(text);
+    let matches = find_matches(&text);
+    let mut candidates = Vec::from_iter(
+        matches
+            .iter()
+            .filter(|it| !is_cut_copy(it, &matches))
+            .map(Candidate::new),
+    );
     drop_variants(&mut candidates);
     let best = candidates.into_iter().reduce(Candidate::keep_best);
     best.ok_or_else(|| no_url_error(&text))
 }
 
-/// Unescapes a text, and spells its rules as a URL does.
-pub(super) fn with_url_rules(text: &str, within: Within) -> Result<String, InputError> {
-    let text = unescape::unescape_all(&rules::with_wide_remainders(text)?);
-    Ok(respell_rules(&text, within))
+/// Whether the text also has this interrupted URL in one piece, as when a reply quotes and wraps it.
+fn is_cut_copy(cut: &UrlMatch, all: &[UrlMatch]) -> bool {
+    let is_original =
+        |it: &UrlMatch| it.interruption.is_none() && it.url.fragment.starts_with(&cut.url.fragment);
+    cut.interruption.is_some() && all.iter().any(is_original)
 }
 
 /// A run's report also links to that run without each cause of its outage. Those URLs have no hash, and otherwise differ only
@@ -108,6 +103,22 @@ struct Candidate {
 }
 
 impl Candidate {
+    fn new(url_match: &UrlMatch) -> Self {
+        let link = match &url_match.interruption {
+            Some(error) => Err(error.clone()),
+            None if url_match.is_shortened => {
+                let expected = "the full URL (this one looks truncated)";
+                Err(InputError::new("URL", "ends with an ellipsis", expected))
+            }
+            None => read_pairs(&url_match.url.fragment),
+        };
+        Self {
+            rank: Rank::classify(url_match),
+            link,
+            is_ambiguous: false,
+        }
+    }
+
     /// Keeps the more likely URL or, on a tie, the valid one. Two different runs are an error.
     fn keep_best(mut self, other: Self) -> Self {
         match (&self.link, &other.link) {
@@ -135,73 +146,30 @@ enum Rank {
     Shortened,
     /// A complete share URL.
     Complete,
+    /// One that may be the intended URL, so another must not silently take its place.
+    Interrupted,
 }
 
 impl Rank {
     fn classify(url_match: &UrlMatch) -> Self {
-        match url_match.certain_text().contains('&') {
-            _ if url_match.is_query => Self::Query,
+        match url_match.url.fragment.contains('&') {
+            _ if url_match.url.is_in_query => Self::Query,
             _ if url_match.is_shortened => Self::Shortened,
+            true if url_match.interruption.is_some() => Self::Interrupted,
             true => Self::Complete,
             false => Self::VersionOnly,
         }
     }
 }
 
-/// Decodes the first valid candidate for a possibly line-wrapped URL, or returns an error for the
-/// part that certainly belongs to it.
-fn decode_match(url_match: &UrlMatch) -> Result<FoundLink, InputError> {
-    // A generated URL that is not truncated ends with `epoch=` or `hash=`.
-    let last = url_match
-        .certain_text()
-        .rsplit('&')
-        .next()
-        .unwrap_or_default();
-    if url_match.is_shortened && !last.starts_with("epoch=") && !last.starts_with("hash=") {
-        let expected = "the full URL (this one looks truncated)";
-        return Err(InputError::new("URL", "ends with an ellipsis", expected));
-    }
-    if let Some(dropped) = &url_match.dropped_pairs {
-        let found = format!(
-            "a space or another character interrupts it before {}",
-            excerpt_for_error(dropped)
-        );
-        let expected = "letters, digits, and . _ - & = only";
-        return Err(InputError::new("URL", found, expected));
-    }
-    let mut readings = url_match.candidates().map(repair_and_decode);
-    readings
-        .find_map(Result::ok)
-        .map_or_else(|| repair_and_decode(url_match.certain_text()), Ok)
-}
-
 /// Decodes text that consists only of `key=value` pairs joined by `&`.
 pub(super) fn read_pairs(text: &str) -> Result<FoundLink, InputError> {
-    repair_and_decode(&unescape::unescape_all(text))
-}
-
-fn repair_and_decode(text: &str) -> Result<FoundLink, InputError> {
-    if text.len() > BYTES_MAX {
-        // Fails with the length error, without repairing the text first.
-        decode(text)?;
-    }
     let RepairedUrl { link, ignored } = repair(text)?;
     Ok(FoundLink {
         run: decode(&link)?,
         link,
         passed_over: (!ignored.is_empty()).then(|| format!("ignored {}", ignored.join(", "))),
     })
-}
-
-/// If the text is only whitespace-separated `key=value` pairs, joins them with `&`.
-fn join_listed_pairs(text: &str) -> Option<String> {
-    let is_pair = |word: &str| {
-        let key = word.split_once('=').and_then(|(key, _)| keys::run_key(key));
-        key.is_some() && !word.contains('&')
-    };
-    let words = || text.split_whitespace();
-    (words().nth(1).is_some() && words().all(is_pair))
-        .then(|| words().collect::<Vec<_>>().join("&"))
 }
 
 fn two_urls_error(one: &str, other: &str) -> InputError {
@@ -215,6 +183,10 @@ fn two_urls_error(one: &str, other: &str) -> InputError {
 
 /// Builds the error for a text without a share URL. If it has URL keys, reports the missing `v=`.
 fn no_url_error(text: &str) -> InputError {
+    if text.contains("v=3D1") {
+        let expected = "the URL as an email program shows it";
+        return InputError::new("URL", "quoted-printable text, with =3D for =", expected);
+    }
     let mut words = text.split(|c: char| c.is_whitespace() || "#\"'<>?".contains(c));
     let pairs = words.find(|word| {
         let mut keys = word.split('&').filter_map(|pair| pair.split_once('='));
@@ -231,6 +203,6 @@ fn no_url_error(text: &str) -> InputError {
 }
 
 #[cfg(test)]
-mod tests;
+mod boundary_tests;
 #[cfg(test)]
-mod wrapping_tests;
+mod tests;

@@ -1,10 +1,11 @@
-//! The sender's note: a line of plain text in the `note` parameter of a share URL's query. The page has the same
-//! rules, in `web/pure/share/note.js`. Unstable.
+//! The sender's note: a line of plain text in a share URL's `note` parameter. The page has the same rules, in
+//! `web/pure/share/note.js`. Unstable.
 
-use std::borrow::Cow;
-use std::fmt::Write as _;
-use std::ops::Range;
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
+use super::scan::find_matches;
+use super::text::plain_text;
+use super::url::{Url, percent_decode};
 use crate::error::InputError;
 
 /// In Unicode code points.
@@ -16,10 +17,11 @@ const KEY: &str = "note=";
 /// # Errors
 /// If the note is too long.
 pub fn sender_note(text: &str) -> Result<Option<String>, InputError> {
-    let Some(range) = note_ranges(text).next() else {
+    let matches = find_matches(&plain_text(text));
+    let Some(encoded) = matches.iter().find_map(|it| encoded_note(&it.url)) else {
         return Ok(None);
     };
-    let decoded = decode(&join_lines(&text[range])).replace("\r\n", " ");
+    let decoded = percent_decode(&encoded.replace('+', " ")).replace("\r\n", " ");
     let cleaned = String::from_iter(decoded.chars().filter_map(clean));
     let note = cleaned.trim();
     match note.chars().count() {
@@ -37,94 +39,16 @@ pub fn sender_note(text: &str) -> Result<Option<String>, InputError> {
 /// and chat apps read most punctuation.
 #[must_use]
 pub fn url_with_note(link: &str, note: &str) -> String {
-    let mut url = format!("?{KEY}");
-    for byte in note.bytes() {
-        match byte.is_ascii_alphanumeric() {
-            true => url.push(byte.into()),
-            false => _ = write!(url, "%{byte:02X}"),
-        }
-    }
-    format!("{url}#{link}")
+    format!(
+        "#{link}&{KEY}{}",
+        utf8_percent_encode(note, NON_ALPHANUMERIC)
+    )
 }
 
-/// A note may quote a run, so it must be taken out before the text is searched for one.
-pub(super) fn without_notes(text: &str) -> Cow<'_, str> {
-    let (mut rest, mut end) = (String::new(), 0);
-    for range in note_ranges(text) {
-        rest += &text[end..range.start];
-        end = range.end;
-    }
-    match end {
-        0 => Cow::Borrowed(text),
-        _ => Cow::Owned(rest + &text[end..]),
-    }
-}
-
-/// Finds the value of the first `note` in each query that a run follows.
-fn note_ranges(text: &str) -> impl Iterator<Item = Range<usize>> {
-    let mut next = 0;
-    text.match_indices('#').filter_map(move |(hash, _)| {
-        let start = std::mem::replace(&mut next, hash + 1);
-        let range = note_in(&text[start..hash]).filter(|_| starts_with_key(&text[next..]))?;
-        Some(start + range.start..start + range.end)
-    })
-}
-
-/// Finds the note in the query at the end of a text.
-fn note_in(text: &str) -> Option<Range<usize>> {
-    let is_whitespace = |c: char| c.is_ascii_whitespace();
-    // Only the note's own value may have spaces, so it starts in or just before the last word.
-    let last_space = text.rfind(is_whitespace).unwrap_or(0);
-    let (from, _) = text
-        .rmatch_indices(KEY)
-        .filter(|&(at, _)| {
-            let before = &text[..at];
-            before.ends_with(['?', '&']) || before.ends_with("&amp;")
-        })
-        .reduce(|later, earlier| {
-            if earlier.0 > last_space {
-                earlier
-            } else {
-                later
-            }
-        })?;
-    let from = from + KEY.len();
-    let until = text[from..].find('&').map_or(text.len(), |at| from + at);
-    let value = &text[from..until];
-    // The parameter of some other URL, followed by prose.
-    let is_prose = last_space >= until
-        || value.contains(is_whitespace) && value.contains("://")
-        || value.contains('\n') && join_lines(value).contains(is_whitespace);
-    (!is_prose).then_some(from..until)
-}
-
-fn starts_with_key(fragment: &str) -> bool {
-    let rest = fragment.trim_start_matches(|c: char| c.is_ascii_alphanumeric() || c == '-');
-    rest.len() < fragment.len() && (rest.starts_with('=') || rest.starts_with("%3D"))
-}
-
-/// Undoes the wrapping and quoting of an email.
-fn join_lines(value: &str) -> String {
-    let lines = value.split('\n');
-    String::from_iter(lines.map(|line| line.trim_start_matches(['>', ' ', '\t']).trim_ascii_end()))
-}
-
-/// Decodes as a browser does: `+` is a space, a stray `%` stays, and bad UTF-8 is replaced.
-fn decode(value: &str) -> String {
-    let digit = |byte: &u8| u8::try_from(char::from(*byte).to_digit(16)?).ok();
-    let (mut bytes, mut rest) = (Vec::new(), value.as_bytes());
-    while let [first, after @ ..] = rest {
-        rest = after;
-        if let (b'%', [high, low, after @ ..]) = (first, after)
-            && let Some((high, low)) = digit(high).zip(digit(low))
-        {
-            bytes.push(high * 16 + low);
-            rest = after;
-        } else {
-            bytes.push(if *first == b'+' { b' ' } else { *first });
-        }
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
+/// Stored URLs have the note in the query.
+fn encoded_note(url: &Url) -> Option<&str> {
+    let mut pairs = url.fragment.split('&').chain(url.query.split('&'));
+    pairs.find_map(|pair| pair.strip_prefix(KEY))
 }
 
 fn clean(c: char) -> Option<char> {
@@ -173,7 +97,6 @@ mod tests {
             ("?view=messages&note=a+b%2Bc&note=second", "a b+c"),
             ("?note=100%+%zz%E4%B8&view=messages", "100% %zz\u{fffd}"),
             ("?note=by hand", "by hand"),
-            ("?note=wrap%2\r\n> 0ped", "wrap ped"),
             ("?note=no and https://vsr.test/?note=yes", "yes"),
         ] {
             assert_eq!(note_of(query).as_deref(), Some(note), "{query}");
@@ -187,6 +110,29 @@ mod tests {
             "?note=no#top https://vsr.test/",
         ] {
             assert_eq!(note_of(query), None, "{query}");
+        }
+    }
+
+    #[test]
+    fn the_fragments_note_replaces_the_querys() {
+        for (url, note) in [
+            ("?note=old#v=1&note=new+one&seed=7", Some("new one")),
+            ("?note=old#note=new&v=1", Some("new")),
+            ("?note=old#v=1&note=", None),
+            ("?note=old#v=1&name=A", Some("old")),
+            (
+                "?note=Why%20so%20slow%3F%23v=1&seed=7",
+                Some("Why so slow?"),
+            ),
+            ("#v=1&text=eJz&note=Why?", Some("Why?")),
+            ("v=1&note=by hand", Some("by hand")),
+            ("https://vsr.test/#v=1&note=Hi look at this", Some("Hi")),
+            (
+                "https://r.test/?url=https%3A%2F%2Fvsr.test%2F%23v%3D1%26note%3Da%2526b&note=no",
+                Some("a&b"),
+            ),
+        ] {
+            assert_eq!(sender_note(url).unwrap().as_deref(), note, "{url}");
         }
     }
 

@@ -1,12 +1,22 @@
-//! Repairs a pasted URL's `key=value` pairs: fixes case, drops tracking parameters and duplicates.
+//! Repairs a pasted URL's `key=value` pairs: decodes each value, spells it as a generated URL does, and drops what is
+//! not part of the run.
 
 use super::keys::{is_ignored_key, run_key};
+use super::text::normalize_char;
+use super::url::{key_of, percent_decode, split_pairs};
 use crate::collections::sort_by;
 use crate::error::InputError;
+use crate::scenario::duration::with_joined_units;
+use crate::scenario::link::{LINK_BYTES_MAX, parse_cursor, too_long_error, without_private};
 use crate::scenario::problem::excerpt_for_error;
+use crate::scenario::script::message_text::to_hex;
 use crate::scenario::script::{parse_acts, parse_story};
 use crate::scenario::setting::Setting;
 use crate::vsr::message::MessageKind;
+use crate::vsr::written::RuleName;
+
+/// Percent-encoding triples the length, and the decoder has the exact limit.
+const ENCODED_BYTES_MAX: usize = 4 * LINK_BYTES_MAX;
 
 /// A URL fragment that is ready for strict decoding.
 #[derive(Debug)]
@@ -19,26 +29,38 @@ pub(super) struct RepairedUrl {
 /// Repairs a URL fragment. Anything that cannot be repaired is left for the decoder to report.
 ///
 /// # Errors
-/// If a key has two different values.
-pub(super) fn repair(text: &str) -> Result<RepairedUrl, InputError> {
-    // Strip sentence punctuation, but keep a trailing `&=_-%` as evidence of truncation.
-    let is_of_link = |last: char| last.is_ascii_alphanumeric() || "&=_-%".contains(last);
-    let text = text.trim_end_matches(|last| !is_of_link(last));
+/// If a key has two different values, or a value has a space or is an invalid rule.
+pub(super) fn repair(fragment: &str) -> Result<RepairedUrl, InputError> {
     let mut ignored: Vec<String> = Vec::new();
+    let mut pairs = without_private(split_pairs(fragment));
+    for pair in &mut pairs {
+        // Some programs append their own query, as in `seed=5?utm_source=chat`.
+        let (own, appended) = pair.split_once('?').unwrap_or((pair, ""));
+        if is_ignored_key(key_of(appended)) {
+            ignored.push(key_of(appended).to_owned());
+            *pair = own;
+        }
+    }
+    let foreign = pairs.extract_if(.., |pair| is_ignored_key(key_of(pair)));
+    ignored.extend(foreign.map(|pair| key_of(pair).to_owned()));
+    let length: usize = pairs.iter().map(|pair| pair.len() + 1).sum();
+    if length > ENCODED_BYTES_MAX {
+        return Err(too_long_error(length - 1));
+    }
     let mut parts: Vec<String> = Vec::new();
     let mut given: Vec<(&str, String)> = Vec::new();
-    let is_truncated = text.ends_with('&');
-    let pairs = text.split('&').filter(|part| !part.is_empty());
+    // A final `&` stays, as evidence of truncation.
+    let is_truncated = fragment.ends_with('&');
+    let pairs = pairs.into_iter().filter(|pair| !pair.is_empty());
     for part in pairs.chain(is_truncated.then_some("")) {
-        let pair = part.split_once('=');
-        let Some((key, value)) = pair.and_then(|(key, value)| Some((run_key(key)?, value))) else {
-            match part.split('=').next() {
-                Some(key) if is_ignored_key(key) => ignored.push(key.to_owned()),
-                _ => parts.push(part.to_owned()),
-            }
+        let pair = part.split_once('=').and_then(|(key, value)| {
+            Some((run_key(plain_value(&percent_decode(key)).trim())?, value))
+        });
+        let Some((key, value)) = pair else {
+            parts.push(percent_decode(part).into_owned());
             continue;
         };
-        let value = repair_value(key, value);
+        let value = repair_value(key, value)?;
         match given.iter().find(|&&(other, _)| other == key) {
             None => {
                 parts.push(format!("{key}={value}"));
@@ -63,25 +85,96 @@ pub(super) fn repair(text: &str) -> Result<RepairedUrl, InputError> {
     })
 }
 
-fn repair_value(key: &str, value: &str) -> String {
-    match key {
-        "act" if parse_acts(key, value).is_ok() => value.to_owned(),
-        "do" if parse_story(key, value).is_ok() => value.to_owned(),
+fn repair_value(key: &str, encoded: &str) -> Result<String, InputError> {
+    if let Some(rule) = RuleName::from_key(key) {
+        return repair_rule(rule, encoded);
+    }
+    let decoded = percent_decode(encoded);
+    let value = match key {
+        "act" | "do" => plain_value(&with_hex_messages(&decoded)),
+        _ => plain_value(&decoded),
+    };
+    if value.contains(char::is_whitespace) {
+        let found = format!("a space interrupts {}", excerpt_for_error(&value));
+        return Err(InputError::new(key, found, "one value, and no other text"));
+    }
+    let lowercase = value.to_ascii_lowercase();
+    Ok(match key {
         "act" | "do" => {
-            let actions: Vec<String> = value.split('_').map(normalize_action_case).collect();
-            actions.join("_")
+            let actions = value.split('_').map(|action| repair_action(key, action));
+            Vec::from_iter(actions).join("_")
         }
         "mutations" => value.to_ascii_uppercase(),
+        // The page reads only ticks, so that durations have one parser.
+        "at" => parse_cursor(&lowercase).map_or(lowercase, |at| at.url_value()),
         _ => {
-            let value = value.to_ascii_lowercase();
             // The strict URL syntax has no percent sign.
             let setting = Setting::from_name(key).filter(|_| value.ends_with('%'));
             let number = setting.and_then(|setting| {
-                let number = setting.parse_for_url(&value).ok()?;
+                let number = setting.parse_for_url(&lowercase).ok()?;
                 Some(setting.text_for_link(number))
             });
-            number.unwrap_or(value)
+            number.unwrap_or(lowercase)
         }
+    })
+}
+
+fn plain_value(text: &str) -> String {
+    with_joined_units(String::from_iter(text.chars().filter_map(normalize_char)).trim())
+}
+
+fn repair_rule(rule: RuleName, encoded: &str) -> Result<String, InputError> {
+    let decoded = percent_decode(encoded);
+    let (as_typed, as_decoded) = (rule.read_url_value(encoded), rule.read_url_value(&decoded));
+    let is_ambiguous = match (&as_typed, &as_decoded) {
+        // An encoder leaves no space, and most leave no comma.
+        (Ok(typed), Ok(other)) => typed != other && !encoded.contains([' ', ',']),
+        // A browser encodes the space of `(view, length%256)`, but not its `%`.
+        (Err(_), Ok(_)) => encoded
+            .split("%25")
+            .skip(1)
+            .any(|it| it.starts_with(char::is_numeric)),
+        (_, Err(_)) => false,
+    };
+    if is_ambiguous {
+        let found = format!(
+            "the % in {} may be a remainder or percent-encoding",
+            excerpt_for_error(encoded)
+        );
+        let expected = "mod for a remainder, as in x.mod.256, and no percent-encoding";
+        return Err(InputError::new(rule.key(), found, expected));
+    }
+    Ok(as_typed.or(as_decoded)?.url_value())
+}
+
+/// Spells typed messages in hex, so that they keep their capitals, spaces and non-ASCII letters.
+fn with_hex_messages(script: &str) -> String {
+    let is_plain = |c| matches!(c, 'a'..='z' | '0'..='9' | '-');
+    let is_punctuation = |c: char| c.is_ascii_punctuation() && c != '-';
+    let respell = |action: &str| {
+        let (before, arguments) = action.split_once(".send.c")?;
+        let (client, rest) = arguments.split_once('.')?;
+        let (text, group) = rest.split_at(rest.find(is_punctuation).unwrap_or(rest.len()));
+        (!text.chars().all(is_plain))
+            .then(|| format!("{before}.send.c{client}.hex.{}{group}", to_hex(text)))
+    };
+    let actions = script
+        .split('_')
+        .map(|action| respell(action).unwrap_or_else(|| action.to_owned()));
+    Vec::from_iter(actions).join("_")
+}
+
+fn repair_action(key: &str, typed: &str) -> String {
+    let action = match parse_story(key, typed) {
+        Ok(_) => typed.to_owned(),
+        Err(_) => normalize_action_case(typed),
+    };
+    // As for `at`, the page reads only ticks.
+    match parse_acts(key, &action).as_deref() {
+        Ok([timed]) if key == "act" && !action.starts_with(&format!("{}.", timed.tick)) => {
+            timed.to_string()
+        }
+        _ => action,
     }
 }
 

@@ -61,10 +61,6 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
         "<a href=\"§#v=1&amp;seed=211&amp;act=100.crash.1_200.heal&amp;at=400\">this run</a>",
     ),
     (
-        "in HTML, with numeric entities",
-        "§#v=1&#38;seed&#61;211&#x26;act=100.crash.1&lowbar;200.heal&#38;at=400",
-    ),
-    (
         "twice in HTML",
         "§#v=1&amp;amp;seed=211&amp;amp;act=100.crash.1_200.heal&amp;amp;at=400",
     ),
@@ -114,14 +110,6 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
         "in JSON",
         "{\"seed\": 211, \"link\": \"{link}\", \"hash\": null}",
     ),
-    (
-        "in JSON, escaped",
-        "{\"link\":\"v=1\\u0026seed=211\\u0026act=100.crash.1_200.heal\\u0026at\\u003d400\"}",
-    ),
-    (
-        "in JSON within JSON",
-        "\"{\\\"link\\\":\\\"https:\\/\\/example.org#v=1\\\\u0026seed=211\\\\u0026act=100.crash.1_200.heal\\\\u0026at=400\\\"}\"",
-    ),
     ("a command", "workload-fuzz replay --link '{link}' --json"),
     ("a command with =", "workload-fuzz replay --link='{link}'"),
     (
@@ -129,16 +117,8 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
         "$ workload-fuzz replay --link={link}",
     ),
     (
-        "a Windows command",
-        "workload-fuzz replay --link v=1^&seed=211^&act=100.crash.1_200.heal^&at=400",
-    ),
-    (
         "a command, escaped",
         "replay --link v=1\\&seed=211\\&act=100.crash.1_200.heal\\&at=400",
-    ),
-    (
-        "a test in Rust",
-        "    let link = \"v=1&seed=211&\\\n        act=100.crash.1_200.heal&at=400\";\n    let run = decode(link)",
     ),
     (
         "the output of a run",
@@ -154,63 +134,69 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
     ("before an ampersand", "{link} & then it stops"),
     ("with questions below", "{link}\nQ&A tomorrow"),
     (
-        "wrapped",
-        "§#v=1&seed=211&act=100.crash.1_200.heal&\nat=400",
-    ),
-    (
-        "wrapped, with spaces",
-        "§#v=1&seed=211&act=100.crash.1_ \r\n   200.heal&at=400",
-    ),
-    (
         "wrapped with a space",
         "§#v=1&seed=211&act=100.crash.1_200.heal& at=400",
     ),
-    (
-        "wrapped within a key",
-        "§#v=1&se\ned=211&act=100.crash.1_200.heal&at=400",
-    ),
-    (
-        "wrapped within a value",
-        "§#v=1&seed=2\n11&act=100.crash.1_200.heal&at=400",
-    ),
-    (
-        "wrapped often",
-        "§#v=1&seed=2\n11&act=100.cr\nash.1_20\n0.heal&at\n=400",
-    ),
     ("quoted", "> §#{link}"),
     (
-        "quoted and wrapped",
-        "> Look:\n> §#v=1&seed=211&act=100.cra\n> sh.1_200.heal&at=400\n> and tell me",
+        "in a reply that quotes it wrapped",
+        "Yes: §#{link}\n\n> §#v=1&seed=211&act=100.cra\n> sh.1_200.heal&at=400",
     ),
     (
-        "quoted twice",
-        ">> §#v=1&seed=211&act=100.cra\n>> sh.1_200.heal&at=400",
+        "in WordPress's HTML",
+        "§#v=1&#038;seed=211&#038;act=100.crash.1_200.heal&#038;at=400",
     ),
     (
-        "in brackets and wrapped",
-        "<§#v=1&seed=211&act=100.crash.1_\n200.heal&at=400>",
+        "in escaped angle brackets",
+        "<p>See &lt;§#{link}&gt;&nbsp;now</p>",
+    ),
+    ("in a table", "| Ada | §#{link} | 12 |"),
+    ("before a name", "§#{link} Ada Roe"),
+    ("before a column", "{link}\tMin Li"),
+    ("before a number", "Ada: §#{link} 12"),
+    (
+        "above a number",
+        "Please have a look at this run: §#{link}\n12\n",
     ),
     (
-        "a saved email",
-        "§#v=3D1&seed=3D211&act=3D100.crash.=\r\n1_200.heal&at=3D400",
+        "before a sentence that starts with a unit",
+        "See §#{link}. Second try.",
+    ),
+    ("before advice", "Open §#{link}, then add `&loss=0.1`"),
+    (
+        "with a unit after a space",
+        "v=1&seed=211&act=1 s.crash.1_200.heal&at=4 s",
     ),
     (
-        "a saved HTML email",
-        "<a href=3D\"§#v=3D1&amp;seed=3D211&amp;act=3D100.=\ncrash.1_200.heal&amp;at=3D400\">",
+        "with a unit after a space, in an address",
+        "§#v=1&at=4000 ms&seed=211&act=100.crash.1_200.heal",
     ),
     (
-        "with spaces between",
-        "v = 1 & seed = 211 & act = 100.crash.1_200.heal & at = 400",
+        "with a unit from the address bar",
+        "v=1&seed=211&act=100.crash.1_200.heal&at=4.00%20s",
     ),
     (
-        "a list in a sentence",
-        "With v=1, seed=211, act=100.crash.1_200.heal, at=400 it stops",
+        "an encoded # after a query",
+        "§?note=Why%20so%20slow%3F%23{link}",
+    ),
+    (
+        "an encoded # behind a redirector",
+        "https://r.example/?url=https%3A%2F%2Fexample.org%2F%2523v%3D1%26seed%3D211%26act%3D100.crash.1_200.heal\
+      %26at%3D400&data=05%7C02&reserved=0",
+    ),
+    (
+        "with private parameters",
+        "§?view=messages#{link}&note=Why%20R1%3F&compare=dj0x%2B%3D&name=A+b",
+    ),
+    (
+        "with private parameters first",
+        "See §#note=a%26seed%3D9&seeds=5&{link}&vary=replicas=3,5&ticks=9.",
+    ),
+    (
+        "with runs in private parameters",
+        "§?base=v=1%26seed=8#{link}&note=%23v%3D1%26seed%3D9&attack=v=1",
     ),
     ("with a text fragment", "§#{link}:~:text=replica"),
-    (
-        "one key a line",
-        "v=1\nseed=211\nact=100.crash.1_200.heal\nat=400\n",
-    ),
     ("capitals", "V=1&SEED=211&ACT=100.CRASH.1_200.HEAL&AT=400"),
     (
         "capitals at the start",
@@ -243,7 +229,6 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
         "another order, in an address",
         "§#act=100.crash.1_200.heal&at=400&v=1&seed=211",
     ),
-    ("after bold text", "**Note*&{link}"),
     (
         "empty pairs",
         "v=1&&seed=211&act=100.crash.1_200.heal&at=400",
@@ -320,6 +305,14 @@ const VALUE_REPAIR_CASES: &[(&str, &str)] = &[
         "v=1&crash=2%&restart=0.5%25&loss=100%",
         "v=1&crash=0.02&restart=0.005&loss=1",
     ),
+    ("v=1&retry=500 ms&loss=2 %", "v=1&retry=500ms&loss=0.02"),
+    ("v=1&at=15s", "v=1&at=1500"),
+    ("v=1&at=1.5 MIN", "v=1&at=9000"),
+    ("v=1&at=400.7", "v=1&at=400.7"),
+    (
+        "v=1&act=1.5s.crash.0_2s.heal",
+        "v=1&act=150.crash.0_200.heal",
+    ),
     ("v=1&crash=.02&restart=5e-3", "v=1&crash=.02&restart=5e-3"),
     ("v=1&crash‑primary=yes", "v=1&crash-primary=yes"),
 ];
@@ -333,6 +326,11 @@ const REJECTED_CASES: &[(&str, &str)] = &[
     (
         "v=1&seed=1&seed=2",
         "seed: given twice, as 1 and as 2; expected one value",
+    ),
+    ("v=1&seeds=7", "seeds: unknown URL key; expected seed"),
+    (
+        "§?rule=log#expr=v%3D1",
+        "URL: no run found in https://example.org/vsr/?rule=log#expr=v...; expected a URL containing a run, such as v=1&seed=211",
     ),
     ("v=1&sede=5", "sede: unknown URL key; expected seed"),
     (
@@ -379,6 +377,69 @@ const REJECTED_CASES: &[(&str, &str)] = &[
         "v=1&seed=5+6",
         "URL: invalid character '+' at position 11; expected letters, digits, and . _ - & = only",
     ),
+];
+
+/// Texts in which the URL's end or a value is uncertain, each with a part of its error.
+const UNCERTAIN_CASES: &[(&str, &str)] = &[
+    ("See §#v=1&retry=500 ms", "interrupts it before ms"),
+    ("See §#v=1&at=15 s, then stop", "interrupts it before s,"),
+    ("See §#v=1&loss=2 % of packets", "interrupts it before %"),
+    (
+        "See §#v=1&at=15\u{a0}seconds",
+        "interrupts it before seconds",
+    ),
+    (
+        "§#v=1&retry=500\nms\n",
+        "a line break interrupts it before ms",
+    ),
+    (
+        "See §#v=1&act=9.clog.0to1.500 ms",
+        "interrupts it before ms",
+    ),
+    (
+        "See §#v=1&act=9.crash.0 20.heal",
+        "interrupts it before 20.heal",
+    ),
+    ("See §#v=1&seed=5 at=400", "interrupts it before at=400"),
+    (
+        "See §#v=1&act=9.send.c0.it's me&at=20",
+        "interrupts it before 's me&at=20",
+    ),
+    (
+        "§#v=1&seed=2\n11&at=400",
+        "a line break interrupts it before 11&at=400",
+    ),
+    (
+        "From §#v=1&load=0 I got §#v=1&load=0&seed=2\n11&at=400",
+        "a line break",
+    ),
+    (
+        "v=1\nseed=211",
+        "a line break interrupts it before seed=211",
+    ),
+    (
+        "With v=1, seed=211 it stops",
+        "interrupts it before seed=211",
+    ),
+    (
+        "§#v=1&retry=500 ms is slow",
+        "retry: a space interrupts 500ms is slow",
+    ),
+    ("§#v=1&at=1 500", "at: a space interrupts 1 500"),
+    (
+        "v=1&mutations=M03 M08",
+        "mutations: a space interrupts M03 M08",
+    ),
+    ("§#v=1&retry=500 msec", "retry: 500msec"),
+    ("v=1&at=soon", "at: soon"),
+    (
+        "v=1&rule-log=(view,%20length%256)",
+        "a remainder or percent-encoding",
+    ),
+    ("§#v=1&seed=21…", "ends with an ellipsis"),
+    ("§#v=3D1&seed=3D211", "quoted-printable"),
+    ("replay --link v=1^&seed=211", "invalid character '^'"),
+    ("\"v=1\\u0026seed=211\"", "invalid character '\\\\'"),
 ];
 
 fn find(text: &str) -> Result<FoundLink, String> {
@@ -436,4 +497,31 @@ fn ambiguous_or_invalid_input_gives_one_error() {
             "{text}"
         );
     }
+}
+
+#[test]
+fn an_uncertain_url_gives_an_error_that_names_the_cause() {
+    let results = UNCERTAIN_CASES
+        .iter()
+        .map(|(text, cause)| (text, cause, find(text).map(|found| found.link)));
+    let wrong =
+        results.filter(|(_, cause, result)| !result.as_ref().is_err_and(|it| it.contains(*cause)));
+    assert_eq!(Vec::from_iter(wrong), []);
+}
+
+#[test]
+fn private_parameters_are_no_part_of_the_run_or_its_size() {
+    let long = "%F0%9F%99%82".repeat(20_000);
+    for key in crate::scenario::private::PRIVATE_PARAMETERS {
+        let fragment = format!("{LINK}&{key}={long}&vary=loss%3D0%2C1");
+        assert_eq!(decode(&fragment), decode(LINK), "{key}");
+        assert_eq!(find(&format!("See §#{fragment}.")), find(LINK), "{key}");
+    }
+}
+
+#[test]
+fn a_unit_after_a_space_belongs_to_a_storys_setting() {
+    let story = "# T\n\nSettings: retry=500 ms, loss=2 %\n\n## One\n\n    1.warm.1\n\nText.\n";
+    let link = crate::scenario::encode(&crate::scenario::ParsedStory::read(story).unwrap().run);
+    assert!(link.contains("&loss=0.02&retry=50&"), "{link}");
 }

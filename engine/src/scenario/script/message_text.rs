@@ -110,12 +110,7 @@ mod tests {
                     MessageText::new(text).unwrap()
                 );
                 let url = encode(&find_link(&url).unwrap().run);
-                let (start, end) = url.split_at(url.find("c0.").unwrap() + 4);
-                for pasted in [
-                    url.to_uppercase(),
-                    format!("See #{url}."),
-                    format!("{start}\n> {end}"),
-                ] {
+                for pasted in [url.to_uppercase(), format!("See #{url}.")] {
                     assert_eq!(sent_text(&pasted), text, "{pasted}");
                 }
             }

@@ -1,8 +1,9 @@
-//! Parses and formats clock skew, such as `500.d20` or `m500`. `m` is minus, as `-` is a separator.
+//! Parses and formats clock skew, such as `500.d20` or `m2s`. `m` is minus, as `-` is a separator.
 
 use std::fmt;
 
-use crate::scenario::problem::{Problem, parse_u32};
+use crate::scenario::duration::to_milliseconds;
+use crate::scenario::problem::{Problem, parse_u64};
 
 /// The maximum clock offset: one day.
 pub const OFFSET_MS_MAX: u32 = 86_400_000;
@@ -19,47 +20,44 @@ pub struct Skew {
 }
 
 impl Skew {
+    /// The offset is two words if it has decimals, as in `1.5s`.
     pub(in crate::scenario) fn parse(words: &[&str]) -> Result<Self, Problem> {
-        match words {
-            [offset] => Ok(Self {
-                offset_ms: parse_signed(offset, OFFSET_MS_MAX)?,
-                drift_ppm: 0,
-            }),
-            [offset, drift] => {
-                let wrong = || Problem::invalid(drift, "a drift in ppm, such as d20 or dm20");
-                let drift_ppm =
-                    parse_signed(drift.strip_prefix('d').ok_or_else(wrong)?, DRIFT_PPM_MAX)?;
+        let (offset, drift_ppm) = match words {
+            [offset @ .., drift] if !offset.is_empty() && drift.starts_with('d') => {
                 // A drift of zero must be omitted, so that each skew has one spelling.
-                if drift_ppm == 0 {
-                    return Err(wrong());
-                }
-                Ok(Self {
-                    offset_ms: parse_signed(offset, OFFSET_MS_MAX)?,
-                    drift_ppm,
-                })
+                let ppm = parse_signed(&drift[1..], DRIFT_PPM_MAX, |it| {
+                    parse_u64(it, 0, u64::MAX).ok()
+                });
+                let expected = format!("a drift of 1 to {DRIFT_PPM_MAX} ppm, such as d20 or dm20");
+                let ppm = ppm.filter(|&ppm| ppm != 0);
+                (
+                    offset.join("."),
+                    ppm.ok_or_else(|| Problem::invalid(drift, expected))?,
+                )
             }
-            _ => Err(Problem::invalid(
-                &words.join("."),
-                "an offset in milliseconds and a drift, such as 500.d20",
-            )),
-        }
+            _ => (words.join("."), 0),
+        };
+        let offset_ms = parse_signed(&offset, OFFSET_MS_MAX, to_milliseconds).ok_or_else(|| {
+            let expected = format!(
+                "an offset of up to {OFFSET_MS_MAX} ms, such as 500 or 2s, prefixed with m if negative"
+            );
+            Problem::invalid(&offset, expected)
+        })?;
+        Ok(Self {
+            offset_ms,
+            drift_ppm,
+        })
     }
 }
 
-/// Parses an integer, with the prefix `m` if it is negative.
-fn parse_signed(text: &str, high: u32) -> Result<i32, Problem> {
-    let wrong = || {
-        let expected = format!("a whole number up to {high}, prefixed with m if negative");
-        Problem::invalid(text, expected)
-    };
-    let (sign, low, digits) = match text.strip_prefix('m') {
-        Some(digits) => (-1, 1, digits),
+/// Parses an amount of up to `high`, with the prefix `m` if it is negative.
+fn parse_signed(text: &str, high: u32, parse: fn(&str) -> Option<u64>) -> Option<i32> {
+    let (sign, low, amount) = match text.strip_prefix('m') {
+        Some(amount) => (-1, 1, amount),
         None => (1, 0, text),
     };
-    let value = parse_u32(digits, low, high).map_err(|_| wrong())?;
-    i32::try_from(value)
-        .map(|value| sign * value)
-        .map_err(|_| wrong())
+    let amount = parse(amount).filter(|it| (low..=u64::from(high)).contains(it))?;
+    Some(sign * i32::try_from(amount).ok()?)
 }
 
 fn write_signed(f: &mut fmt::Formatter<'_>, value: i32) -> fmt::Result {
@@ -106,6 +104,22 @@ mod tests {
     }
 
     #[test]
+    fn a_skew_takes_a_duration() {
+        for (text, standard) in [
+            ("5ms", "5"),
+            ("2s", "2000"),
+            ("m1.5s", "m1500"),
+            ("1.005s.dm20", "1005.dm20"),
+            ("m2min", "m120000"),
+            ("3ticks", "30"),
+        ] {
+            let action =
+                |skew| crate::scenario::Action::from_text(&format!("skew.1.{skew}")).unwrap();
+            assert_eq!(action(text), action(standard), "{text}");
+        }
+    }
+
+    #[test]
     fn invalid_skew_is_rejected() {
         for text in [
             "",
@@ -113,7 +127,9 @@ mod tests {
             "m0",
             "-5",
             "+5",
-            "5ms",
+            "5h",
+            "0.5ms",
+            "1441min",
             "86400001",
             "5.20",
             "5.d",

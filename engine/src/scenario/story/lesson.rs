@@ -7,11 +7,11 @@ use super::card::Answer;
 use super::playback::PlaybackLine;
 use super::problems::StoryProblem;
 use super::staging::CardLine;
+use super::typed_rules::respell_rules;
 use super::values::is_url_key;
 use super::{ParsedStory, Staging};
 use crate::error::InputError;
 use crate::scenario::challenge::lesson::{GOAL_PART, GoalPart, SHOW_ME, parse_attack};
-use crate::scenario::pasted::{Within, respell_rules};
 use crate::scenario::problem::excerpt_for_error;
 use crate::scenario::{TimedAction, decode, encode, write_acts};
 use crate::vsr::written::RuleName;
@@ -232,7 +232,7 @@ impl FixChoice {
     /// An answer may end with settings, which replace those of the link `base`.
     fn read(answer: &Answer, base: &str) -> Result<Self, InputError> {
         // A rule may have spaces.
-        let whole = respell_rules(&answer.text, Within::Settings);
+        let whole = respell_rules(&answer.text);
         let (text, setup) = match whole.rsplit_once(' ') {
             Some((text, settings)) if settings.contains('=') && is_url_key(key_of(settings)) => {
                 let keys: Vec<&str> = settings.split('&').map(key_of).collect();

@@ -30,6 +30,7 @@ mod question;
 mod reader;
 mod staging;
 mod subject;
+mod typed_rules;
 mod values;
 mod write_step;
 

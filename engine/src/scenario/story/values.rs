@@ -1,8 +1,10 @@
 //! Parses the values of `Settings:`, `Rules:` and `Level:`.
 
+use super::typed_rules::respell_rules;
+use crate::scenario::duration::with_joined_units;
 use crate::scenario::link::keys;
-use crate::scenario::pasted::unescape::normalize_char;
-use crate::scenario::pasted::{Within, find_link, read_pairs, with_url_rules};
+use crate::scenario::pasted::text::{normalize_char, plain_text};
+use crate::scenario::pasted::{find_link, read_pairs};
 use crate::scenario::problem::{Problem, excerpt_for_error};
 use crate::scenario::run::Run;
 
@@ -37,10 +39,8 @@ pub(super) fn parse_settings(text: &str) -> Result<Run, Problem> {
     let found = if text.contains("://") || text.contains("#v=") || text.contains("(v=") {
         find_link(&text)
     } else {
-        match with_url_rules(&text, Within::Settings) {
-            Ok(text) => read_pairs(&split_pairs(&text)?.join("&")),
-            Err(error) => Err(error),
-        }
+        let text = with_joined_units(&respell_rules(&plain_text(&text)));
+        read_pairs(&split_pairs(&text)?.join("&"))
     };
     let run = found
         .map_err(|error| Problem::new(format!("{}: {}", error.what, error.found), error.expected))?
@@ -56,9 +56,7 @@ pub(super) fn parse_settings(text: &str) -> Result<Run, Problem> {
 }
 
 fn split_pairs(text: &str) -> Result<Vec<String>, Problem> {
-    let joined = without_parentheses(text)
-        .replace("&amp;", "&")
-        .replace(['"', '\'', '“', '”', '`', '\\'], "");
+    let joined = without_parentheses(text).replace(['"', '\'', '“', '”', '`', '\\'], "");
     let joined = joined
         .split(['=', ':'])
         .map(str::trim)

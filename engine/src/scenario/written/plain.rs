@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::scenario::pasted::unescape::normalize_char;
+use crate::scenario::pasted::text::normalize_char;
 
 /// A rule in lower case, without invisible characters, and with ASCII for full-width ones.
 pub(super) struct Plain {

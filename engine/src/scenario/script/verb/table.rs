@@ -369,10 +369,10 @@ verbs! {
     => switch(on, FullDisk), format!("{} R{at}'s disk", if on { "fill" } else { "free space on" }),
     tool(Disk, "fill.#", "Fill disk", "The preallocated WAL keeps working, but no checkpoint can free its slots");
 
-    /// Sets the offset of a replica's wall clock in ms, with `m` for minus, and its drift in ppm. They survive crashes
+    /// Sets the offset of a replica's wall clock, in ms or with a unit (`2s`), with `m` for minus, and its drift in ppm. They survive crashes
     /// and do not affect timers.
     "skew" ["skew.1.m500", "skew.1.500.d20"]
-    "a replica, an offset in milliseconds (prefix m if negative) and an optional drift in ppm"
+    "a replica, an offset in milliseconds or with a unit (prefix m if negative) and an optional drift in ppm"
     [at, skew @ ..] if !skew.is_empty() => Skew(at: ReplicaId = parse_replica(at)?, skew: Skew = Skew::parse(skew)?), ".{at}.{skew}"
     => switch(skew != Skew::default(), ClockSkew), match skew == Skew::default() {
         true => format!("reset R{at}'s clock"),

@@ -1,0 +1,77 @@
+//! Turns a file or a paste into plain text.
+
+/// What HTML and Markdown write for the characters in and around a URL, in the order in which they are replaced.
+const ESCAPES: [(&str, &str); 13] = [
+    ("&amp;amp;", "&"),
+    ("&amp;", "&"),
+    ("&#38;", "&"),
+    ("&#038;", "&"),
+    ("&#x26;", "&"),
+    ("&lt;", "<"),
+    ("&gt;", ">"),
+    ("&quot;", "\""),
+    ("&#39;", "'"),
+    ("&nbsp;", " "),
+    ("\\&", "&"),
+    ("\\_", "_"),
+    ("\r\n", "\n"),
+];
+
+/// Decodes a file as UTF-8 or UTF-16, with or without a byte order mark.
+#[must_use]
+pub fn text_from_bytes(bytes: &[u8]) -> String {
+    let utf16 = |bytes: &[u8], read: fn([u8; 2]) -> u16| {
+        let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(read).collect();
+        String::from_utf16_lossy(&units)
+    };
+    match bytes {
+        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
+        // Without a byte order mark, the zero bytes in ASCII characters reveal UTF-16's byte order.
+        _ if has_zero_bytes_at(1, bytes) => utf16(bytes, u16::from_le_bytes),
+        _ if has_zero_bytes_at(0, bytes) => utf16(bytes, u16::from_be_bytes),
+        _ => String::from_utf8_lossy(bytes).into_owned(),
+    }
+}
+
+/// Whether the first pairs of bytes have a zero at `index` far more often than stray NUL characters explain.
+fn has_zero_bytes_at(index: usize, bytes: &[u8]) -> bool {
+    let pairs = || bytes.as_chunks::<2>().0.iter().take(512);
+    let count = |index: usize| pairs().filter(|pair| pair[index] == 0).count();
+    count(index) > count(1 - index) + pairs().count() / 8
+}
+
+/// Removes escapes, and invisible and lookalike characters.
+pub(in crate::scenario) fn plain_text(text: &str) -> String {
+    let plain = text.chars().filter_map(|character| match character {
+        // A tab separates columns. The others are part of a word or an emoji in a message or a note.
+        '\t' | '\r' | '\u{200c}' | '\u{200d}' | '\u{fe0f}' => Some(character),
+        _ => normalize_char(character),
+    });
+    let replace = |text: String, (escape, plain): (&str, &str)| text.replace(escape, plain);
+    ESCAPES
+        .into_iter()
+        .fold(plain.collect(), replace)
+        .replace('\r', "\n")
+}
+
+/// Maps a typographic character to its plain equivalent. Returns `None` for an invisible character.
+pub(in crate::scenario) fn normalize_char(character: char) -> Option<char> {
+    match character {
+        // NUL and U+FFFD appear when UTF-16 is decoded as UTF-8.
+        '\0' | '\u{fffd}' | '\u{ad}' | '\u{34f}' | '\u{61c}' | '\u{180e}' | '\u{feff}' => None,
+        '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{206f}' => None,
+        '\u{fe00}'..='\u{fe0f}' => None,
+        '\r' | '\u{85}' | '\u{2028}' | '\u{2029}' => Some('\n'),
+        '\u{2010}'..='\u{2013}' | '\u{2212}' => Some('-'),
+        // Fullwidth forms of ASCII characters.
+        '\u{ff01}'..='\u{ff5e}' => {
+            let narrow = char::from_u32(u32::from(character) - 0xfee0);
+            let is_ours =
+                |&narrow: &char| narrow.is_ascii_alphanumeric() || "&=#._-".contains(narrow);
+            narrow.filter(is_ours).or(Some(character))
+        }
+        other if other.is_whitespace() && other != '\n' => Some(' '),
+        other => Some(other),
+    }
+}

@@ -1,0 +1,73 @@
+//! Respells a rule that was typed among a story's settings, such as `rule-log=(view, length)`, with the characters of
+//! a URL. Its spaces and commas would otherwise separate settings.
+
+use crate::scenario::pasted::keys::is_key;
+use crate::scenario::pasted::url::percent_decode;
+use crate::scenario::script::message_text::to_hex;
+use crate::scenario::written::{CHARACTERS_MAX, HEX_PREFIX, parse};
+use crate::vsr::written::RuleName;
+
+/// A rule that does not parse becomes hex, so that the decoder reports it as typed.
+pub(super) fn respell_rules(text: &str) -> String {
+    let lowercase = text.to_ascii_lowercase();
+    let (mut respelled, mut copied) = (String::new(), 0);
+    for (key, _) in lowercase.match_indices("rule-") {
+        let mut rules = RuleName::ALL.into_iter();
+        let Some(rule) = rules.find(|it| key >= copied && lowercase[key..].starts_with(it.key()))
+        else {
+            continue;
+        };
+        let Some(rest) = text[key + rule.key().len()..]
+            .trim_start()
+            .strip_prefix(['=', ':'])
+        else {
+            continue;
+        };
+        let typed = typed_rule(rule, rest).trim_end();
+        let start = text.len() - rest.len();
+        respelled += &text[copied..start];
+        let parsed = rule.read_url_value(typed.trim_start());
+        respelled += &match parsed.or_else(|_| rule.read(&percent_decode(typed))) {
+            Ok(expression) => expression.url_value(),
+            Err(_) => format!("{HEX_PREFIX}{}", to_hex(typed.trim_start())),
+        };
+        copied = start + typed.len();
+    }
+    respelled + &text[copied..]
+}
+
+/// The rule that the text starts with. It ends at the next setting, or with its line unless it wraps.
+fn typed_rule(rule: RuleName, text: &str) -> &str {
+    // Percent-encoding triples the length, and a longer text must still be too long.
+    let text = &text[..text.floor_char_boundary(4 * (CHARACTERS_MAX + 1))];
+    let mut value = text;
+    for (at, separator) in text.match_indices(['&', ';', '?', ' ', ',', '\n']) {
+        let (before, key) = (&text[..at], leading_key(&text[at + 1..]));
+        // As in `acks > 1 || replicas=1`.
+        let is_operand = before.ends_with("&&") || before.ends_with("||");
+        match separator {
+            "&" if key.is_some() && !before.ends_with('&') => return before,
+            "&" => {}
+            _ if key.is_some_and(is_key) && !is_operand => {
+                value = before;
+                break;
+            }
+            _ => {}
+        }
+    }
+    let mut line_ends = value.match_indices('\n').map(|(at, _)| &value[..at]);
+    let (line, two_lines) = (
+        line_ends.next().unwrap_or(value),
+        line_ends.next().unwrap_or(value),
+    );
+    let is_wrapped = line.trim().contains(' ') && parse(rule, two_lines).is_ok();
+    if is_wrapped { two_lines } else { line }
+}
+
+/// The key that the text starts with, known or not.
+fn leading_key(text: &str) -> Option<&str> {
+    let rest = text.trim_start_matches(|c: char| c.is_ascii_alphabetic() || "-_".contains(c));
+    let key = &text[..text.len() - rest.len()];
+    let has_sign = rest.starts_with(['=', ':']) && !rest.starts_with("==");
+    (has_sign && !key.is_empty()).then_some(key)
+}
