@@ -3,12 +3,13 @@
 import { downloadEarly } from "./early-download.js";
 import { initialTheme } from "./saved-theme.js";
 import { BROWSERS } from "../pure/browsers.js";
+import { withRestoredHash } from "../pure/link.js";
 import { refreshCachedScripts } from "../sim/refresh-cache.js";
 import { isReturning } from "../state/course/progress-keys.js";
 import { fragmentForm } from "../pure/share/url-forms.js";
 
 // A stored URL may have private parameters in its query, which every reload would send again.
-const address = fragmentForm(location.href);
+const address = fragmentForm(withRestoredHash(location.href));
 if (address !== location.href) history.replaceState(history.state, "", address);
 
 document.documentElement.dataset.theme = initialTheme();

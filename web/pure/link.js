@@ -25,7 +25,17 @@ export function pairsOf(link) {
  * @returns {boolean} whether it may have a link in it; the engine finds that, or says what is wrong with it
  */
 export function hasRun(text) {
-  return /\bv=\d|#challenge=|\bworkload-fuzz\b|^\s*--[a-z]/.test(text);
+  return /(?:\b|%23|%2523)[vV](?:=|%3[Dd])\d|(?:#|%23)challenge=|\bworkload-fuzz\b|^\s*--[a-z]/.test(text);
+}
+
+/**
+ * Some programs turn a URL's `#` into `%23`, which makes the run part of the path or the query.
+ * `404.html` has the same pattern.
+ * @param {string} url
+ * @returns {string} with its `#` restored
+ */
+export function withRestoredHash(url) {
+  return url.includes("#") ? url : url.replace(/%(?:25)?23(?=[a-z-]+=|(?:v|challenge)%3D)/i, "#");
 }
 
 /** @param {string} text base64; anything else is left for the engine to read or reject */
@@ -135,7 +145,7 @@ export function actsAfter(acts, tick) {
 }
 
 /**
- * @param {string} text the value of `at`: `1234` or `1234.7`
+ * @param {string} text the value of `at` as the engine returns it: `1234` or `1234.7`
  * @returns {Position | null}
  */
 export function parsePosition(text) {

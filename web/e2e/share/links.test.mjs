@@ -95,6 +95,15 @@ sweep("each broken link has its own message, beside a default cluster that works
   await person.close();
 });
 
+test("the address bar opens a URL whose # became %23, with its note and a time in seconds", async () => {
+  const person = await Person.calm(site);
+  await person.open("", "?note=Why%20so%20slow%3F%23v=1&load=0.2&act=200.crash.0&at=3%20s");
+  await person.at(300);
+  await person.replica(0, "crashed").waitFor();
+  await person.page.getByText("Why so slow?").waitFor();
+  await person.close();
+});
+
 test("a link opens as people paste, save and drop it, what was left out is told, and a broken one is refused", async () => {
   const person = await Person.shared(site);
   await person.open("v=1%26SEED%3D7%26at%3D50&fbclid=IwAR0x");
