@@ -43,7 +43,8 @@ fn a_typed_unit_or_an_encoded_hash_gives_the_run_that_was_meant() {
     for given in [
         "v=1&seed=3&act=200 ms.crash.1&at=1 s",
         "https://example.org/?x%23v=1&seed=3&act=20.crash.1&at=1s",
-        "https://r.example/?url=https%3A%2F%2Fexample.org%2F%2523v%3D1%26seed%3D3%26act%3D20.crash.1%26at%3D100&data=05",
+        "https://r.example/?url=https%3A%2F%2Fexample.org%2F%2523v%3D1%26seed%3D3%26act%3D20.crash.1\
+         %26at%3D100&data=05",
     ] {
         assert_replayed(replay(given, b""), "");
     }

@@ -104,7 +104,10 @@ fn word_length(text: &str) -> usize {
 
 fn is_separator(character: char) -> bool {
     // The ranges are typographic, CJK and full-width punctuation.
-    let is_punctuation = matches!(character, '\u{2010}'..='\u{205e}' | '\u{3000}'..='\u{303f}' | '\u{ff01}'..='\u{ff65}');
+    let is_punctuation = matches!(
+        character,
+        '\u{2010}'..='\u{205e}' | '\u{3000}'..='\u{303f}' | '\u{ff01}'..='\u{ff65}'
+    );
     character.is_whitespace() || is_punctuation || "\"'`«»<>()[]{}|;".contains(character)
 }
 

@@ -124,6 +124,10 @@ const PASTED_VARIANTS: &[(&str, &str)] = &[
         "the output of a run",
         "wall time         0.003 s, 9 ticks/s\nlink              {link}\n",
     ),
+    (
+        "a generated test",
+        "    let link = \"v=1&seed=211&\\\n        act=100.crash.1_200.heal&at=400\";\n    let run = decode(link)",
+    ),
     ("the output of a trace", "# {link}\n1 0 started view 0\n"),
     ("with a note below", "{link}\nSecond crash comes too late\n"),
     (
@@ -330,7 +334,8 @@ const REJECTED_CASES: &[(&str, &str)] = &[
     ("v=1&seeds=7", "seeds: unknown URL key; expected seed"),
     (
         "§?rule=log#expr=v%3D1",
-        "URL: no run found in https://example.org/vsr/?rule=log#expr=v...; expected a URL containing a run, such as v=1&seed=211",
+        "URL: no run found in https://example.org/vsr/?rule=log#expr=v...; \
+         expected a URL containing a run, such as v=1&seed=211",
     ),
     ("v=1&sede=5", "sede: unknown URL key; expected seed"),
     (

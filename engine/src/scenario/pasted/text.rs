@@ -1,7 +1,7 @@
 //! Turns a file or a paste into plain text.
 
 /// What HTML and Markdown write for the characters in and around a URL, in the order in which they are replaced.
-const ESCAPES: [(&str, &str); 13] = [
+const ESCAPES: [(&str, &str); 14] = [
     ("&amp;amp;", "&"),
     ("&amp;", "&"),
     ("&#38;", "&"),
@@ -15,6 +15,8 @@ const ESCAPES: [(&str, &str); 13] = [
     ("\\&", "&"),
     ("\\_", "_"),
     ("\r\n", "\n"),
+    // A long URL in a generated regression test.
+    ("\\\n        ", ""),
 ];
 
 /// Decodes a file as UTF-8 or UTF-16, with or without a byte order mark.
