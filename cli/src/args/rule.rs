@@ -12,7 +12,7 @@ Examples:
   workload-fuzz rule commit 'acks >= replicas / 2'
   workload-fuzz rule log '(log.last_op_view, log.length)'
 
-Exits with 0 for a pass, 101 for a failure, and 2 for an invalid expression.";
+Exits with 0 for a pass, 101 for a failure, and 2 for an invalid expression or too large a constant.";
 
 #[derive(Args)]
 pub(crate) struct RuleArgs {

@@ -31,6 +31,18 @@ fn a_wrong_rule_exits_with_101_and_its_url_replays() {
 }
 
 #[test]
+fn a_large_constant_fails_in_a_run_of_its_size_or_is_refused() {
+    let output = run_cli("rule log view,length%512 --seeds 0 --json");
+    assert_eq!(output.status.code(), Some(101));
+    let report = &json_lines(&stdout(&output))[0];
+    let link = report["outcome"]["failure"]["link"].as_str().unwrap();
+    assert_eq!(run_cli(&format!("replay {link}")).status.code(), Some(101));
+
+    let output = run_cli("rule log view,length%65536 --seeds 0 --json");
+    assert_refused(&output, "a log has 65536 ops");
+}
+
+#[test]
 fn bad_input_exits_with_2() {
     for (arguments, message) in [
         (

@@ -42,7 +42,8 @@ impl Job for CheckRule {
         if !std::mem::replace(&mut self.has_begun, true) || self.check.progress().is_shrinking {
             self.flush(emit);
         }
-        if let Some(outcome) = self.check.step()? {
+        // A refusal comes after the last stage, which the page must show as passed.
+        if let Some(outcome) = self.check.step().inspect_err(|_| self.flush(emit))? {
             let progress = self.check.progress().clone();
             emit(&Report::RuleChecked { progress, outcome });
             self.is_over = true;

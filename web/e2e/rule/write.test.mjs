@@ -109,6 +109,21 @@ test("a rule is typed, corrected, checked, watched, shared and removed, and each
   await person.close();
 });
 
+test("a large constant gets a run of its size, and one that is too large is refused in the result", async () => {
+  const person = await Person.calm(host.site, { viewport: { width: 390, height: 720 } });
+  const { button, result, check, states } = editorIn(person.page);
+  await person.open("", "?rule=log");
+  assert.match(await check("(view, min(length, 1000000))"), /no verdict/);
+  await expect(result.getByRole("alert")).toContainText("1000001 ops");
+  await expect(result.getByRole("alert")).toBeInViewport({ ratio: 1 });
+  await expect(button("Check my rule")).toBeVisible();
+  await poll(async () => [...new Set(await states())]).toEqual(["passed"]);
+
+  assert.match(await check("(view, min(length, 256))"), /loses/);
+  await poll(async () => (await states()).slice(-2)).toEqual(["passed", "failed"]);
+  await person.close();
+});
+
 test("a failure's steps end in the decision, and a step opens the replay", async () => {
   const person = await Person.calm(host.site, { viewport: { width: 1280, height: 720 } });
   const { button, result, check } = editorIn(person.page);

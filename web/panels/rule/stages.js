@@ -3,6 +3,7 @@
 import { html, nothing } from "lit";
 import { CELL, drawField } from "../../pure/bugs/field.js";
 import { counted } from "../../pure/format.js";
+import { sizedStep } from "../../pure/rule/status.js";
 import { PAGE_PALETTE } from "./decision.js";
 
 /** @import { Exercise } from "../../pure/rule/exercise.js" */
@@ -23,7 +24,14 @@ export function stageList({ cases, seeds }, { attack }, check) {
     const isRenamed = step?.stage === "case" && step.state === "failed";
     return stageItem(isRenamed ? step.name : name, step?.state, check);
   });
-  return html`<ol class="stages" aria-label="Stages">${items}</ol>${progress ? seedSquares(progress) : nothing}`;
+  const all = [...items, sizedStage(check)];
+  return html`<ol class="stages" aria-label="Stages">${all}</ol>${progress ? seedSquares(progress) : nothing}`;
+}
+
+/** @param {RuleCheck | undefined} check */
+export function sizedStage(check) {
+  const step = sizedStep(check?.progress);
+  return step ? stageItem(step.name, step.state, check) : nothing;
 }
 
 /** @param {string} name @param {keyof typeof ICONS | undefined} reported @param {RuleCheck | undefined} check */
@@ -37,7 +45,7 @@ export function stageItem(name, reported, check) {
 
 /** @param {RuleProgress} progress */
 export function seedSquares({ steps, seeds, seeds_passed: passed }) {
-  const state = steps.at(-1)?.state;
+  const state = steps.find(({ stage }) => stage === "seeds")?.state;
   if (state === "waiting") return nothing;
   const outcomes = Array(seeds).fill("not run").fill("passed", 0, passed);
   if (state === "failed") outcomes[passed] = "failed";

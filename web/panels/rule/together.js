@@ -4,8 +4,8 @@ import { css, html } from "lit";
 import { FRONT_PAGE } from "../../browser/site.js";
 import { counted, countText } from "../../pure/format.js";
 import { checkStatus } from "../../pure/rule/status.js";
-import { stageItem, seedSquares } from "./stages.js";
 import { fragmentForm } from "../../pure/share/url-forms.js";
+import { stageItem, seedSquares, sizedStage } from "./stages.js";
 
 /** @import { RuleInfo } from "../../pure/types.js" */
 /** @import { RuleCheck } from "../../state/analysis/rule-checker.js" */
@@ -55,12 +55,15 @@ export function ruleButton({ lead }, text, edit) {
 /** Their cases are too many to list. @param {RuleInfo[]} catalog @param {RuleCheck | undefined} check */
 export function togetherStages(catalog, check) {
   const progress = check?.progress;
-  const cases = progress?.steps.slice(0, -1) ?? [];
+  const steps = progress?.steps ?? [];
+  const seedsAt = steps.findIndex(({ stage }) => stage === "seeds");
+  const cases = steps.slice(0, seedsAt);
   const furthest = cases.find(({ state }) => state !== "passed") ?? cases.at(-1);
   const count = catalog.flatMap((info) => info.cases).length;
   return html`<ol class="stages" aria-label="Stages">
       ${stageItem(`Scripted runs for ${counted(count, "case")}`, furthest?.state, check)}
-      ${stageItem(`${countText(seedsOf(catalog))} random seeds`, progress?.steps.at(-1)?.state, check)}
+      ${stageItem(`${countText(seedsOf(catalog))} random seeds`, steps[seedsAt]?.state, check)}
+      ${sizedStage(check)}
     </ol>
     ${progress && seedSquares(progress)}`;
 }

@@ -411,6 +411,7 @@ export class WriteRule extends Panel {
 
 /** @param {RuleCheck | undefined} check one without an outcome */
 function pending(check) {
+  if (check?.error) return html`<p class="harm" role="alert">${check.error}</p>`;
   const idle = "The check runs a cluster with your rule through each listed case. If one fails, you see here what happened.";
   return html`<p class="soft num">${check ? checkStatus(check).sentence : idle}</p>`;
 }

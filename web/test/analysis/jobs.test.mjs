@@ -82,7 +82,7 @@ sweep("the rules of the engine's table get the same verdict in wasm, at the same
   useFakeWorkers(t);
   const table = ruleTable();
   // A pass takes all its seeds, and `e2e/rule/write.test.mjs` checks one.
-  const few = ["commit case", "new-request case", "log case", "log seeds"];
+  const few = ["commit case", "new-request case", "log case", "log seeds", "log sized", "log refused"];
   const firstOf = (kind) => table.find(({ name, verdict }) => `${name} ${verdict}` === kind);
   const app = await openPage("v=1");
   const checker = app.jobs.get(RuleChecker);
@@ -94,9 +94,14 @@ sweep("the rules of the engine's table get the same verdict in wasm, at the same
     assert.ok(checker.start(exercise), text);
     await until(app, () => !checker.checkOf(exercise).isRunning);
     const { error, progress, outcome } = checker.checkOf(exercise);
+    if (verdict === "refused") {
+      assert.match(error, new RegExp(`^rule-${name}: needs a run`), text);
+      assert.equal(outcome, null, text);
+      continue;
+    }
     assert.equal(error, "", text);
     const states = progress.steps.map(({ state }) => state);
-    assert.equal(states.at(-1), { pass: "passed", seeds: "failed", case: "waiting" }[verdict], text);
+    assert.equal(states.at(-1), { pass: "passed", seeds: "failed", sized: "failed", case: "waiting" }[verdict], text);
     assert.equal(states.includes("failed"), verdict !== "pass", text);
     if (verdict === "pass") assert.match(outcome.summary, /seeds/, text);
     else assert.ok(outcome.failure.decision.rows.length > 0, text);

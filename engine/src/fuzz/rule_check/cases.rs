@@ -39,7 +39,7 @@ pub(crate) fn case_names(rule: RuleName) -> Vec<&'static str> {
 }
 
 /// A quiet cluster with a fixed latency. The actions are separated by spaces.
-fn script(replicas: u8, clients: u8, actions: &str) -> String {
+pub(super) fn script(replicas: u8, clients: u8, actions: &str) -> String {
     const SETTINGS: &str =
         "load=0&retry=100&delay-min=2&delay-mean=2&ordered=yes&heartbeat-wait=200";
     let actions = Vec::from_iter(actions.split_whitespace()).join("_");
@@ -47,7 +47,7 @@ fn script(replicas: u8, clients: u8, actions: &str) -> String {
 }
 
 /// Repeats `pattern` with each id in place of its `#`.
-fn each(ids: Range<u8>, pattern: &str) -> String {
+pub(super) fn each(ids: Range<u8>, pattern: &str) -> String {
     ids.map(|id| pattern.replace('#', &id.to_string()))
         .collect()
 }
@@ -200,8 +200,9 @@ fn in_view(view: u8) -> String {
 }
 
 /// Of three replicas, the primaries of this view and of the next two.
-fn primaries_from(view: u8) -> [u8; 3] {
-    [0, 1, 2].map(|later| (view + later) % 3)
+pub(super) fn primaries_from(view: impl Into<u64>) -> [u8; 3] {
+    let first = (view.into() % 3) as u8;
+    [0, 1, 2].map(|later| (first + later) % 3)
 }
 
 /// The primary is cut off, and prepares ops that never commit. The next view commits “plum”.
@@ -295,19 +296,23 @@ fn backup_far_behind(missed: u8) -> String {
     script(3, 1, &actions) + NO_CHECKPOINT
 }
 
-/// Figure 8 of the Raft paper. One view prepares “plum”, the next starts only on its own primary, and the third
+/// Figure 8 of the Raft paper. `view` prepares “plum”, a later one starts only on its own primary, and the next
 /// commits “plum”. The second primary then returns, with a last op that is newer.
+pub(super) fn carry_op(view: u64, failed_views: &str, rival_writes: &str) -> String {
+    let [first, second, third] = primaries_from(view);
+    format!(
+        "a0.cut.{first}c0-{second}{third}c1c2 a0.cut.c1c2-{third} a0.send.c0.plum {failed_views} \
+         a0.filter.{second}to{third}.StartView-Prepare-Commit a0.expect-r{second}-primary \
+         {rival_writes} a130.crash.{second} a0.join.{first}c0-{third} a0.filter.{third}to{first}.Commit \
+         a0.expect-reply.9000 a0.crash.{third} a0.join.{first}-{second} \
+         a0.filter.{first}to{second}.StartView a0.restart.{second} a0.expect-r{first}-primary"
+    )
+}
+
 fn carried_op() -> Vec<String> {
     let variant = |view: u8, rival_writes: &str| {
-        let (start, [first, second, third]) = (in_view(view), primaries_from(view));
-        let actions = format!(
-            "{start} a0.warm.1 a0.cut.{first}c0-{second}{third}c1c2 a0.cut.c1c2-{third} \
-             a0.filter.{second}to{third}.StartView-Prepare-Commit a0.send.c0.plum a0.expect-r{second}-primary \
-             {rival_writes} a130.crash.{second} a0.join.{first}c0-{third} a0.filter.{third}to{first}.Commit \
-             a0.expect-replied-c0-2.9000 a0.crash.{third} a0.join.{first}-{second} \
-             a0.filter.{first}to{second}.StartView a0.restart.{second} a0.expect-r{first}-primary"
-        );
-        script(3, 3, &actions)
+        let (start, carry) = (in_view(view), carry_op(view.into(), "", rival_writes));
+        script(3, 3, &format!("{start} a0.warm.1 {carry}"))
     };
     // No other view can start, so the turn comes back to R1.
     let views_later = |view: u8| {

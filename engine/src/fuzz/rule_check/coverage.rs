@@ -5,6 +5,7 @@ use serde::Serialize;
 use super::report::RuleStage;
 use crate::run::Simulation;
 use crate::scenario::words::{count, join_with_and};
+use crate::vsr::written::{RuleName, WrittenRules};
 
 /// What the runs of a check reached. Each is measured at its end.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -20,6 +21,9 @@ pub struct RuleCoverage {
     pub highest_view: u32,
     pub commits: u64,
     pub view_changes: u64,
+    /// Of the runs with a view change, since no other asks the `log` rule.
+    #[serde(skip)]
+    longest_log_with_view_change: u64,
 }
 
 impl RuleCoverage {
@@ -33,24 +37,34 @@ impl RuleCoverage {
         if let Err(index) = self.cluster_sizes.binary_search(&size) {
             self.cluster_sizes.insert(index, size);
         }
+        let mut longest_log = 0;
         for replica in sim.groups().iter().flat_map(|&it| sim.replicas_in(it)) {
-            self.longest_log = self.longest_log.max(replica.head.0);
+            longest_log = longest_log.max(replica.head.0);
             self.highest_view = self.highest_view.max(replica.view.count());
         }
+        self.longest_log = self.longest_log.max(longest_log);
         let totals = sim.totals();
+        if totals.view_changes > 0 {
+            self.longest_log_with_view_change = self.longest_log_with_view_change.max(longest_log);
+        }
         self.commits += totals.commits;
         self.view_changes += totals.view_changes;
     }
 
-    pub(super) fn summary(&self) -> String {
+    pub(super) fn summary(&self, rules: &WrittenRules) -> String {
         let attack = if self.attacks > 0 {
             "your own attack, "
         } else {
             ""
         };
+        let mut log_rule = String::new();
+        if rules.has(RuleName::Log) && self.longest_log_with_view_change < self.longest_log {
+            let ops = count(self.longest_log_with_view_change, "op");
+            log_rule = format!(" The runs that asked the log rule had up to {ops}.");
+        }
         format!(
             "Tried {attack}{} and {}, with {} and {} in all. They had clusters of {} replicas, logs of up to {}, and \
-             views up to {}. That is evidence, not a proof.",
+             views up to {}.{log_rule} That is evidence, not a proof.",
             count(self.scripted_runs, "scripted run"),
             count(self.seeds, "random seed"),
             count(self.commits, "commit"),

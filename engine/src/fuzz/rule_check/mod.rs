@@ -1,5 +1,6 @@
-//! Checks written rules in three stages: the author's own attack, scripted cases, and seeds. The first failure
-//! ends the check. Unstable: this module is not part of the library API.
+//! Checks written rules in four stages: the author's own attack, scripted cases, seeds, and runs that are sized to
+//! the rule's constants (`sized`). The first failure ends the check. Unstable: this module is not part of the library
+//! API.
 //!
 //! A rule is judged only by what the cluster does (`trial`). Once a run has failed, `failure` shrinks and describes
 //! it, and `blame` chooses one of its decisions to show.
@@ -9,6 +10,7 @@ mod cases;
 mod coverage;
 mod failure;
 mod report;
+mod sized;
 #[cfg(test)]
 #[cfg(not(target_arch = "wasm32"))]
 mod tests;
@@ -26,6 +28,7 @@ use crate::vsr::written::WrittenRules;
 pub(crate) use cases::{case_names, default_seeds};
 pub use coverage::RuleCoverage;
 pub use report::*;
+use sized::SizedRuns;
 use trial::{Ending, Trial};
 
 pub const SEEDS_MAX: u32 = 1_000_000;
@@ -50,6 +53,8 @@ pub struct RuleCheck {
     /// The runs of the current line that have passed.
     passed: u32,
     trial: Option<Trial>,
+    /// `None` until all the other runs have passed.
+    sized: Option<SizedRuns>,
     notes: Vec<String>,
     tried: RuleCoverage,
     monitor: Monitor,
@@ -118,6 +123,7 @@ impl RuleCheck {
             line: 0,
             passed: 0,
             trial: None,
+            sized: None,
             notes: Vec::new(),
             tried: RuleCoverage::default(),
             monitor: Monitor::default(),
@@ -145,10 +151,10 @@ impl RuleCheck {
     /// Does a few milliseconds of work, or all the shrinking. Returns the outcome once there is one.
     ///
     /// # Errors
-    /// If the engine refuses a run.
+    /// If the engine refuses a run, or no run has failed and a rule needs one beyond the check's limits.
     pub fn step(&mut self) -> Result<Option<RuleOutcome>, InputError> {
         if self.line == self.lines.len() {
-            return Ok(Some(self.pass()));
+            return self.end();
         }
         let Some(trial) = &mut self.trial else {
             self.begin_trial()?;
@@ -212,11 +218,26 @@ impl RuleCheck {
         Ok(())
     }
 
-    fn pass(&self) -> RuleOutcome {
-        RuleOutcome::Passed {
-            summary: self.tried.summary(),
-            notes: self.notes.clone(),
+    /// Every line has passed. Adds one for the runs that the rules' constants call for, or gives the outcome.
+    fn end(&mut self) -> Result<Option<RuleOutcome>, InputError> {
+        let sized = self.sized.get_or_insert_with(|| sized::runs(&self.rules));
+        if !sized.links.is_empty() {
+            self.lines
+                .push(Runs::Case(std::mem::take(&mut sized.links)));
+            self.progress.steps.push(RuleStep {
+                stage: RuleStage::Case,
+                name: "Runs sized to your rule’s constants".to_owned(),
+                state: RuleStepState::Waiting,
+            });
+            return Ok(None);
         }
+        if let Some(refusal) = &sized.refusal {
+            return Err(refusal.clone());
+        }
+        Ok(Some(RuleOutcome::Passed {
+            summary: self.tried.summary(&self.rules),
+            notes: self.notes.clone(),
+        }))
     }
 }
 

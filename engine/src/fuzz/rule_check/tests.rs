@@ -25,10 +25,18 @@ pub(super) fn rules(name: &str, expression: &str) -> Run {
 }
 
 pub(super) fn check(rules: &Run, attack: Option<&str>, seeds: Option<u32>) -> RuleOutcome {
-    let mut check = RuleCheck::new(rules, attack.map(|it| decode(it).unwrap()), seeds).unwrap();
+    try_check(rules, attack, seeds).unwrap()
+}
+
+pub(super) fn try_check(
+    rules: &Run,
+    attack: Option<&str>,
+    seeds: Option<u32>,
+) -> Result<RuleOutcome, InputError> {
+    let mut check = RuleCheck::new(rules, attack.map(|it| decode(it).unwrap()), seeds)?;
     loop {
-        if let Some(outcome) = check.step().unwrap() {
-            return outcome;
+        if let Some(outcome) = check.step()? {
+            return Ok(outcome);
         }
     }
 }
@@ -69,7 +77,8 @@ fn check_table(seeds_of_a_pass: Option<u32>) {
         let (expected, seeds) = match cells[1] {
             "pass" => (None, seeds_of_a_pass),
             "case" => (Some(RuleStage::Case), None),
-            _ => (Some(RuleStage::Seeds), None),
+            "seeds" => (Some(RuleStage::Seeds), None),
+            _ => continue,
         };
         let found = failure(check(&rules(cells[0], cells[2]), None, seeds));
         assert_eq!(
@@ -83,6 +92,55 @@ fn check_table(seeds_of_a_pass: Option<u32>) {
 #[test]
 fn wrong_rules_fail_and_right_ones_pass() {
     check_table(Some(10));
+}
+
+#[test]
+fn a_rule_that_is_wrong_only_at_its_constant_fails_with_a_violation() {
+    for cells in table().iter().filter(|it| it[1] == "sized") {
+        let found = failure(check(&rules(cells[0], cells[2]), None, Some(0)));
+        assert!(found.is_some_and(|it| it.invariant.is_some()), "{cells:?}");
+    }
+}
+
+#[test]
+fn a_rule_that_needs_too_large_a_run_is_refused() {
+    for cells in table().iter().filter(|it| it[1] == "refused") {
+        let result = try_check(&rules(cells[0], cells[2]), None, Some(0));
+        let error = result.expect_err(cells[2]);
+        assert_eq!(error.what, format!("rule-{}", cells[0]));
+        assert!(error.found.starts_with("needs a run"), "{error}");
+    }
+}
+
+#[test]
+fn constants_count_when_three_rules_are_checked_together() {
+    let mut run = decode(&format!("v=1&{RIGHT}")).unwrap();
+    run.write_rule("log", "view, min(length, 1_000_000)")
+        .unwrap();
+    let error = try_check(&run, None, Some(0)).unwrap_err();
+    assert_eq!(
+        error.found,
+        "needs a run in which a log has 1000001 ops in view 0, and the check has none"
+    );
+
+    // A violation comes before a refusal.
+    run.write_rule("new-request", "request > last && request != 4321")
+        .unwrap();
+    let found = failure(check(&run, None, Some(0))).unwrap();
+    assert_eq!(
+        found.harm_text,
+        "C0’s request #4321 was never executed, and is refused."
+    );
+}
+
+#[test]
+fn a_url_with_a_refused_rule_still_replays() {
+    let url = "v=1&seed=3&faults=swarm-4";
+    let written = simulate(
+        &format!("{url}&rule-log=view.then.length.mod.1000000"),
+        1_000,
+    );
+    assert_eq!(written.hash(), simulate(url, 1_000).hash());
 }
 
 #[test]
@@ -104,9 +162,13 @@ fn soak_three_right_rules_pass_a_thousand_seeds_together() {
 
 fn check_right_rules(seeds: Option<u32>, tried: &str) {
     let outcome = check(&decode(&format!("v=1&{RIGHT}")).unwrap(), None, seeds);
+    let RuleOutcome::Passed { summary, .. } = outcome else {
+        panic!("{outcome:?}");
+    };
+    assert!(summary.contains(tried), "{summary}");
     assert!(
-        matches!(&outcome, RuleOutcome::Passed { summary, .. } if summary.contains(tried)),
-        "{outcome:?}"
+        summary.contains("asked the log rule had up to 256 ops"),
+        "{summary}"
     );
 }
 
@@ -117,9 +179,9 @@ fn soak_random_rules_end_in_a_pass_or_a_stated_failure() {
     for seed in 0..2_000 {
         let mut run = Run::default();
         run.mutations.written.set(Generator::new(seed).rule());
-        let found = failure(check(&run, None, None));
+        let found = try_check(&run, None, None).ok().and_then(failure);
         *outcomes
-            .entry(found.map_or("passed", |it| it.headline))
+            .entry(found.map_or("passed or refused", |it| it.headline))
             .or_insert(0) += 1;
         // Few of them get as far as the seeds, and a URL plays on after the first harm.
         let mut stormy = decode(&format!("v=1&seed={seed}&faults=swarm-4")).unwrap();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::tests::{RIGHT, check, failure, table};
+use super::tests::{RIGHT, failure, table, try_check};
 use super::{RuleDecision, RuleFailure, RuleHarm};
 use crate::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
 use crate::run::Simulation;
@@ -165,7 +165,9 @@ fn compare(found: &RuleFailure, wrong: RuleName) -> &'static str {
 }
 
 fn compare_failures(random_rules: u64) {
-    let listed = table().into_iter().filter(|it| it[1] == "case");
+    let listed = table()
+        .into_iter()
+        .filter(|it| ["case", "sized"].contains(&it[1]));
     let listed = listed.map(|it| RuleName::from_text(it[0]).unwrap().read(it[2]).unwrap());
     let random = (0..random_rules).map(|seed| Generator::new(seed).rule());
     let mut compared = BTreeMap::new();
@@ -173,7 +175,7 @@ fn compare_failures(random_rules: u64) {
         // Two right rules run beside it, and must not be blamed.
         let mut run = decode(&format!("v=1&{RIGHT}")).unwrap();
         run.mutations.written.set(rule);
-        if let Some(found) = failure(check(&run, None, Some(0))) {
+        if let Some(found) = try_check(&run, None, Some(0)).ok().and_then(failure) {
             *compared.entry(compare(&found, rule.rule)).or_insert(0) += 1;
         }
     }

@@ -67,7 +67,7 @@ impl Operator {
         Self::TABLE[self as usize].3
     }
 
-    fn apply(self, left: Value, right: Evaluated) -> Evaluated {
+    pub(crate) fn apply(self, left: Value, right: Evaluated) -> Evaluated {
         Ok(match self {
             // The left side can guard the right one against an error.
             Self::Or | Self::And if left.is_true() == (self == Self::Or) => left,
@@ -151,6 +151,9 @@ impl Term {
     }
 }
 
+/// Is given an operator and its two operands.
+type Observer<'a> = dyn FnMut(Operator, &Evaluated, &Evaluated) + 'a;
+
 /// A position in an expression's code.
 pub(super) struct Terms<'a>(std::slice::Iter<'a, u8>);
 
@@ -175,20 +178,32 @@ impl Terms<'_> {
 
     /// Evaluates the next term. It reads all its operands even after an error, which `&&` or `||` may discard.
     pub(super) fn evaluate(&mut self, inputs: &[u64]) -> Evaluated {
+        self.evaluate_observed(inputs, &mut |_, _, _| {})
+    }
+
+    fn evaluate_observed(&mut self, inputs: &[u64], observe: &mut Observer) -> Evaluated {
         match self.read() {
             Term::Number(number) => Ok(Value::Number(number)),
             Term::Bool(value) => Ok(Value::Bool(value)),
             Term::Input(index) => checked(inputs[usize::from(index)].try_into().ok()),
-            Term::Not => Ok(Value::Bool(!self.evaluate(inputs)?.is_true())),
-            Term::Negate => checked(self.evaluate(inputs)?.number().checked_neg()),
+            Term::Not => Ok(Value::Bool(
+                !self.evaluate_observed(inputs, observe)?.is_true(),
+            )),
+            Term::Negate => checked(
+                self.evaluate_observed(inputs, observe)?
+                    .number()
+                    .checked_neg(),
+            ),
             Term::Binary(operator) => {
-                let (left, right) = (self.evaluate(inputs), self.evaluate(inputs));
+                let left = self.evaluate_observed(inputs, observe);
+                let right = self.evaluate_observed(inputs, observe);
+                observe(operator, &left, &right);
                 operator.apply(left?, right)
             }
             Term::Tuple(length) => {
                 let (mut items, mut first_error) = (Vec::new(), None);
                 for _ in 0..length {
-                    match self.evaluate(inputs) {
+                    match self.evaluate_observed(inputs, observe) {
                         Ok(item) => items.push(item),
                         Err(error) => first_error = first_error.or(Some(error)),
                     }
@@ -213,7 +228,7 @@ impl Value {
     }
 
     /// The type checker lets only numbers into arithmetic.
-    fn number(&self) -> i64 {
+    pub(crate) fn number(&self) -> i64 {
         match self {
             Self::Number(number) => *number,
             Self::Bool(_) | Self::Tuple(_) => 0,
@@ -251,6 +266,11 @@ impl Expression {
     /// `inputs` has a value for each of [`RuleName::inputs`].
     pub(crate) fn evaluate(&self, inputs: &[u64]) -> Evaluated {
         self.terms().evaluate(inputs)
+    }
+
+    /// Also reports every binary operator, after those in its operands. The order does not depend on `inputs`.
+    pub(crate) fn evaluate_observed(&self, inputs: &[u64], observe: &mut Observer) -> Evaluated {
+        self.terms().evaluate_observed(inputs, observe)
     }
 
     /// Whether a condition is true. One that fails is not.
