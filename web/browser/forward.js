@@ -1,8 +1,10 @@
 /** The script of a link preview page. It forwards the visitor to the run in the URL, or else to the page's own run. */
 
+import { withRestoredHash } from "../pure/link.js";
 import { fragmentForm } from "../pure/share/url-forms.js";
 import { currentUrl, FRONT_PAGE } from "./site.js";
 
+history.replaceState(null, "", withRestoredHash(location.href));
 const { run = "" } = /** @type {HTMLScriptElement} */ (document.currentScript).dataset;
 const { search, hash } = currentUrl();
 // Some sites append a fragment of their own, such as `#_=_`.

@@ -205,9 +205,11 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     this.#send({ type: "pause" });
   }
 
-  /** @param {number} tick */
-  seek(tick) {
-    this.#command({ type: "seek", tick: Math.max(0, Math.round(tick)) });
+  /** @param {number | string} time a tick, or text for the engine to read */
+  seek(time) {
+    const tick = Math.max(0, Math.round(Number(time)));
+    const isTick = typeof time === "string" ? /^\d+$/.test(time) : Number.isFinite(tick);
+    this.#command({ type: "seek", tick: isTick ? tick : String(time) });
   }
 
   /** @param {number | null} to */

@@ -37,7 +37,7 @@ export interface PlaygroundOptions {
   faults: string;
   /** Disabled rules, such as `M03-M08`. */
   mutations: string;
-  /** The tick to open at. */
+  /** The tick to open at, or a time such as `15s`. */
   at: string | number;
   /** Pins the run to the engine of this epoch. */
   epoch: string | number;
@@ -135,7 +135,7 @@ export interface PlaygroundElement extends HTMLElement, PlaygroundOptions {
   /** Plays. At a story card, continues to the next one. */
   play(): void;
   pause(): void;
-  seek(tick: number): void;
+  seek(time: number | string): void;
   /** Goes to a story card, by default the next one. */
   step(to?: number): void;
   /** Performs actions such as `crash.primary` at the next tick, or later: `a50.restart.0`. */

@@ -56,8 +56,8 @@ const pending = history.state?.pending ?? [];
 
 /** @param {string} key a URL key, which may also be written as a flag of the command line */
 function setting(key) {
-  const at = Number(query.get("at")) > 0 ? `at=${query.get("at")}` : "";
-  const pattern = new RegExp(`(?:(?:^|[^\\w-]|%26)${key}(?:=|%3D)|--${key}[= ] *)([\\w.-]*\\w)`, "i");
+  const at = (query.get("at") || "0") === "0" ? "" : `at=${query.get("at")}`;
+  const pattern = new RegExp(`(?:(?:^|[^\\w-]|%26)${key}(?:=|%3D)|--${key}[= ] *)([\\w.-]*\\w${key === "at" ? "(?: +[a-z]+)?" : ""})`, "i");
   return pattern.exec(`${at}&${query.get("settings")}&${link}`)?.[1] ?? "";
 }
 
@@ -87,14 +87,16 @@ function leaveRoom() {
 function draw() {
   if (!picture.isConnected) return;
   const look = theme === "dark" || (theme !== "light" && dark.matches) ? "dark" : "light";
-  const tick = Number(setting("at") || query.get("from"));
+  const at = setting("at") || query.get("from");
+  // Only the engine reads a time with a unit, such as `15s`. Until then it is `NaN`, which is not the start.
+  const tick = Number(at);
   document.documentElement.dataset.theme = look;
   // Without a poster for that tick, show a note: an idle cluster would be mistaken for the real state.
   const problem = error || (still ? "" : sizeError("replicas", 9) || sizeError("clients", 8));
   if (problem && problem !== reported) report({ type: "failed", reason: problem });
   reported = problem;
-  const isUnknown = isFigure ? views[0] !== "cluster" || (!still && (tick > 0 || isOn(query, "steps"))) : !still && tick > 0;
-  const placeholder = isFigure ? caption.textContent || "Loading…" : `Press Play to open the run at ${secondsText(tick)}`;
+  const isUnknown = isFigure ? views[0] !== "cluster" || (!still && (tick !== 0 || isOn(query, "steps"))) : !still && tick !== 0;
+  const placeholder = isFigure ? caption.textContent || "Loading…" : `Press Play to open the run at ${tick ? secondsText(tick) : at}`;
   const note = !runInUrl() ? "This embed is empty" : problem || (isUnknown ? placeholder : "");
   if (!isFigure) leaveRoom();
   picture.toggleAttribute("data-written", setting("rule-[a-z-]+") !== "");
@@ -166,7 +168,7 @@ async function show() {
     if (known.still) {
       const table = parseTable(options)?.mode?.slice(0, 4);
       const others = views.map((view) => known.views[view === "logs" && table ? `logs-${table}` : view] ?? "");
-      if (!Number(setting("at"))) still ||= known.still + others.join("");
+      if (Number(setting("at")) === 0) still ||= known.still + others.join("");
     }
     setCaption(known.title);
   } catch (cause) {

@@ -29,7 +29,7 @@ const TEXT_MAX = 4000;
  */
 
 /**
- * @typedef {{ type: "prepare" } | { type: "start" } | { type: "play" } | { type: "pause" } | { type: "seek", tick: number } | { type: "step", to: number | null }
+ * @typedef {{ type: "prepare" } | { type: "start" } | { type: "play" } | { type: "pause" } | { type: "seek", tick: number | string, step?: number } | { type: "step", to: number | null }
  *   | { type: "load", run: string, settings?: string | null } | { type: "act", action: string } | { type: "reset" }
  *   | { type: "restore", link: string } | { type: "configure", query: string } | { type: "visible", isVisible: boolean }
  *   | { type: "theme", theme: "auto" | "light" | "dark" }} Command a message from the host page to the embed
@@ -65,7 +65,7 @@ const COMMANDS = {
   start: {},
   play: {},
   pause: {},
-  seek: { tick: isIntegerUpTo(TICK_MAX) },
+  seek: { tick: (value) => isIntegerUpTo(TICK_MAX)(value) || isStringUpTo(TEXT_MAX)(value) },
   step: { to: isNullOr(isIntegerUpTo(STEP_MAX)) },
   load: { run: isStringUpTo(RUN_MAX), settings: isNullOr(isStringUpTo(RUN_MAX)) },
   act: { action: isStringUpTo(TEXT_MAX) },

@@ -79,7 +79,7 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   const known = Object.keys({ ...PANES, ...PICTURES }).join(", ");
   if (drawn.length === 0) throw new Error(`there is no poster of ${views.join(" or ")}. Show one of ${known}`);
   if (figure.hasSteps && story && lacksCards(story, link)) return posterWithoutRules(glue, link, story, options, faces);
-  const moment = figure.hasSteps ? stepOf(glue, link, story, options) : momentOf(figure, at, options, views.includes("experiment"));
+  const moment = figure.hasSteps ? stepOf(glue, link, story, options) : momentOf(glue, figure, at, options, views.includes("experiment"));
   if (Math.max(moment.tick, Number.isFinite(moment.range.to) ? moment.range.to : 0) > TICKS_MAX) throw new Error(TOO_LONG);
   const subject = { ...moment, glue, link, options, figure };
   return posterOf(
@@ -125,10 +125,19 @@ function sizeIn(options, key, usual) {
   return size;
 }
 
-/** @param {Subject["figure"]} figure @param {number | null} at @param {URLSearchParams} options @param {boolean} isTimeless @returns {Moment} */
-function momentOf({ from, to }, at, options, isTimeless) {
-  const [polled, chosen] = ["poll", "at"].map((key) => Number.parseInt(options.get(key) ?? "", 10));
-  const tick = polled || (chosen >= 0 ? chosen : Number.isFinite(to) ? to : (from ?? (at || null)));
+/** @param {Glue} glue @param {URLSearchParams} options @returns {number | null} the tick of `at`; throws if it is invalid */
+function chosenTick(glue, options) {
+  const at = options.get("at");
+  return at ? glue.read_link(`v=1&at=${encodeURIComponent(at)}`).tick : null;
+}
+
+/**
+ * @param {Glue} glue @param {Subject["figure"]} figure @param {number | null} at @param {URLSearchParams} options
+ * @param {boolean} isTimeless @returns {Moment}
+ */
+function momentOf(glue, { from, to }, at, options, isTimeless) {
+  const polled = Number.parseInt(options.get("poll") ?? "", 10);
+  const tick = polled || (chosenTick(glue, options) ?? (Number.isFinite(to) ? to : (from ?? (at || null))));
   if (tick === null && !isTimeless) throw new Error("the URL names no moment to draw. Add one, such as &at=90");
   return { tick: tick ?? 0, range: polled ? { from: polled, to: polled } : { from: from ?? (Number.isFinite(to) ? 0 : (at ?? 0)), to }, marks: null };
 }
@@ -238,7 +247,7 @@ function picture(view, subject) {
 /** @param {Pick<Subject, "glue" | "link" | "options" | "figure">} subject @param {number | null} at the tick in its URL */
 function tell({ glue, link, options, figure }, at) {
   const frame = withRun(glue, link, 0, (run) => run.frame());
-  const position = Number(options.get("at")) > 0 ? Number(options.get("at")) : (at ?? 0);
+  const position = chosenTick(glue, options) || (at ?? 0);
   const { until, question, group, looksAhead } = requestOf(options, figure.to, position, frame);
   if (until > TICKS_MAX) throw new Error(TOO_LONG);
   const replay = new glue.WhatHappenedReplay(link, question, group, looksAhead);

@@ -6,6 +6,8 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { runInNewContext } from "node:vm";
 import { hasRun, withRestoredHash } from "../pure/link.js";
+import { Engine } from "../sim/engine.js";
+import { renderPoster } from "../sim/poster.js";
 import { branchOf } from "../state/store.js";
 
 const SITE = "https://vsr.test/vsr/";
@@ -24,6 +26,14 @@ test("a wrong position is an error", async () => {
     const { store } = await openPage(`${RUN}&at=${at}`);
     assert.match(JSON.stringify(store.state.notices.broken), /at: /, at);
   }
+});
+
+test("a poster reads its position as a URL does", async () => {
+  const engine = await Engine.make();
+  const run = { link: RUN, at: null, story: null };
+  const poster = (at) => engine.use((glue) => renderPoster(glue, run, new URLSearchParams({ at }), ""));
+  assert.equal(poster("3s"), poster("300"));
+  assert.throws(() => poster("3 parsecs"), /at: /);
 });
 
 test("a pasted URL whose # became %23 opens its run", async () => {

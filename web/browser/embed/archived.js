@@ -46,7 +46,7 @@ export class ArchivedEmbed {
 
   /** @param {Command} command */
   send(command) {
-    if (command.type === "seek") this.#tick = command.tick;
+    if (command.type === "seek") this.#tick = Number(command.tick);
     if (["play", "pause", "seek"].includes(command.type)) this.#isPlaying = command.type === "play";
     if (command.type === "visible") this.#frame.hidden = !command.isVisible;
     else if (command.type === "act" && this.#isFirstEpoch) this.#reloadWith(command.action);

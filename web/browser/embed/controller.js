@@ -26,6 +26,7 @@ import { Inbox, isRepeatable } from "./inbox.js";
 import { listenToEmbedKeys } from "./keys.js";
 import { isChallenge, posterTick, showPoll } from "./opening.js";
 import { LISTENING, report, optionsInUrl, runInUrl } from "./parent.js";
+import { positionForHost } from "./position.js";
 import { sourceText } from "./rendered-story.js";
 import { reportFailures, reportState, reportStatus } from "./reports.js";
 import { Reveal } from "./reveal.js";
@@ -136,8 +137,8 @@ export class EmbedController {
     reportStatus(this.#app, () => this.#reveal.isDrawing);
     reportState(this.#app);
     reportFailures(this.#app);
-    const at = Number(this.options.get("at"));
-    this.enqueue({ type: "load", run: runInUrl(), settings: at > 0 ? `at=${at}` : this.options.get("settings") });
+    const at = this.options.get("at") || "0";
+    this.enqueue({ type: "load", run: runInUrl(), settings: at === "0" ? this.options.get("settings") : `at=${at}` });
     window.dispatchEvent(new Event(LISTENING));
   }
 
@@ -203,6 +204,12 @@ export class EmbedController {
         if (JSON.stringify(speedIn(this.options)) !== before.speed) store.playback.setSpeed(speedIn(this.options));
         if (store.state.playback.figure) await commands.send("edit", (controls) => this.#figure.configure(controls, this.options));
         break;
+      }
+      case "seek": {
+        const position = await positionForHost(command.tick);
+        if (position && this.#archived) this.#archived.send({ type: "seek", tick: position.tick });
+        else if (position) this.#send({ type: "seek", ...position }).catch(reportError);
+        return;
       }
       case "theme":
         store.preferences.setTheme(command.theme === "auto" ? "system" : command.theme);
@@ -350,7 +357,7 @@ export class EmbedController {
         if (isPlaying) store.takeOver();
         return;
       case "seek":
-        return moves.seek({ tick: command.tick, step: 0 });
+        return moves.seek({ tick: Number(command.tick), step: command.step ?? 0 });
       case "act": {
         const reason = await actForHost(controls, command.action);
         if (reason) report({ type: "refused", action: command.action, reason });

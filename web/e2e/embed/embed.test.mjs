@@ -113,6 +113,17 @@ test("the host page controls an embed, and hears of its steps, its state and ref
   await close();
 });
 
+test("at and seek take a time with a unit, and a wrong one is an error", async () => {
+  const { page, embed, close } = await shared('<vsr-playground id="v" seed="7" at="3 s"></vsr-playground>');
+  await embed.getByText("Press Play to open the run at 3 s").waitFor();
+  await page.evaluate('window.heard = []; v.addEventListener("refused", ({ detail }) => heard.push(detail.reason)); v.seek("soon")');
+  await poll(() => page.evaluate("heard")).toEqual([expect.stringMatching(/^at: soon/)]);
+  await until(page, "#v", "status.tick === 300");
+  await page.evaluate('v.seek("1.5s")');
+  await until(page, "#v", "status.tick === 150");
+  await close();
+});
+
 test("wrapped content runs, and is readable without the script", async () => {
   const story = "# Mine\n\nA story of my own.\n\nSettings: `load=0`\n\n## One\n\n    0.warm.1\n\nIt wrote.\n";
   const body = `<vsr-playground><pre>${story}</pre></vsr-playground>`;
