@@ -20,7 +20,7 @@ import { APP, written } from "../pure/messages.js";
 import { drawPoster } from "./poster.js";
 import { skimStory } from "./skim.js";
 import { surroundingsOf } from "./surroundings.js";
-import { fragmentForm } from "../pure/share/url-forms.js";
+import { fragmentForm, runIn } from "../pure/share/url-forms.js";
 
 const query = new URLSearchParams(optionsInUrl());
 const dark = matchMedia("(prefers-color-scheme: dark)");
@@ -139,7 +139,7 @@ async function show() {
   // Markdown without a title is read for the link in it.
   const inline = skimmed?.title ? skimmed : null;
   options = optionsOf(`${query}`, source);
-  link = inline?.settings ?? source.replace(/^\s*[^\s#]*#/, "");
+  link = inline?.settings ?? runIn(source.replace(/^\s*[^\s#]*#/, ""));
   error = "";
   const kind = setting("story") ? "story" : "challenge";
   const id = inline ? "" : setting(kind);

@@ -3,6 +3,7 @@
 import { actsOf, hasRun, mergeLink, pairsOf, runOf, valueIn } from "./link.js";
 import { ruleOfKey } from "./rule/written.js";
 import { splitChallenge, splitStory } from "./story/url.js";
+import { runIn } from "../pure/share/url-forms.js";
 
 /**
  * @param {string} link the first run
@@ -12,7 +13,8 @@ import { splitChallenge, splitStory } from "./story/url.js";
  */
 export function comparisonOf(link, compare, rules) {
   const run = runOf(link);
-  const other = secondRun(run, splitStory(splitChallenge(compare.trim().replace(/^.*#/, "")).rest).rest, rules);
+  const given = runIn(compare.trim().replace(/^.*#/, ""));
+  const other = secondRun(run, splitStory(splitChallenge(given).rest).rest, rules);
   const keys = [...new Set([...pairsOf(run), ...pairsOf(other)].map(([key]) => key))].filter((key) => valueIn(run, key) !== valueIn(other, key));
   const seed = describe(run, "seed");
   if (keys.length === 0) return compare.trim() === "" ? null : { other, names: [seed, `${seed}, again`] };

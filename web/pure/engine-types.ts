@@ -2045,6 +2045,8 @@ export type PastedLink = {
   is_hash_given: boolean,
   /** Whether the text is a command whose flags describe the run, as those of Apache Iggy's fuzzer do. */
   is_from_flags: boolean,
+  /** The sender's note as it was written, whatever its length. */
+  note: string | null,
   link: string,
   passed_over: string | null,
   notes: Array<string>,

@@ -2,7 +2,7 @@
 
 import { hasRun, mergeLink, runOf, valueIn } from "../pure/link.js";
 import { onDemand } from "../pure/on-demand.js";
-import { splitNote } from "../pure/share/note.js";
+import { cleanNote } from "../pure/share/note.js";
 import { packStory, STORY_BYTES_MAX, splitChallenge, splitStory, unpackStory } from "../pure/story/url.js";
 import { isTitled } from "../pure/story/playback.js";
 import { EngineTrap } from "../sim/engine.js";
@@ -70,9 +70,8 @@ export function fitStory(story, link) {
 async function readInput(engine, text, isGiven, words) {
   if (text === "") return { link: OPENING.link, notes: [], story: OPENING };
   if (isGiven && words === null && isTitled(text)) return readMarkdown(engine, text);
-  const { rest: withoutNote, note } = splitNote(text);
-  const { rest, id } = splitChallenge(withoutNote);
-  const found = { ...readRun(engine, rest), note };
+  const { rest, id } = splitChallenge(text);
+  const found = readRun(engine, rest);
   if (id !== null) return { ...found, ...(await (await loadChallenges()).findChallenge(id, found.link)) };
   return { ...found, story: words === null ? null : await parseStory(words) };
 }
@@ -98,8 +97,7 @@ async function readMarkdown(engine, text) {
     storyError = error;
   }
   try {
-    const { rest, note } = splitNote(text);
-    return { ...readRun(engine, rest), note };
+    return readRun(engine, text);
   } catch (error) {
     if (error instanceof EngineTrap) throw error;
     if (story) return { link: story.link, notes: [], story };
@@ -118,5 +116,5 @@ function readRun(engine, text) {
   const { link, notes, passed_over: ignored } = read;
   const origin = { isFromFlags: read.is_from_flags, isHashComputed: !read.is_hash_given };
   const allNotes = ignored === null ? notes : [`${ignored} in the URL`, ...notes];
-  return { link, notes: allNotes, story: null, packed, ...origin };
+  return { link, notes: allNotes, story: null, packed, note: read.note && cleanNote(read.note), ...origin };
 }

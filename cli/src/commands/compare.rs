@@ -5,6 +5,7 @@ use std::sync::Mutex;
 use base64::Engine as _;
 use engine::error::InputError;
 use engine::fuzz::compare::{Experiment, Results, RunFigures, VariantSummary};
+use engine::scenario::url_parameter;
 use indicatif::ProgressBar;
 use rayon::iter::{ParallelBridge as _, ParallelIterator as _};
 use serde::Serialize;
@@ -69,12 +70,12 @@ pub(crate) fn run(arguments: &CompareArgs) -> Result<u8, InputError> {
     Ok(stop.exit_code(true))
 }
 
-/// Takes each argument from its flag, or else from the query of an experiment's URL.
+/// Takes each argument from its flag, or else from an experiment's URL.
 fn prepare(arguments: &CompareArgs) -> Result<Experiment, InputError> {
     let given = arguments.link.text();
     let mut link = links::read_with_text(given)?.link;
-    if query_value(given, "vary").is_some() {
-        if let Some(base) = query_value(given, "base") {
+    if url_parameter(given, "vary").is_some() {
+        if let Some(base) = url_parameter(given, "base") {
             let bytes = base64::engine::general_purpose::STANDARD_NO_PAD.decode(&base);
             link = bytes.map_or(base, String::from_utf8_lossy_owned);
         }
@@ -84,9 +85,9 @@ fn prepare(arguments: &CompareArgs) -> Result<Experiment, InputError> {
         link = pairs.join("&");
     }
     let flagged = (!arguments.vary.is_empty()).then(|| arguments.vary.join(";"));
-    let vary = flagged.or(query_value(given, "vary")).unwrap_or_default();
-    let seeds = arguments.seeds.clone().or(query_value(given, "seeds"));
-    let ticks = arguments.ticks.clone().or(query_value(given, "ticks"));
+    let vary = flagged.or(url_parameter(given, "vary")).unwrap_or_default();
+    let seeds = arguments.seeds.clone().or(url_parameter(given, "seeds"));
+    let ticks = arguments.ticks.clone().or(url_parameter(given, "ticks"));
     let seeds = seeds.as_deref().unwrap_or(SEEDS_DEFAULT);
     let ticks = ticks.unwrap_or_default();
     Experiment::new_monitored(&link, &vary, seeds, &ticks, MONITOR).map_err(|mut error| {
@@ -96,21 +97,4 @@ fn prepare(arguments: &CompareArgs) -> Result<Experiment, InputError> {
         }
         error
     })
-}
-
-/// Returns a decoded value from the part of a URL between `?` and `#`.
-fn query_value(url: &str, key: &str) -> Option<String> {
-    let (_, query) = url.split_once('#')?.0.rsplit_once('?')?;
-    let mut pairs = query.split('&').map(|it| it.trim_start_matches("amp;"));
-    let encoded = pairs.find_map(|pair| pair.strip_prefix(key)?.strip_prefix('='))?;
-    let encoded = encoded.replace('+', " ");
-    let mut parts = encoded.split('%');
-    let mut value = parts.next()?.to_owned();
-    for part in parts {
-        match part.get(..2).map(|hex| u8::from_str_radix(hex, 16)) {
-            Some(Ok(byte)) => value += &format!("{}{}", char::from(byte), &part[2..]),
-            _ => value += &format!("%{part}"),
-        }
-    }
-    Some(value)
 }

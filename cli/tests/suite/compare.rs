@@ -324,6 +324,8 @@ fn crash_hits_the_primary_of_each_run_and_the_restart_follows_it() {
 fn url_of_an_experiment_needs_no_flags_and_csv_has_a_row_per_run() {
     let url = "https://example.org/vsr/?view=experiment&vary=replicas%3D3%2C5&seeds=4..%3D5#v=1&story=opening&at=90000";
     let output = run_cli(&format!("compare {url} --csv"));
+    let private = "https://example.org/vsr/?view=experiment#v=1&story=opening&at=90000&vary=replicas%3D3%2C5&seeds=4..%3D5";
+    assert_eq!(run_cli(&format!("compare {private} --csv")), output);
     let mut reader = csv::Reader::from_reader(&output.stdout[..]);
     let header = reader.headers().unwrap().clone();
     let rows: Vec<_> = reader.records().map(Result::unwrap).collect();

@@ -228,6 +228,8 @@ pub struct PastedLink {
     is_hash_given: bool,
     /// Whether the text is a command whose flags describe the run, as those of Apache Iggy's fuzzer do.
     is_from_flags: bool,
+    /// The sender's note as it was written, whatever its length.
+    note: Option<String>,
 }
 
 impl PastedLink {
@@ -236,6 +238,7 @@ impl PastedLink {
     pub fn new(parsed: ParsedLink, text: &str) -> Self {
         let given = crate::scenario::find_link(text).ok();
         Self {
+            note: crate::scenario::url_parameter(text, "note"),
             is_from_flags: given.is_none() && parsed.story.is_none(),
             is_hash_given: given.is_some_and(|it| it.run.expected_hash.is_some()),
             parsed,

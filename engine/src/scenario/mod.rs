@@ -45,7 +45,7 @@ pub(crate) use link::{decode_unchecked, keys as url_keys};
 pub use mutations::{mutations_from_text, write_mutations};
 pub use pasted::{FoundLink, TEXT_BYTES_MAX, find_link, text_from_bytes};
 #[doc(hidden)]
-pub use pasted::{has_different_runs, sender_note, url_with_note};
+pub use pasted::{has_different_runs, sender_note, url_parameter, url_with_note};
 pub use plane::Plane;
 pub(crate) use problem::excerpt_for_error;
 pub use problem::whole_number;

@@ -49,5 +49,8 @@ export function fragmentForm(url) {
   return write(path, others, [run, hidden.join("&").replace(/[!'()*._~-]$/, percentEncode)]);
 }
 
+/** @param {string} fragment without `#` @returns {string} without its private parameters */
+export const runIn = (fragment) => parse(`#${fragment}`).run;
+
 /** @param {string} mark an ASCII character */
 export const percentEncode = (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`;

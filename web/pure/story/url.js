@@ -3,6 +3,8 @@
  * still describes the whole run, so the engine and the CLI ignore the key.
  */
 
+import { PRIVATE_PARAMETERS } from "../share/private-parameters.js";
+
 /** The engine's limit for a story. */
 export const STORY_BYTES_MAX = 64 * 1024;
 /** Base64 of a story that does not compress at all. */
@@ -77,8 +79,10 @@ export function withSource(link, story) {
  * @returns {{ rest: string, id: string | null }} the text without the `challenge` key, which may be the link's only key
  */
 export function splitChallenge(text) {
-  const key = /(^|#|%23|%26|&(?:amp;)?)challenge(?:=|%3[Dd])([\w-]{0,40})/;
-  return { rest: text.replace(key, (_, lead) => (/&|%26/.test(lead) ? "" : `${lead}v=1`)), id: key.exec(text)?.[2] ?? null };
+  const [match] = matchesOf(/(^|#|%23|%26|&(?:amp;)?)challenge(?:=|%3[Dd])([\w-]{0,40})/g, text);
+  if (!match) return { rest: text, id: null };
+  const [, lead, id] = match;
+  return { rest: replaced(text, match, /&|%26/.test(lead) ? "" : `${lead}v=1`), id };
 }
 
 /**
@@ -86,10 +90,19 @@ export function splitChallenge(text) {
  * @returns {{ rest: string, packed: string | null }} the text without the `text` key, and the key's value
  */
 export function splitStory(text) {
-  const key = /(?:&(?:amp;)?|%26)text(?:=|%3D)((?:[\w-]|%2D|%5F)*)/gi;
-  const packed = key.exec(text)?.[1];
-  return { rest: text.replace(key, ""), packed: packed === undefined ? null : decodeURIComponent(packed) };
+  const matches = matchesOf(/(?:&(?:amp;)?|%26)text(?:=|%3D)((?:[\w-]|%2D|%5F)*)/gi, text);
+  const rest = matches.reduceRight((remaining, match) => replaced(remaining, match, ""), text);
+  return { rest, packed: matches.length > 0 ? decodeURIComponent(matches[0][1]) : null };
 }
+
+/** Skips the values of private parameters, since a note or a compared run may quote any key. @param {RegExp} key @param {string} text */
+function matchesOf(key, text) {
+  const privatePair = new RegExp(`[?&#;](?:${PRIVATE_PARAMETERS.join("|")})=[^&#\\s]*`, "g");
+  return [...text.replace(privatePair, (pair) => " ".repeat(pair.length)).matchAll(key)];
+}
+
+/** @param {string} text @param {RegExpExecArray} match @param {string} replacement */
+const replaced = (text, match, replacement) => text.slice(0, match.index) + replacement + text.slice(match.index + match[0].length);
 
 /**
  * @param {Uint8Array} bytes

@@ -3,20 +3,22 @@
 import { openPage } from "../state/node-page.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { cleanNote, noteIn, splitNote, withNote } from "../../pure/share/note.js";
+import { cleanNote, noteIn, withNote } from "../../pure/share/note.js";
 import { queryForm } from "../../pure/share/url-forms.js";
 
 const RUN = "v=1&seed=7&act=20.crash.0&at=40";
 const urlWith = (note, run = RUN) => withNote(`https://vsr.test/?view=messages#${run}`, note);
 const paste = (app, text) => app.commands.open(text, { isCalm: true, isGiven: true });
 
-test("a note in any language survives a URL, which has no character that Markdown or a chat reads", () => {
+test("a note in any language survives a URL, which has no character that Markdown or a chat reads", async () => {
+  const app = await openPage(RUN);
   const marked = 'Why (not) *this*, _that_ or ~~`x`~~? It\'s "odd" -- see [a](b)!';
   for (const note of [marked, "50% & a+b = #1.", "主节点崩溃了 👩‍👩‍👧 🇺🇦", "چرا R0 می‌میرد؟"]) {
     const url = urlWith(note);
     assert.match(url, /^https:\/\/vsr\.test\/\?view=messages#v=1&seed=7&act=20\.crash\.0&at=40&note=[A-Za-z\d%]+$/);
     assert.equal(noteIn(new URL(queryForm(url)).search), note);
-    assert.equal(splitNote(`See [the run](${url.replaceAll("&", "&amp;")}).`).note, note);
+    await paste(app, `See [the run](${url.replaceAll("&", "&amp;")}).`);
+    assert.equal(app.store.state.senderNote, note);
     assert.equal(withNote(url, ""), `https://vsr.test/?view=messages#${RUN}`);
   }
 });
@@ -25,18 +27,17 @@ test("a note is one line of text, however it was encoded", () => {
   assert.equal(cleanNote(" a\r\nb\tc\x1b[2J\x9b\x07\u202ed\u2067\ud800 "), "a b c[2Jd\ufffd");
   assert.equal(noteIn("?note=a+b%2Bc"), "a b+c");
   assert.equal(noteIn("?note=100%+%zz%E4%B8"), "100% %zz\ufffd");
-  assert.equal(splitNote(`https://vsr.test/?note=by hand#${RUN}`).note, "by hand");
-  assert.equal(splitNote(`> https://vsr.test/?note=wrap%2\r\n> 0ped#${RUN}`).note, "wrap ped");
-  assert.equal(splitNote(`https://other.test/?note=no and https://vsr.test/#${RUN}`).note, null);
-  assert.equal(splitNote(`https://other.test/?note=no#top https://vsr.test/#${RUN}`).note, null);
 });
 
 test("a note changes no hash, even if it quotes another run", async () => {
   const note = "Compare #v=1&seed=9&at=5&text=x, #challenge=failover and workload-fuzz --seed 3";
-  const [plain, noted] = [await openPage(RUN), await openPage(urlWith(note))];
+  const plain = await openPage(RUN);
   assert.equal(plain.store.state.senderNote, "");
-  assert.equal(noted.store.state.senderNote, note);
-  assert.equal(noted.now.link(), plain.now.link());
+  for (const url of [urlWith(note), queryForm(urlWith(note))]) {
+    const noted = await openPage(url);
+    assert.equal(noted.store.state.senderNote, note);
+    assert.equal(noted.now.link(), plain.now.link());
+  }
 });
 
 test("a note holds while the sender's actions are shown, and only then", async () => {

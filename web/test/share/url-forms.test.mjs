@@ -7,6 +7,7 @@ import { optionsOf } from "../../pure/embed-options.js";
 import { PRIVATE_PARAMETERS } from "../../pure/share/private-parameters.js";
 import { fragmentForm, queryForm } from "../../pure/share/url-forms.js";
 import { codeFor } from "../../pure/share/snippets.js";
+import { comparisonOf } from "../../pure/comparison.js";
 
 test("each form has the private parameters in its own place", () => {
   for (const [query, fragment] of [
@@ -57,4 +58,9 @@ test("an iframe for the author's own copy has its options in the name, where 0.1
   const embed = { address: "/vsr/embed.html?theme=dark#v=1&caption=Hi", page: "/", image: "", caption: "Hi", height: 420 };
   assert.match(codeFor("html", { ...embed, isOwnCopy: true }), /src="\/vsr\/embed\.html#v=1" name="\?theme=dark&amp;caption=Hi"/);
   assert.match(codeFor("html", embed), /src="\/vsr\/embed\.html\?theme=dark#v=1&amp;caption=Hi" name="\?theme=dark"/);
+});
+
+test("a share URL to compare with counts without its note", () => {
+  const compared = (url) => comparisonOf("v=1&seed=7", url, []);
+  assert.deepEqual(compared("https://vsr.test/#v=1&seed=8&note=Look"), compared("v=1&seed=8"));
 });

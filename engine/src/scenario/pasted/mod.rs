@@ -47,6 +47,19 @@ pub fn has_different_runs(text: &str) -> bool {
     best_candidate(text).is_ok_and(|best| best.is_ambiguous)
 }
 
+/// Returns the decoded value of a page's parameter, such as `note`, from the first share URL in a text that has it.
+/// New URLs have private parameters in the fragment, and stored ones in the query. Unstable.
+#[must_use]
+pub fn url_parameter(text: &str, key: &str) -> Option<String> {
+    let matches = find_matches(&text::plain_text(text));
+    let parts = matches
+        .iter()
+        .flat_map(|it| [&it.url.fragment, &it.url.query]);
+    let mut pairs = parts.flat_map(|part| part.split('&'));
+    let encoded = pairs.find_map(|pair| pair.strip_prefix(key)?.strip_prefix('='))?;
+    Some(url::percent_decode(&encoded.replace('+', " ")).into_owned())
+}
+
 fn best_candidate(text: &str) -> Result<Candidate, InputError> {
     if text.len() > TEXT_BYTES_MAX {
         let found = format!("{} bytes of text", text.len());

@@ -3,25 +3,20 @@
 
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
-use super::scan::find_matches;
-use super::text::plain_text;
-use super::url::{Url, percent_decode};
+use super::url_parameter;
 use crate::error::InputError;
 
 /// In Unicode code points.
 const LENGTH_MAX: usize = 280;
-const KEY: &str = "note=";
+const NOTE_KEY: &str = "note";
 
 /// Returns the first note in a text, without the characters that control a terminal or reorder the text around them.
 ///
 /// # Errors
 /// If the note is too long.
 pub fn sender_note(text: &str) -> Result<Option<String>, InputError> {
-    let matches = find_matches(&plain_text(text));
-    let Some(encoded) = matches.iter().find_map(|it| encoded_note(&it.url)) else {
-        return Ok(None);
-    };
-    let decoded = percent_decode(&encoded.replace('+', " ")).replace("\r\n", " ");
+    let given = url_parameter(text, NOTE_KEY).unwrap_or_default();
+    let decoded = given.replace("\r\n", " ");
     let cleaned = String::from_iter(decoded.chars().filter_map(clean));
     let note = cleaned.trim();
     match note.chars().count() {
@@ -40,15 +35,9 @@ pub fn sender_note(text: &str) -> Result<Option<String>, InputError> {
 #[must_use]
 pub fn url_with_note(link: &str, note: &str) -> String {
     format!(
-        "#{link}&{KEY}{}",
+        "#{link}&{NOTE_KEY}={}",
         utf8_percent_encode(note, NON_ALPHANUMERIC)
     )
-}
-
-/// Stored URLs have the note in the query.
-fn encoded_note(url: &Url) -> Option<&str> {
-    let mut pairs = url.fragment.split('&').chain(url.query.split('&'));
-    pairs.find_map(|pair| pair.strip_prefix(KEY))
 }
 
 fn clean(c: char) -> Option<char> {
