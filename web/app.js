@@ -18,7 +18,7 @@ import { guardSliders } from "./browser/slider-swipes.js";
 import { isOnPlayButton, listenToTouches } from "./browser/touches.js";
 import { stopWatchOnInput } from "./browser/watch-input.js";
 import { SCREENS } from "./pure/routes.js";
-import { limitCheckpoints } from "./sim/engine.js";
+import { limitCheckpoints, limitRunMemory } from "./sim/engine.js";
 import { isReturning } from "./state/course/progress-keys.js";
 import { draftBeforeReload } from "./state/editor/draft-keys.js";
 import { makeParts } from "./state/parts.js";
@@ -37,6 +37,8 @@ const earlierBuild = lazy("the earlier version", () => import("./panels/shell/ea
 /** The checkpoint budget where memory is scarce. A post may have many embeds, and a phone kills a large tab without warning. */
 const SMALL_CHECKPOINT_BYTES = 16 * 1024 * 1024;
 if (isEmbed || isSmallDevice()) limitCheckpoints(SMALL_CHECKPOINT_BYTES);
+const SMALL_RUN_MEBIBYTES = 256;
+if (isSmallDevice()) limitRunMemory(SMALL_RUN_MEBIBYTES);
 
 // A shared run may need free play, which then downloads beside the engine. If that fails, the screen tries again.
 if (!isEmbed && location.hash.length > 1) freePlayScreen.preload().catch(() => {});

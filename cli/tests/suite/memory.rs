@@ -1,6 +1,8 @@
 //! Tests of the memory limit, which no command may report as a pass.
 
-use crate::harness::{assert_refused, json_lines, report_value, run_cli, stderr, stdout, totals};
+use crate::harness::{
+    TempFile, assert_refused, json_lines, report_value, run_cli, stderr, stdout, totals,
+};
 
 const GROWING: &str = "v=1&seed=7&clients=8&load=1&batch=32&retention=65536";
 const FLAGS: &str =
@@ -55,6 +57,26 @@ fn other_commands_give_no_result_beyond_the_memory_limit() {
     ));
     assert_eq!(output.status.code(), Some(2));
     assert!(stderr(&output).contains(STOP), "{}", stderr(&output));
+}
+
+#[test]
+fn an_attempt_that_reaches_the_memory_limit_is_not_solved() {
+    let settings = "clients=8&load=1&batch=32&slots=1048576";
+    let text = format!(
+        "# Grow\n\nReplace R0.\n\nSettings: `{settings}`\n\nGoal: `r1-primary`\n\nTools: crash\n"
+    );
+    let file = TempFile::with_content("grow.md", text);
+    let attempt = format!("v=1&{settings}&act=20000.crash.0");
+    let output = run_cli(&format!(
+        "challenge {} {attempt} --memory-limit 4",
+        file.path()
+    ));
+    assert_eq!(output.status.code(), Some(1), "{}", stderr(&output));
+    assert!(
+        stdout(&output).contains("memory limit of 4 MiB"),
+        "{}",
+        stdout(&output)
+    );
 }
 
 #[cfg(target_os = "linux")]

@@ -41,7 +41,7 @@ pub enum Outcome {
     NoActions,
     /// The goal was not reached, but more actions could still reach it.
     NotReached,
-    /// The time limit passed.
+    /// The time limit passed, or the run stopped at its memory limit.
     OutOfTime,
     /// The actions cost more than the budget.
     OverBudget,
@@ -221,6 +221,17 @@ impl Judge {
         } else {
             self.has_control && self.control.step(&self.challenge)
         };
+        if let Some(stop) = self
+            .attempt
+            .sim
+            .memory_stop()
+            .or_else(|| self.control.sim.memory_stop())
+        {
+            return Some((
+                Outcome::OutOfTime,
+                format!("The goal was not reached before {stop}."),
+            ));
+        }
         if is_reached_anyway {
             let reason = format!(
                 "This challenge is solved by doing nothing: its goal is reached at {} without any action.",
