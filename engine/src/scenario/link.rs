@@ -9,6 +9,7 @@ use std::fmt::Write as _;
 use super::duration::{parse_duration, to_ticks};
 use super::epoch::EPOCH;
 use super::faults::Profile;
+use super::link_size::is_too_long;
 use super::mutations::{parse_mutations, write_mutations};
 use super::private::is_private;
 use super::problem::{Problem, excerpt_for_error, parse_u32, parse_u64};
@@ -66,7 +67,7 @@ pub fn decode(text: &str) -> Result<Run, InputError> {
 pub(crate) fn decode_unchecked(text: &str) -> Result<Run, InputError> {
     let text = text.strip_prefix('#').unwrap_or(text);
     let text = without_private(text.split('&').collect()).join("&");
-    if text.len() > LINK_BYTES_MAX {
+    if is_too_long(&text) {
         return Err(too_long_error(text.len()));
     }
     check_alphabet(&text)?;

@@ -33,5 +33,14 @@ pub(crate) fn check_fits(run: &Run) -> Result<(), InputError> {
     })
 }
 
+/// Whether the decoder refuses a URL fragment for its length. It does not count what [`encode`] adds to a run that
+/// is at the limit, so such a run can be played, healed and shared again.
+pub(super) fn is_too_long(link: &str) -> bool {
+    let run_bytes_max = LINK_BYTES_MAX + CLOSING_BYTES;
+    let added_bytes_max = "&seed=18446744073709551615".len() + POSITION_BYTES_MAX;
+    link.len() > run_bytes_max + added_bytes_max
+        || len_without(link, &["seed", "at", "epoch", "hash"]) > run_bytes_max
+}
+
 #[cfg(test)]
 mod tests;

@@ -1,13 +1,11 @@
 /** Performs the actions that the host page sends. A refusal is for the host, whose script it concerns. */
 
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
+import { sizeRefusal } from "../../pure/share/link-size.js";
 import { Engine } from "../../sim/engine.js";
 import { messageOf } from "../../state/errors.js";
 import { branchOf } from "../../state/store.js";
 import { act } from "../../state/story/moves.js";
-
-/** The engine reads 16 KiB, and the position and hash are still to be added. */
-const LINK_MAX = 16_000;
 
 /** @param {import("../../pure/types.js").Frame | null} frame @returns {number | null} the primary of the shown group */
 export const shownPrimary = (frame) => frame?.groups.find(({ name }) => name === frame.group)?.primary ?? null;
@@ -40,11 +38,12 @@ export async function actForHost(controls, script) {
   }
   const acts = [...branch.acts, ...timed.map((it) => `${it.tick}.${it.action}`)].sort((a, b) => tickOf(a) - tickOf(b));
   const link = mergeLink(branch.cluster, { act: acts.join("_") || null });
-  if (link.length > LINK_MAX) return "The run has as many actions as a link can hold. Reset it, or set an attribute instead.";
   if (timed.every((it) => it.tick === next)) {
     const untimed = timed.map(({ action }) => action);
     return act(controls, untimed, { finishesTick: true });
   }
+  const refusal = sizeRefusal(link);
+  if (refusal) return refusal;
   try {
     (await Engine.make()).read(link);
   } catch (error) {

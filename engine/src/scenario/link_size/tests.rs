@@ -57,6 +57,19 @@ fn action_that_does_not_fit_is_refused_and_changes_nothing() {
 }
 
 #[test]
+fn builder_refuses_more_actions_than_fit() {
+    let with_heals = |count| {
+        let ticks = (1..=count).map(Tick);
+        let builder = ticks.fold(Simulation::builder(), |it, tick| {
+            it.action_at(tick, Verb::Heal)
+        });
+        builder.build().err().map(|error| error.found)
+    };
+    assert_eq!(with_heals(1_700), None);
+    assert_eq!(with_heals(1_800).unwrap(), "no room for more actions");
+}
+
+#[test]
 fn stored_url_without_room_replays_whole() {
     let url = url_of(LINK_BYTES_MAX);
     let mut sim = simulation_from_url(&url);
@@ -66,6 +79,26 @@ fn stored_url_without_room_replays_whole() {
         .unwrap();
     sim.advance_ticks(20);
     assert_eq!(sim.run().acts, acts);
+}
+
+#[test]
+fn url_of_a_full_run_opens_after_healing_and_quiesce() {
+    let faults = "_5.crash.0_5.crash.1_5.hang.2";
+    let mut sim = simulate(&(url_of(LINK_BYTES_MAX - faults.len()) + faults), 20);
+    sim.heal();
+    sim.quiesce();
+    let run = decode(&sim.link()).unwrap();
+    assert_eq!(run.acts, sim.run().acts);
+    assert_eq!(run.expected_hash, Some(sim.hash()));
+}
+
+#[test]
+fn longest_url_that_opens_does_so_again_with_its_seed_and_position() {
+    let without_seed = |bytes| url_of(bytes + "&seed=1".len()).replace("&seed=1", "");
+    let longest = LINK_BYTES_MAX + CLOSING_BYTES;
+    let sim = simulate(&without_seed(longest), 20);
+    assert_eq!(decode(&sim.link()).unwrap().acts, sim.run().acts);
+    assert_eq!(decode(&without_seed(longest + 1)).unwrap_err().what, "URL");
 }
 
 #[test]
