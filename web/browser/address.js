@@ -16,7 +16,7 @@ import { pausedCard } from "../state/navigation/places.js";
 import { receivedNote } from "../state/slices/notes.js";
 import { branchOf } from "../state/store.js";
 import { goToCard } from "../state/story/moves.js";
-import { currentUrl } from "./site.js";
+import { currentUrl } from "./current-url.js";
 import { pageUrl, showExtras, showRoute, showView, viewQuery } from "./view-query.js";
 
 /** @import { App } from "../state/parts.js" */

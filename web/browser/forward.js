@@ -2,7 +2,8 @@
 
 import { withRestoredHash } from "../pure/link.js";
 import { fragmentForm } from "../pure/share/url-forms.js";
-import { currentUrl, FRONT_PAGE } from "./site.js";
+import { currentUrl } from "./current-url.js";
+import { FRONT_PAGE } from "./site.js";
 
 history.replaceState(null, "", withRestoredHash(location.href));
 const { run = "" } = /** @type {HTMLScriptElement} */ (document.currentScript).dataset;

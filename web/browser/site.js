@@ -1,7 +1,5 @@
 /** The site's own addresses, on the host that serves this page. It is part of the poster script, so it must stay small. */
 
-import { queryForm } from "../pure/share/url-forms.js";
-
 const { dataset } = document.documentElement;
 
 /** The URL to which the path of a source file is appended; empty if the build had none. */
@@ -21,6 +19,3 @@ export const FRONT_PAGE = keepsExtensions ? "index.html" : "./";
 
 /** Likewise its page for embeds. Only an embed can tell, since a folder's address has no extension on any host. */
 export const EMBED_PAGE = keepsExtensions ? "embed.html" : "embed";
-
-/** This page's URL for reading: `search` has every parameter, and `hash` only the run. */
-export const currentUrl = () => new URL(queryForm(location.href));

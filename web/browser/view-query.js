@@ -20,7 +20,7 @@ import { branchOf } from "../state/store.js";
 import { cardFollow } from "../state/story/cued-history.js";
 import { hasClosedStory } from "../state/story/exit.js";
 import { goToCard } from "../state/story/moves.js";
-import { currentUrl } from "./site.js";
+import { currentUrl } from "./current-url.js";
 
 const KEYS = [
   "view",

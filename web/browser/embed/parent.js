@@ -1,7 +1,7 @@
 /** Messaging helpers that the poster and the running embed share. They are part of the poster script, so they must stay small. */
 
 import { written } from "../../pure/messages.js";
-import { currentUrl } from "../site.js";
+import { currentUrl } from "../current-url.js";
 import { queryForm } from "../../pure/share/url-forms.js";
 
 /** The window event by which the running embed takes over the host's commands from the poster. */

@@ -2,7 +2,8 @@
 
 import { html, nothing } from "lit";
 import { publicUrl } from "../../browser/public-address.js";
-import { currentUrl, FRONT_PAGE } from "../../browser/site.js";
+import { currentUrl } from "../../browser/current-url.js";
+import { FRONT_PAGE } from "../../browser/site.js";
 import { RULE_NAMES } from "../../pure/rule/exercise.js";
 import { COURSE_IDS } from "../../pure/story/course.js";
 import { decodeProgress, encodeProgress } from "../../pure/story/progress.js";

@@ -6,7 +6,8 @@
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { ref } from "lit/directives/ref.js";
-import { currentUrl, FRONT_PAGE } from "../../browser/site.js";
+import { currentUrl } from "../../browser/current-url.js";
+import { FRONT_PAGE } from "../../browser/site.js";
 import { mergeLink } from "../../pure/link.js";
 import { noteRefusal, withNote } from "../../pure/share/note.js";
 import { receivedNote } from "../../state/slices/notes.js";

@@ -14,7 +14,7 @@ import { noteRefusal, withNote } from "../../pure/share/note.js";
 import { isTitled } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import { shared, Panel } from "../panel.js";
-import { currentUrl } from "../../browser/site.js";
+import { currentUrl } from "../../browser/current-url.js";
 
 /** Passing messages, and what is said to people who do not see the stage. */
 export class Notices extends Panel {

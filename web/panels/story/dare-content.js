@@ -1,7 +1,8 @@
 /** What the dare puts on the card: where the write has copies, what the cluster has repaired, and the score. */
 
 import { html } from "lit";
-import { currentUrl, FRONT_PAGE } from "../../browser/site.js";
+import { currentUrl } from "../../browser/current-url.js";
+import { FRONT_PAGE } from "../../browser/site.js";
 import { isEmbed } from "../../browser/host.js";
 import { publicUrl } from "../../browser/public-address.js";
 import { counted } from "../../pure/format.js";

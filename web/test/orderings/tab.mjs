@@ -3,7 +3,6 @@
 const PAGE = "http://localhost/";
 
 // `browser/site.js` reads these as it loads.
-globalThis.document = { documentElement: { dataset: {} } };
 globalThis.location = new URL(PAGE);
 
 /** Replaces the last tab. @param {string} fragment without `#` */

@@ -1,6 +1,7 @@
 //! The situations of the `new-request` rule.
 
 use std::ops::RangeInclusive;
+use std::slice;
 
 use super::{Question, REQUEST_MAX, RUN_SIZE_MAX, Situation, Size, UNBOUNDED, warm_up};
 use crate::fuzz::rule_check::cases::script;
@@ -44,7 +45,7 @@ struct NextRequest;
 
 impl Situation for NextRequest {
     fn ranges(&self) -> &'static [RangeInclusive<u64>] {
-        &[1..=UNBOUNDED]
+        const { slice::from_ref(&(1..=UNBOUNDED)) }
     }
 
     fn question(&self, [last, ..]: Size) -> Question {
@@ -89,7 +90,7 @@ struct NewSession;
 
 impl Situation for NewSession {
     fn ranges(&self) -> &'static [RangeInclusive<u64>] {
-        &[0..=UNBOUNDED / PROCESS_NUMBERS]
+        const { slice::from_ref(&(0..=UNBOUNDED / PROCESS_NUMBERS)) }
     }
 
     fn question(&self, [processes, ..]: Size) -> Question {
