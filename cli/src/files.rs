@@ -2,7 +2,7 @@
 //! end or may discard writes.
 
 use std::fs::{self, File};
-use std::io::{self, ErrorKind};
+use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
 use engine::error::InputError;
@@ -57,6 +57,21 @@ pub(crate) fn identity(path: impl AsRef<Path>) -> Option<Handle> {
     Handle::from_path(path).ok()
 }
 
+/// Whether a file exists with a spreadsheet's extension, or starts with a byte order mark as a gradebook does.
+fn is_spreadsheet(name: &str) -> bool {
+    const EXTENSIONS: &str = "csv tsv xlsx xlsm xlsb xls ods fods numbers";
+    let path = fs::canonicalize(name).unwrap_or_default();
+    let extension = path.extension().unwrap_or_default();
+    let mut start = [0; 3];
+    File::open(&path)
+        .and_then(|mut file| file.read_exact(&mut start))
+        .is_ok()
+        && (start == "\u{feff}".as_bytes()
+            || EXTENSIONS
+                .split(' ')
+                .any(|it| extension.eq_ignore_ascii_case(it)))
+}
+
 /// A flag that names a file to write.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum OutputFlag {
@@ -80,6 +95,8 @@ pub(crate) struct Files<'a> {
     /// Arguments that may name a file or a folder, or `-` for standard input.
     pub(crate) inputs: Vec<&'a str>,
     pub(crate) outputs: Vec<(OutputFlag, &'a str)>,
+    /// A spreadsheet may then hold a teacher's marks.
+    pub(crate) is_grading: bool,
 }
 
 impl Files<'_> {
@@ -98,6 +115,9 @@ impl Files<'_> {
         let is_new = size(name)?.is_none();
         if let Some(input) = self.input_that_is(flag, name) {
             return Err(format!("{name} is also an input ({input})"));
+        }
+        if self.is_grading && flag == OutputFlag::Output && is_spreadsheet(name) {
+            return Err(format!("{name} is a spreadsheet, which may hold marks"));
         }
         // A sweep opens its file at once. Creating and removing it here would race with another sweep's lock.
         if flag != OutputFlag::Resume {

@@ -45,6 +45,9 @@ pub(crate) struct ChallengeArgs {
     /// the name, email and id columns]
     #[arg(long, value_name = "COLUMN", requires = "challenge")]
     pub(crate) student: Vec<String>,
+    /// Grade each file, subfolder or Canvas name as one student, even if it looks like a list or a section
+    #[arg(long, requires = "challenge")]
+    pub(crate) per_student: bool,
     /// The encoding of lists that are not Unicode, such as windows-1251 [default: windows-1252]
     #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
     pub(crate) encoding: Option<&'static Encoding>,

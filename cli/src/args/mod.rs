@@ -303,6 +303,7 @@ impl Arguments {
             _ => {}
         }
         Files {
+            is_grading: matches!(self.command, Some(Command::Challenge(_))),
             inputs: self.command.as_ref().map_or_else(Vec::new, Command::inputs),
             outputs: outputs
                 .into_iter()

@@ -708,8 +708,27 @@ fn names_that_resemble_a_download_do_not_merge_students() {
     }
 }
 
+/// Saves the files in a folder, and grades that folder, or with `is_glob` each file.
+fn grade_files(files: &[(&str, &str)], is_glob: bool, flags: &[&str]) -> Output {
+    let scratch = TempFile::named("class");
+    let folder = scratch.path().to_string();
+    let paths = Vec::from_iter(files.iter().map(|(name, text)| {
+        let path = format!("{folder}/{name}");
+        std::fs::create_dir_all(Path::new(&path).parent().unwrap()).unwrap();
+        std::fs::write(&path, with_urls(text)).unwrap();
+        path
+    }));
+    let given = if is_glob { paths } else { vec![folder] };
+    grade(&Vec::from_iter(
+        given
+            .iter()
+            .map(String::as_str)
+            .chain(flags.iter().copied()),
+    ))
+}
+
 #[test]
-fn files_with_solutions_of_their_own_are_not_merged() {
+fn files_that_may_be_from_two_students_are_not_merged() {
     for [ada, bob, other] in [
         [
             "north_101_123456_ada.txt",
@@ -717,23 +736,194 @@ fn files_with_solutions_of_their_own_are_not_merged() {
             "south_102_123458_cy.txt",
         ],
         ["north/ada.txt", "north/bob.txt", "south/cy.txt"],
+        [
+            "north/ada/answer.txt",
+            "north/bob/answer.txt",
+            "south/cy/answer.txt",
+        ],
+        [
+            "north/answer_1.txt",
+            "north/answer_2.txt",
+            "south/answer_1.txt",
+        ],
     ] {
-        let output = grade_zip(&[(ada, "RIGHT"), (bob, "RIGHT"), (other, "WRONG")]);
-        assert_refused(&output, &format!("{ada} and {bob}"));
+        let files = [(ada, "RIGHT"), (bob, "Sorry"), (other, "WRONG")];
+        assert_refused(&grade_zip(&files), &format!("{ada} and {bob}"));
+        let merged = grade_files(&files, false, &["--per-student"]);
+        assert_eq!(verdicts(&merged), "north=solved|south=out-of-time");
     }
-    let list = grade_zip(&[("late.txt", "Ada RIGHT\nBob WRONG"), ("cy.txt", "RIGHT")]);
-    assert_refused(&list, "late.txt: solution URLs on several lines");
-    let attachments = grade_zip(&[
+}
+
+#[test]
+fn namesakes_in_two_sections_get_a_verdict_each() {
+    let files = [
+        ("A/alex.txt", "RIGHT"),
+        ("A/bob.txt", "Sorry"),
+        ("B/alex.txt", "WRONG"),
+    ];
+    let found = verdicts(&grade_files(&files, true, &[]));
+    assert_eq!(found, "A/alex=solved|A/bob=unreadable|B/alex=out-of-time");
+}
+
+#[test]
+fn only_real_marks_of_a_download_name_students() {
+    for [ada, bob, cy] in [
+        [
+            "A/Ada_12_assignsubmission_file_/a.txt",
+            "A/Bob_13_assignsubmission_file_/a.txt",
+            "B/Cy_14_assignsubmission_file_/a.txt",
+        ],
+        [
+            "hw_2027_123456_ada.txt",
+            "hw_2027_123457_bob.txt",
+            "work_2026_123458_cy.txt",
+        ],
+        [
+            "2027-10 - Homework - Ada Roe 2027-10-05.txt",
+            "2027-10 - Homework - Bob Lee 2027-10-05.txt",
+            "2027-10 - Homework - Cy Ng 2027-10-05/a.txt",
+        ],
+    ] {
+        let rows = rows(&grade_zip(&[(ada, "RIGHT"), (bob, "Sorry"), (cy, "WRONG")]));
+        let outcomes = Vec::from_iter(rows.iter().map(|row| &row["outcome"]));
+        assert_eq!(outcomes, ["solved", "unreadable", "out-of-time"], "{ada}");
+    }
+}
+
+#[test]
+fn a_student_may_repeat_a_url_and_attach_files() {
+    let output = grade_zip(&[
         ("ada/answer.txt", "RIGHT"),
         ("ada/answer.html", "<p>ESCAPED</p>"),
-        ("libo_123_456_answer.txt", "WRONG"),
-        ("libo_123_457_explanation.txt", "I crashed R1."),
+        (
+            "di.txt",
+            "My solution: RIGHT\nAgain, in case it breaks: RIGHT",
+        ),
+        ("ed.txt", "Ed Roe: RIGHT\nI crashed the primary."),
+        ("libo_123_456_a.txt", "WRONG"),
+        ("libo_123_457_notes.txt", "WRONG"),
         ("ngcy_124_458_answer.txt", "RIGHT"),
     ]);
     assert_eq!(
-        verdicts(&attachments),
-        "ada=solved|libo=out-of-time|ngcy=solved"
+        verdicts(&output),
+        "ada=solved|di=solved|ed=solved|libo=out-of-time|ngcy=solved"
     );
+}
+
+#[test]
+fn a_table_in_a_students_folder_adds_no_students() {
+    let files = [
+        ("ada/answer.txt", "RIGHT"),
+        ("bob/answer.txt", "Sorry"),
+        ("bob/runs.csv", "attempt,url\nfirst,WRONG\nsecond,WRONG"),
+    ];
+    for is_glob in [false, true] {
+        assert_eq!(
+            verdicts(&grade_files(&files, is_glob, &[])),
+            "ada=solved|bob=out-of-time"
+        );
+    }
+}
+
+#[test]
+fn a_list_is_never_graded_as_one_student() {
+    let (short, long) = ("Ada RIGHT\nBob none", "Cy RIGHT\nDee WRONG");
+    for texts in [
+        [short, "Cy RIGHT\nDee none"],
+        [long, "Ed none\nFay none"],
+        [short, "RIGHT"],
+    ] {
+        for is_glob in [false, true] {
+            let output = grade_files(&[("l1.txt", texts[0]), ("l2.txt", texts[1])], is_glob, &[]);
+            assert_refused(&output, "l1.txt: may be a class list");
+        }
+    }
+    let untitled = grade_zip(&[("class.csv", ",Ada,\nmy notes,Bob,RIGHT")]);
+    assert_eq!(verdicts(&untitled), "Ada=unreadable|my notes Bob=solved");
+    let lists = grade_files(
+        &[("a.txt", "Ada RIGHT\nBob RIGHT"), ("b.txt", long)],
+        true,
+        &[],
+    );
+    assert_eq!(
+        verdicts(&lists),
+        "Ada=solved|Bob=solved|Cy=solved|Dee=out-of-time"
+    );
+    let tables = grade_zip(&[
+        ("a.csv", "name,url\nAda,RIGHT\n"),
+        ("b.csv", "name,url,comment\nCy,,\nDee,,\n"),
+    ]);
+    assert_eq!(verdicts(&tables), "Ada=solved|Cy=unreadable|Dee=unreadable");
+}
+
+#[test]
+fn students_above_the_first_url_are_not_a_header() {
+    for (list, count) in [
+        ("Ada, no link\nBob, email\nCy, RIGHT\nDee, RIGHT\n", 4),
+        (
+            "Ada,,absent\nCy,RIGHT,2027-01-02\nDee,RIGHT,2027-01-03\n",
+            3,
+        ),
+        ("Ada,,my family name changed\nCy,RIGHT,\nDee,RIGHT,\n", 3),
+        (
+            "Ada,none,my family name changed\nCy,RIGHT,\nDee,RIGHT,\n",
+            3,
+        ),
+        ("Ada,login\nCy,RIGHT\n", 2),
+        ("Name: URL\nAda: none\nBob: RIGHT\n", 2),
+    ] {
+        let output = grade_file("class.txt", with_urls(list), &[]);
+        assert!(
+            rows(&output).len() == count && verdicts(&output).starts_with("Ada"),
+            "{output:?}"
+        );
+    }
+    let unsure = with_urls("Oppilas,Vastaus,Aika\nCy,RIGHT,2027-01-02\nDee,RIGHT,2027-01-03\n");
+    assert_refused(
+        &grade_file("class.csv", &unsure, &[]),
+        ":1: may be the header or a student",
+    );
+    assert_eq!(
+        rows(&grade_file("class.csv", &unsure, &["--column", "Vastaus"])).len(),
+        2
+    );
+}
+
+#[test]
+fn a_url_in_a_comment_needs_the_column_flag() {
+    for list in [
+        "Ada,none,see RIGHT\nBob,RIGHT\nCy,RIGHT\nDee,RIGHT\n",
+        "name,answer,remarks\nAda,,see RIGHT\nBob,,\n",
+        "name,Your run,comment\nAda,,see RIGHT\nBob,,\n",
+    ] {
+        assert_refused(
+            &grade_file("class.csv", with_urls(list), &[]),
+            "--column with one of",
+        );
+    }
+}
+
+#[test]
+fn the_report_does_not_replace_marks() {
+    for (name, text) in [
+        ("marks.csv", "Ada,9\n"),
+        ("marks.XLSX", "PK\x03\x04"),
+        ("marks", GRADEBOOK_OF_0_1_11),
+    ] {
+        let marks = TempFile::with_content(name, text);
+        assert_refused(
+            &grade(&[RIGHT, "-o", &marks.path().to_string()]),
+            "may hold marks",
+        );
+        assert_eq!(marks.text(), text);
+    }
+    let report = TempFile::with_content("report.txt", "an earlier report");
+    assert!(
+        grade(&[RIGHT, "-o", &report.path().to_string()])
+            .status
+            .success()
+    );
+    assert!(report.text().contains("solved"));
 }
 
 #[test]
@@ -814,7 +1004,7 @@ fn only_the_announced_column_is_graded() {
     let only_comments = with_urls("name,url,comment\nAda,,same as RIGHT\nBo,,\n");
     assert_refused(
         &grade_file("class.csv", only_comments, &[]),
-        "no solution in column 2",
+        "no solution in a column that is titled as one",
     );
     let unquoted = with_urls("name,url\nRoe, Ada,RIGHT\nBo,WRONG\n");
     assert_eq!(

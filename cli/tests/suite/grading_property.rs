@@ -13,7 +13,9 @@ use crate::harness::{TempFile, stderr};
 const NAMES: [&str; 8] = [
     "Adaeze", "Bohdan", "Cyril", "Dinah", "Émile", "Fatou", "Gwen", "Hiroshi",
 ];
-const EXCUSES: [&str; 7] = [
+const EXCUSES: [&str; 9] = [
+    "no link",
+    "email",
     "my answer is in the email",
     "link to follow",
     "I sent the solution",
@@ -82,6 +84,7 @@ fn text_list(random: &mut Random, class: &[Student]) -> Input {
         "NAME: ANSWER",
         "Roe, NAME: ANSWER",
         "ANSWER NAME",
+        "NAME, ANSWER",
         "- NAME | ANSWER",
     ];
     let (usual, is_mixed) = (random.pick(&forms), random.below(3) == 0);
@@ -96,7 +99,7 @@ fn text_list(random: &mut Random, class: &[Student]) -> Input {
     let mut input = Input::default();
     for (line, position) in [
         ("Total 7", lines.len()),
-        ("Name and URL", 0),
+        (random.pick(&["Name and URL", "Name: URL"]), 0),
         ("# Week 3", 0),
     ] {
         if random.below(3) == 0 {
@@ -109,24 +112,59 @@ fn text_list(random: &mut Random, class: &[Student]) -> Input {
     input
 }
 
+/// Two sections' lists, of which one may have no URL.
+fn two_lists(random: &mut Random, class: &[Student]) -> Input {
+    let (extension, header, separator, cause) = random.pick(&[
+        ("txt", "", " ", "may be a class list"),
+        ("txt", "", ": ", "may be a class list"),
+        ("csv", "name,url\n", ",", "no URLs"),
+    ]);
+    // One line of text is the same as a student's file.
+    if class.len() < 4 {
+        return text_list(random, class);
+    }
+    let (north, south) = class.split_at(class.len() / 2);
+    let file = |(name, section): (&str, &[Student])| {
+        let lines = section
+            .iter()
+            .map(|it| format!("{}{separator}{}\n", it.name, it.answer));
+        (
+            format!("{name}.{extension}"),
+            header.to_owned() + &String::from_iter(lines),
+        )
+    };
+    Input {
+        files: [("north", north), ("south", south)].map(file).to_vec(),
+        causes: vec![cause],
+        ..Input::default()
+    }
+}
+
 fn sheet(random: &mut Random, class: &[Student]) -> Input {
     let mut input = Input::default();
     let has_header = random.below(4) > 0;
     let header = [
         random.pick(&["name", "Student", "Your full name"]),
-        random.pick(&["url", "Solution", "Paste your link here"]),
+        random.pick(&["url", "answer", "Solution", "Paste your link here"]),
         random.pick(&["comment", "Anything else?"]),
     ];
     let mut rows = Vec::from_iter(has_header.then(|| header.map(str::to_owned)));
+    let has_dates = random.below(4) == 0;
+    if has_dates && !has_header {
+        input.causes.push("may be the header or a student");
+    }
     for student in class {
         let is_blank = student.tick.is_none() && random.below(2) == 0;
         let answer = if is_blank { "" } else { &student.answer };
-        // Without a header or an empty cell, a row is a line of text, whose URL may stand anywhere.
-        let comment = if random.below(5) == 0 && (has_header || is_blank) {
+        let comment = if random.below(8) == 0 {
             input.causes.push("solutions in several columns");
             format!("same idea as {}", url(QUOTED_TICK))
+        } else if has_dates {
+            student.tick.map_or("absent", |_| "2027-01-02").to_owned()
         } else {
-            random.pick(&["", "", "thanks", "sent by email"]).to_owned()
+            random
+                .pick(&["", "", "thanks", "sent by email", "my family name changed"])
+                .to_owned()
         };
         rows.push([student.name.to_owned(), answer.to_owned(), comment]);
     }
@@ -155,6 +193,7 @@ fn folder(random: &mut Random, class: &[Student]) -> Input {
     // A student's file, and a second one where the form has room for it.
     let (form, second) = random.pick(&[
         ("NAME.txt", Some("NAME.png")),
+        ("NAME/answer.txt", Some("NAME/runs.csv")),
         ("NAME/answer.txt", Some("NAME/notes.txt")),
         ("NAME/hw1/answer.txt", Some("NAME/hw1/notes.md")),
         ("cs244_2027_123ID_NAME.txt", None),
@@ -175,33 +214,47 @@ fn folder(random: &mut Random, class: &[Student]) -> Input {
             "ID-90 - NAME - Jan 5, 2027 915 AM/a.txt",
             Some("ID-90 - NAME - Jan 5, 2027 915 AM/b.txt"),
         ),
+        ("2027-10 - Homework - NAME Roe 2027-10-05.txt", None),
+        ("2027-10 - Homework - NAME Roe 2027-10-05/a.txt", None),
+        ("YEAR_123ID_NAME.txt", None),
+        ("SECTION/NAME_ID_assignsubmission_file_/a.txt", None),
         ("SECTION/NAME.txt", None),
+        ("SECTION/NAME/answer.txt", None),
         ("SECTION_123ID_NAME.txt", None),
     ]);
     let wrapper = random.pick(&["", "", "download/", "download/hw/"]);
     let mut input = Input::default();
-    // A student without a URL in a section's folder looks like a classmate's second file, so there each has one.
-    if form.contains("SECTION") {
-        if class.iter().any(|student| student.tick.is_none()) || class.len() < 3 {
-            return folder(random, class);
-        }
-        input.causes.push("graded as one student");
+    if form.contains("SECTION") && !form.contains("assignsubmission") {
+        input.causes.push("may be from one student or from two");
     }
     for (index, student) in class.iter().enumerate() {
         let path = |form: &str| {
-            let form = form.replace("SECTION", ["north_101", "south_102"][index % 2]);
+            let form = form.replace(
+                "SECTION",
+                ["north_101", "south_102"][usize::from(index > 1)],
+            );
+            let form = form.replace("YEAR", ["hw_2027", "homework_2026"][usize::from(index > 1)]);
             format!("{wrapper}{form}")
                 .replace("ID", &(400 + index).to_string())
                 .replace("NAME", student.name)
         };
-        let text = random.pick(&["ANSWER", "Hi,\nhere: ANSWER\nThanks"]);
+        let text = random.pick(&[
+            "ANSWER",
+            "Hi,\nhere: ANSWER\nThanks",
+            "My solution: ANSWER\nAgain: ANSWER",
+        ]);
         input
             .files
             .push((path(form), text.replace("ANSWER", &student.answer)));
         let second = second.filter(|_| random.below(3) == 0);
+        let text = random.pick(&[
+            "I crashed the primary.",
+            "ANSWER",
+            "attempt,url\nfirst,ANSWER\nsecond,ANSWER",
+        ]);
         input
             .files
-            .extend(second.map(|form| (path(form), "I crashed the primary.".to_owned())));
+            .extend(second.map(|form| (path(form), text.replace("ANSWER", &student.answer))));
     }
     input
 }
@@ -248,7 +301,8 @@ fn save(random: &mut Random, input: &Input, root: &str) -> Vec<String> {
 fn check(seed: u64) -> bool {
     let random = &mut Random(seed);
     let class = class(random);
-    let generators: [fn(&mut Random, &[Student]) -> Input; 3] = [text_list, sheet, folder];
+    let generators: [fn(&mut Random, &[Student]) -> Input; 6] =
+        [text_list, two_lists, sheet, sheet, folder, folder];
     let input = random.pick(&generators)(random, &class);
     let root = TempFile::named("class");
     let arguments = save(random, &input, &root.path().to_string());
@@ -290,7 +344,7 @@ fn check_all(seeds: Range<u64>) {
     let graded = seeds.filter(|&seed| check(seed)).count();
     println!("{graded} of {count} inputs graded");
     assert!(
-        10 * graded >= 8 * count,
+        10 * graded >= 7 * count,
         "only {graded} of {count} inputs were graded"
     );
 }

@@ -75,6 +75,7 @@ fn verify(
     let options = input::Options {
         column: arguments.column.as_deref(),
         student: &arguments.student,
+        per_student: arguments.per_student,
         encoding: arguments.encoding,
         excluded: gradebook.into_iter().chain([name]).collect(),
     };

@@ -1,4 +1,4 @@
-//! Recognises the column titles of spreadsheets, forms and learning management systems.
+//! Tells column titles, file names and prose from the names of students.
 
 use super::answer::has_attempt;
 
@@ -22,10 +22,16 @@ const ANSWER_WORDS: &str = "url link solution answer submission response text rÃ
 /// Other words allowed in an answer column's title. A cell such as "Link to follow" is data.
 const FILLER_WORDS: &str = "your the to of for a paste enter here share online full final homework \
     hw challenge question q task playground";
-const OTHER_TITLES: &str = "timestamp date time section group status state grade score comments \
+const OTHER_TITLES: &str = "timestamp date time section group status state grade score comment comments \
     horodateur zeitstempel";
 /// Other words allowed in a plain title, as in "What is your email address?".
 const JOINING_WORDS: &str = "what is and or address number given family";
+/// Words that say what a file holds, and not whose it is.
+const FILE_WORDS: &str = "answer answers solution solutions submission response url link text note notes readme \
+    report explanation writeup why screenshot attack run runs result attempt try draft final homework hw";
+/// Words that start or fill a sentence around a URL.
+const PROSE_WORDS: &str =
+    "i my it is the this that in at to of for with and here see hi hello first second again";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Role {
@@ -78,12 +84,15 @@ pub(super) fn is_plain_title(cell: &str) -> bool {
     words(&cell.to_lowercase()).iter().all(is_known)
 }
 
-/// Whether a title asks for a URL and nothing else.
-pub(super) fn is_url_title(title: &str) -> bool {
-    let has_url = words(&title.to_lowercase())
-        .iter()
-        .any(|word| is_in("url link", word));
-    has_url && column_role(title) == Some(Role::Answer)
+pub(super) fn is_file_word(word: &str) -> bool {
+    is_in(FILE_WORDS, word)
+}
+
+/// Whether the text beside a URL may be a student's name or id, unlike "My solution".
+pub(super) fn is_name(text: &str) -> bool {
+    let is_known =
+        |word: &&str| is_file_word(word) || is_in(PROSE_WORDS, word) || is_in(ANSWER_WORDS, word);
+    !text.is_empty() && !words(&text.to_lowercase()).iter().any(is_known)
 }
 
 /// Whether a line without a URL is the header of a plain-text list of submissions.
@@ -92,7 +101,7 @@ pub(super) fn is_header_line(line: &str) -> bool {
         .iter()
         .any(|word| is_in(ANSWER_WORDS, word));
     // "Student 1: link" is a student's line.
-    has_answer && is_plain_title(line) && !line.contains(|c: char| c == ':' || c.is_ascii_digit())
+    has_answer && is_plain_title(line) && !line.contains(|c: char| c.is_ascii_digit())
 }
 
 /// A line with a solution is never a comment, since `#` may also stand before a student's number.

@@ -140,7 +140,7 @@ fn parse(
     Ok(rows)
 }
 
-/// Scores how well a separator split the rows: 0 unless it split most rows that contain a URL.
+/// Scores how well a separator split the rows: 0 unless it split most rows with a URL, or else a header.
 fn separator_score(rows: &[Row]) -> usize {
     let mut widths = BTreeMap::new();
     let (mut answers, mut split, mut clean) = (0, 0, 0);
@@ -155,6 +155,9 @@ fn separator_score(rows: &[Row]) -> usize {
     }
     let usual = widths.iter().max_by_key(|&(_, count)| count);
     let usual = usual.map_or(0, |(&width, _)| width);
+    if answers == 0 {
+        return usize::from(rows.iter().any(Row::has_titles));
+    }
     if 2 * split <= answers {
         // Treat a single column as CSV only if a quoted cell with a URL spans several lines.
         let is_quoted = |row: &Row| row.is_multiline() && has_share_url(&row.cells[0]);

@@ -26,7 +26,8 @@ impl Author {
         }
     }
 
-    /// Parses a name from Moodle, Blackboard or Brightspace, each of which has a mark of its own.
+    /// Parses a name from Moodle, Blackboard or Brightspace, each of which has a mark of its own. A folder's name ends
+    /// in `/`.
     pub(super) fn parse(name: &str) -> Option<Self> {
         [moodle, blackboard, brightspace]
             .iter()
@@ -34,21 +35,26 @@ impl Author {
     }
 }
 
-/// Returns the authors of the files that come from Canvas. Its names have no mark, and `hw_2027_123456_ada.txt` has
-/// their form, so they count only if they tell students apart.
+/// Returns the author and the own name of each file that comes from Canvas. Its names have no mark, and
+/// `hw_101_123456_ada.txt` has their form, so they count only if they tell students apart.
 pub(super) fn canvas_authors<'a>(
     files: impl Iterator<Item = &'a str>,
-) -> BTreeMap<&'a str, Author> {
-    let authors: BTreeMap<_, _> = files
+) -> BTreeMap<&'a str, (Author, &'a str)> {
+    let found: BTreeMap<_, _> = files
         .filter_map(|file| Some((file, canvas(file)?)))
         .collect();
-    let count =
-        |part: fn(&Author) -> &str| authors.values().map(part).collect::<BTreeSet<_>>().len();
-    let has_own_ids = count(|it| &it.id) == authors.values().collect::<BTreeSet<_>>().len();
-    if authors.len() > 1 && (count(|it| &it.name) == 1 || !has_own_ids) {
+    let authors: BTreeSet<&Author> = found.values().map(|(author, _)| author).collect();
+    let count = |part: fn(&Author) -> &str| {
+        authors
+            .iter()
+            .map(|it| part(it))
+            .collect::<BTreeSet<_>>()
+            .len()
+    };
+    if found.len() > 1 && (count(|it| &it.name) == 1 || count(|it| &it.id) < authors.len()) {
         return BTreeMap::new();
     }
-    authors
+    found
 }
 
 /// `Ada Lovelace_123_assignsubmission_file_`
@@ -73,32 +79,40 @@ fn blackboard(file: &str) -> Option<Author> {
 
 /// `123-456 - Ada Lovelace - Dec 1, 2026 915 AM`, as a folder or before a file's own name.
 fn brightspace(file: &str) -> Option<Author> {
-    let mut parts = file.split(" - ");
+    let (start, _) = file.rsplit_once('/').or_else(|| file.rsplit_once(" - "))?;
+    let mut parts = start.split(" - ");
     let (id, assignment) = parts.next()?.split_once('-')?;
     let (name, time) = (parts.next()?, parts.next()?);
-    // Their order depends on the locale, but there is always a day, a year and a time.
-    let numbers = time
-        .split(|c: char| !c.is_ascii_digit())
-        .filter(|it| !it.is_empty());
-    let is_time = time.contains(' ') && numbers.count() >= 3;
+    // The date's order depends on the locale, but it has a day and a year, and the time follows.
+    let numbers = Vec::from_iter(
+        time.split(|c: char| !c.is_ascii_digit())
+            .filter(|it| !it.is_empty()),
+    );
+    let (clock, date) = numbers.split_last()?;
+    let is_time = clock.len() > 2 && date.len() > 1 && date.iter().any(|it| is_year(it));
     // Ids have no leading zeros, unlike the month of `2027-01`.
     let is_id = |part: &str| is_number(part) && !part.starts_with('0');
     (is_id(id) && is_id(assignment) && is_time).then(|| Author::with_id(name, id))
 }
 
 /// `lovelaceada_LATE_123_456_answer.txt` or `lovelaceada_123_link.html`
-fn canvas(file: &str) -> Option<Author> {
+fn canvas(file: &str) -> Option<(Author, &str)> {
     let is_id = |part: &str| part.len() >= 3 && is_number(part);
-    let parts = file
-        .split('_')
-        .filter(|part| !part.eq_ignore_ascii_case("late"));
-    let (name, id) = match parts.collect::<Vec<_>>()[..] {
-        [name, id, "link.html" | "text.html"] => (name, id),
-        [name, id, attachment, _, ..] if is_id(attachment) => (name, id),
+    let (name, rest) = file.split_once('_')?;
+    let on_time = rest.strip_prefix("LATE_").or(rest.strip_prefix("late_"));
+    let (id, rest) = on_time.unwrap_or(rest).split_once('_')?;
+    let own_name = match rest.split_once('_') {
+        Some((attachment, own_name)) if is_id(attachment) => own_name,
+        None if ["link.html", "text.html"].contains(&rest) => rest,
         _ => return None,
     };
-    // A name with a digit is a course or an assignment, such as `cs244`.
-    (is_id(id) && !name.contains(|c: char| c.is_ascii_digit())).then(|| Author::with_id(name, id))
+    // `cs244` and `hw_2027` are a course or an assignment.
+    let is_student = is_id(id) && !is_year(id) && !name.contains(|c: char| c.is_ascii_digit());
+    is_student.then(|| (Author::with_id(name, id), own_name))
+}
+
+fn is_year(number: &str) -> bool {
+    number.len() == 4 && number.starts_with("20")
 }
 
 fn is_number(text: &str) -> bool {

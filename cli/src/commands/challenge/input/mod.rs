@@ -2,8 +2,10 @@
 
 mod answer;
 mod archive;
+mod authors;
 mod columns;
 mod delimited;
+mod folder;
 mod lines;
 mod lms;
 mod students;
@@ -48,8 +50,8 @@ pub(super) struct Source {
     pub(super) label: Option<String>,
     /// The column titles. A record may have more cells than there are titles.
     pub(super) titles: Vec<String>,
-    /// The titles come from the input.
-    has_header: bool,
+    /// The header has a column for students.
+    titles_students: bool,
     /// Of a CSV or TSV file. Excel writes semicolons in locales with a decimal comma.
     pub(super) separator: Option<u8>,
 }
@@ -65,6 +67,8 @@ pub(super) struct Options<'a> {
     pub(super) column: Option<&'a str>,
     /// The columns that identify a student. If there are none, they are detected.
     pub(super) student: &'a [String],
+    /// Each file, subfolder or Canvas name is one student's, even if it looks like a list or a section.
+    pub(super) per_student: bool,
     /// The encoding to assume for text files that are not Unicode.
     pub(super) encoding: Option<&'static Encoding>,
     /// Paths to skip when reading a folder of submissions.
@@ -80,7 +84,7 @@ pub(super) fn read(arguments: &[&str], options: &Options) -> Result<Vec<Submissi
         .filter(|given| !student_files.contains(*given))
     {
         if Path::new(given).is_dir() {
-            submissions.extend(students::read_folder(given, options)?);
+            submissions.extend(folder::read_folder(given, options)?);
         } else {
             submissions.extend(read_list(given, options)?);
         }
@@ -116,7 +120,7 @@ fn read_list(given: &str, options: &Options) -> Result<Vec<Submission>, InputErr
     crate::links::refuse_if_cut(given)?;
     let source: Box<dyn Read> = match files::size(given) {
         _ if given == "-" => Box::new(std::io::stdin()),
-        Ok(Some(_)) if extension(given) == "zip" => return students::read_zip(given, options),
+        Ok(Some(_)) if extension(given) == "zip" => return folder::read_zip(given, options),
         Ok(Some(_)) => Box::new(File::open(given).map_err(|error| unreadable(given, error))?),
         _ if given.ends_with("v=1") => {
             let expected = "the URL in quotes, because the shell ends a command at &";

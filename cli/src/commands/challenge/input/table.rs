@@ -1,5 +1,6 @@
 //! Turns the rows of a spreadsheet into submissions: finds the header, the student and the answer.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -35,6 +36,12 @@ impl Row {
 
     pub(super) fn has_run(&self) -> bool {
         self.cells.iter().any(|cell| has_share_url(cell))
+    }
+
+    /// Whether the row has titles for a student and a solution.
+    pub(super) fn has_titles(&self) -> bool {
+        let roles = Vec::from_iter(self.cells.iter().map(|it| columns::column_role(it)));
+        roles.contains(&Some(Role::Answer)) && !student_columns(&roles).is_empty()
     }
 
     fn text(&self) -> String {
@@ -81,7 +88,7 @@ impl Table {
         self.skip_rows(&mut skipped, "a comment", |row| {
             columns::is_comment(&row.cells.join(" ")) && row.cell(0) != "#"
         });
-        if let Some(header) = self.header(options) {
+        if let Some(header) = self.header(options)? {
             let line = self.rows[header].line;
             self.skip_rows(&mut skipped, "a line above the header", |row| {
                 row.line < line
@@ -93,7 +100,7 @@ impl Table {
                     row.rejoin(titles.len());
                 }
             }
-            (self.source.titles, self.source.has_header) = (titles, true);
+            self.source.titles = titles;
         }
         self.skip_rows(&mut skipped, "a summary", |row| {
             !row.has_run() && columns::is_summary_row(&row.cells)
@@ -105,6 +112,8 @@ impl Table {
             None => self.answer_column(is_free_form)?,
         };
         let roles = self.student_roles(options.student)?;
+        self.source.titles_students =
+            !student_columns(&roles).is_empty() && (answer.is_some() || self.has_answer_title());
         let label = self.label();
         if let Some(answer) = answer.filter(|_| column.is_none() && !is_free_form) {
             let answer = self.source.describe(answer);
@@ -140,30 +149,26 @@ impl Table {
         );
     }
 
-    /// Whether these are the lines of a text list, whose URLs may stand anywhere. Titles show that it has columns, and
-    /// so does an empty cell beside a URL, in a column where other rows have theirs.
+    /// Whether these are the lines of a text list, whose URLs may stand anywhere. A name may have one comma, but titles
+    /// or a third cell show that there are columns.
     fn is_free_form(&self) -> bool {
-        let has_urls =
-            |&column: &usize| self.rows.iter().any(|row| has_share_url(row.cell(column)));
-        let mut used = (0..self.width()).filter(has_urls);
-        let has_gap = |column: usize| {
-            let mut rows = self.rows.iter().filter(|row| column < row.cells.len());
-            rows.any(|row| row.cell(column).is_empty() && row.has_run())
-        };
-        self.source.titles.len() < 2 && self.source.separator.is_some() && !used.any(has_gap)
+        let has_columns = self
+            .rows
+            .iter()
+            .any(|row| row.cells.len() > 2 && row.has_run());
+        self.source.titles.len() < 2 && self.source.separator.is_some() && !has_columns
+    }
+
+    fn has_answer_title(&self) -> bool {
+        self.source
+            .titles
+            .iter()
+            .any(|it| columns::column_role(it) == Some(Role::Answer))
     }
 
     /// Whether the table has a URL, or a header with columns for a student and a solution.
     pub(super) fn lists_submissions(&self) -> bool {
-        let is_header = |row: &Row| {
-            let roles: Vec<_> = row
-                .cells
-                .iter()
-                .map(|it| columns::column_role(it))
-                .collect();
-            roles.contains(&Some(Role::Answer)) && !student_columns(&roles).is_empty()
-        };
-        self.has_run() || self.rows.iter().take(TITLE_ROWS_MAX).any(is_header)
+        self.has_run() || self.rows.iter().take(TITLE_ROWS_MAX).any(Row::has_titles)
     }
 
     fn has_run(&self) -> bool {
@@ -181,7 +186,8 @@ impl Table {
 
     /// Returns the index of the header: the row with the most known or chosen column titles. A
     /// header may quote the challenge URL, so later rows qualify too, but need two titles.
-    fn header(&self, options: &Options) -> Option<usize> {
+    /// Fails if only the cells below a row suggest that it is the header.
+    fn header(&self, options: &Options) -> Result<Option<usize>, InputError> {
         let first_run = self
             .rows
             .iter()
@@ -196,25 +202,44 @@ impl Table {
             wanted
                 .any(|it| it.chars().count() > 2 && it.trim().to_lowercase() == cell.to_lowercase())
         };
-        // A student's row can have the words of titles too, as in "Ada, my answer is in the email".
-        let is_evidence = |index: usize, column: usize| {
-            let cell = self.rows[index].cell(column);
-            let has_urls = || {
-                self.rows[index + 1..]
-                    .iter()
-                    .any(|row| has_share_url(row.cell(column)))
-            };
+        let below = |index: usize, column: usize| {
+            self.rows[index + 1..]
+                .iter()
+                .map(move |row| row.cell(column))
+        };
+        // A student's row can have the words of titles too, as in "Ada, no link, email", so they must fit their column.
+        let is_title = |index: usize, column: usize| {
+            let (cell, mut cells) = (self.rows[index].cell(column), below(index, column));
             match columns::column_role(cell) {
-                _ if is_wanted(cell) || self.is_column_title(index, column) => true,
-                Some(_) if columns::is_plain_title(cell) => true,
-                Some(Role::Name) => self.rows[index].cells.len() > 1 && !has_urls(),
+                _ if is_wanted(cell) => true,
+                Some(Role::Email) => cells.any(|it| it.contains('@')),
+                Some(Role::Answer) => columns::is_plain_title(cell) && cells.any(has_share_url),
+                Some(_) if columns::is_plain_title(cell) => {
+                    columns::is_header_line(cell) || !cells.any(has_share_url)
+                }
+                Some(Role::Name) => {
+                    2 * cells.filter(|it| columns::is_person(it)).count() >= self.rows.len() - index
+                }
                 _ => false,
             }
+        };
+        let has_title =
+            |index: usize| (0..self.rows[index].cells.len()).any(|column| is_title(index, column));
+        let titles_urls = |index: usize| {
+            let mut used =
+                (0..self.width()).filter(|&column| below(index, column).any(has_share_url));
+            let row = &self.rows[index];
+            first_run == usize::MAX
+                || columns::is_header_line(&row.text())
+                || used.any(|column| !row.cell(column).is_empty())
         };
         let candidates = self.rows.iter().enumerate().take(TITLE_ROWS_MAX);
         let candidates = candidates
             .take_while(|(_, row)| !row.cells.iter().any(|cell| has_attempt(cell)))
-            .filter(|&(index, row)| (0..row.cells.len()).any(|column| is_evidence(index, column)))
+            .filter(|&(index, row)| {
+                has_title(index) || (0..row.cells.len()).any(|it| self.is_column_title(index, it))
+            })
+            .filter(|&(index, _)| titles_urls(index))
             .map(|(index, row)| {
                 let titles = (0..row.cells.len()).filter(|&column| {
                     columns::column_role(row.cell(column)).is_some()
@@ -232,9 +257,17 @@ impl Table {
                 .filter(|cell| !cell.is_empty())
                 .count()
         };
-        candidates
-            .max_by_key(|&(titles, index)| (titles, filled(index), std::cmp::Reverse(index)))
-            .map(|(_, index)| index)
+        let best = candidates.max_by_key(|&(titles, index)| {
+            (has_title(index), titles, filled(index), Reverse(index))
+        });
+        match best {
+            Some((_, index)) if !has_title(index) => Err(InputError::new(
+                format!("{}:{}", self.label(), self.rows[index].line),
+                "may be the header or a student",
+                "--column with the title of the URL column, or a header such as name,url",
+            )),
+            _ => Ok(best.map(|(_, index)| index)),
+        }
     }
 
     /// Whether a cell looks like a title: a word with only emails, numbers or dates below it.
@@ -345,24 +378,20 @@ impl Table {
             used.retain(|&(column, _)| column < titles.len());
         }
         let most = used.iter().map(|&(_, count)| count).max().unwrap_or(0);
-        let is_titled = |column: usize| {
-            titles.get(column).and_then(|it| columns::column_role(it)) == Some(Role::Answer)
-        };
+        let role = |column: usize| titles.get(column).and_then(|it| columns::column_role(it));
+        let is_titled = |column: usize| role(column) == Some(Role::Answer);
         // Beside a column titled as an answer, others with only a few URLs are comments. Counts alone decide nothing.
         let keeps_all = !is_free_form && !used.iter().any(|&(column, _)| is_titled(column));
         let main = used
             .iter()
             .filter(|&&(column, count)| keeps_all || 2 * count > most || is_titled(column));
         let main: Vec<usize> = main.map(|&(column, _)| column).collect();
-        let asked = titles.iter().position(|title| columns::is_url_title(title));
-        if let Some(asked) =
-            asked.filter(|_| !main.is_empty() && !main.iter().any(|&it| is_titled(it)))
-        {
-            let found = format!("no solution in column {}", self.source.describe(asked));
-            let expected = format!(
-                "solutions there, or --column with one of {}",
-                self.describe_columns(main)
-            );
+        let is_doubtful = |&it: &usize| {
+            !is_titled(it) && (self.has_answer_title() || role(it) == Some(Role::Other))
+        };
+        if !main.is_empty() && main.iter().all(is_doubtful) {
+            let found = "no solution in a column that is titled as one";
+            let expected = format!("--column with one of {}", self.describe_columns(main));
             return Err(InputError::new(self.label(), found, expected));
         }
         let has_several = |row: &&Row| {
@@ -464,9 +493,7 @@ fn student_columns(roles: &[Option<Role>]) -> Vec<usize> {
 
 /// Ignores case, punctuation and word order, so that "Roe, Ada" matches "ada roe".
 fn name_key(name: &str) -> String {
-    let name = name.to_lowercase();
-    let words = name.split(|c: char| !c.is_alphanumeric());
-    let mut words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
+    let mut words = lines::words(name);
     words.sort_unstable();
     words.join(" ")
 }
