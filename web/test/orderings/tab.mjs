@@ -2,7 +2,6 @@
 
 const PAGE = "http://localhost/";
 
-// `browser/site.js` reads these as it loads.
 globalThis.location = new URL(PAGE);
 
 /** Replaces the last tab. @param {string} fragment without `#` */
