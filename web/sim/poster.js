@@ -165,7 +165,7 @@ export function cardTicks(glue, link, story) {
   return withRun(glue, link, 0, (run) => {
     run.set_card_stops(story.stops);
     return story.cards.map(({ title }, before) => {
-      while (run.cards_reached() <= before && run.tick() < STORY_TICKS_MAX) run.advance_ticks(1);
+      while (run.cards_reached() <= before && run.tick() < STORY_TICKS_MAX) advance(run, 1);
       if (run.cards_reached() <= before) throw new Error(`the card “${title}” is never reached`);
       return run.tick();
     });
@@ -176,11 +176,18 @@ export function cardTicks(glue, link, story) {
 function withRun(glue, link, tick, read) {
   const run = new glue.Playground(link);
   try {
-    run.advance_ticks(Math.max(0, tick));
+    advance(run, Math.max(0, tick));
     return read(run);
   } finally {
     run.free();
   }
+}
+
+/** Throws if the run stops at its memory limit. @param {Playground} run @param {number} ticks */
+function advance(run, ticks) {
+  run.advance_ticks(ticks);
+  const stop = run.memory_stop();
+  if (stop) throw new Error(stop);
 }
 
 /** @param {Playground} run @param {URLSearchParams} options */

@@ -1,6 +1,7 @@
 /** Finds the milestone or action before or after the shown position, in a copy of the run. */
 
 import { comparePositions, tickOf } from "../pure/link.js";
+import { RunTooLarge } from "../sim/engine.js";
 import { CHUNK_TICKS, ignoreTrap, inSlices } from "../sim/replay.js";
 import { branchOf } from "./store.js";
 
@@ -28,7 +29,10 @@ export async function findStep({ store, copies }, direction) {
   if (!branch) return "cancelled";
   const isWanted = () => store.state.run.branch === branch.id && comparePositions(store.state.run.shown, shown) === 0;
   const find = direction > 0 ? nextStep : previousStep;
-  const found = await find({ copies, shown, actTicks: branch.acts.map(tickOf), isWanted }).catch(ignoreTrap);
+  const found = await find({ copies, shown, actTicks: branch.acts.map(tickOf), isWanted }).catch((error) => {
+    if (error instanceof RunTooLarge) store.notices.notify(`Cannot look for a milestone: ${error.message}.`);
+    return ignoreTrap(error);
+  });
   return found ?? "cancelled";
 }
 

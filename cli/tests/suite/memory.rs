@@ -46,6 +46,25 @@ fn a_sweep_fails_at_the_memory_limit() {
 }
 
 #[test]
+fn a_resumed_sweep_runs_stopped_seeds_again() {
+    let file = TempFile::named("stopped.jsonl");
+    let flags = FLAGS.replace("100000 --memory-limit 2", "4000");
+    for (limit, code) in [(2, 7), (512, 0)] {
+        let resume = file.path();
+        let sweep = format!("sweep --seeds 1..2 {flags} --resume {resume} --memory-limit {limit}");
+        assert_eq!(run_cli(&sweep).status.code(), Some(code));
+    }
+}
+
+#[test]
+fn an_attack_that_reaches_the_memory_limit_neither_passes_nor_fails_a_rule() {
+    let rule = "rule log (view,length) --seeds 0 --memory-limit 2";
+    let output = run_cli(&format!("{rule} --attack {GROWING}&at=50000"));
+    assert_eq!(output.status.code(), Some(2), "{}", stdout(&output));
+    assert!(stderr(&output).contains(STOP), "{}", stderr(&output));
+}
+
+#[test]
 fn other_commands_give_no_result_beyond_the_memory_limit() {
     let link = format!("{GROWING}&at=100000");
     let output = run_cli(&format!("trace {link} --from 99999 --memory-limit 2"));

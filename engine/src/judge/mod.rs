@@ -164,6 +164,18 @@ impl Judge {
         self.ruling
     }
 
+    /// Like [`finish`](Self::finish), for a caller that relies on the goal not being reached. Unstable.
+    ///
+    /// # Errors
+    /// If a replay stopped at its memory limit, before the attempt was decided.
+    #[doc(hidden)]
+    pub fn finish_within_memory(mut self) -> Result<Ruling, InputError> {
+        self.advance(u32::MAX);
+        self.attempt.sim.check_memory()?;
+        self.control.sim.check_memory()?;
+        Ok(self.ruling)
+    }
+
     /// Checks that the next tick's actions are allowed, and charges them to the budget.
     fn charge_actions(&mut self) -> Option<(Outcome, String)> {
         let Challenge { tools, budget, .. } = &self.challenge;

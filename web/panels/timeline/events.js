@@ -370,11 +370,12 @@ export class Events extends Panel {
   }
 
   /** @param {EventSearch} search */
-  #searchStatus({ matches: found, isBusy, isFull }) {
+  #searchStatus({ matches: found, isBusy, isFull, refusal }) {
     const { isPlaying } = this.state.playback;
     const count = counted(found.length, "match", "matches");
     let text = `${count} in the whole run, among the chosen kinds.`;
-    if (isFull) text = `The first ${count}. Add a word to narrow the search.`;
+    if (refusal) text = `The search stopped after ${count}: ${refusal}.`;
+    else if (isFull) text = `The first ${count}. Add a word to narrow the search.`;
     else if (isBusy || isPlaying) text = `${count} so far…`;
     return html`<p class="soft small" role="status" aria-busy=${isBusy || isPlaying}>${text}</p>`;
   }

@@ -1,6 +1,7 @@
 /** Searches all events of the shown branch. The engine retains only the latest, so a copy replays the run. */
 
 import { comparePositions } from "../../pure/link.js";
+import { RunTooLarge } from "../../sim/engine.js";
 import { ignoreTrap, inSlices } from "../../sim/replay.js";
 
 /** @import { Position } from "../../pure/link.js" */
@@ -18,6 +19,8 @@ export class EventSearch {
   /** Oldest first. @type {EventRow[]} */
   matches = [];
   isBusy = false;
+  /** Why the search ended early, if it did. */
+  refusal = "";
   #app;
   #accepts;
   #onChange;
@@ -56,6 +59,7 @@ export class EventSearch {
       await inSlices(() => !this.#copy || this.isFull || this.#advance(this.#copy), isWanted);
     } catch (error) {
       this.cancel();
+      if (error instanceof RunTooLarge) this.refusal = error.message;
       ignoreTrap(error);
     }
     this.isBusy = false;

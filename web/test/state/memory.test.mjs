@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { openPage } from "./node-page.mjs";
 import { Engine, limitRunMemory, RunTooLarge } from "../../sim/engine.js";
 import { replayRun } from "../../sim/replay.js";
+import { EventSearch } from "../../state/analysis/event-search.js";
 import { test } from "../soak.mjs";
 
 const GROWING = "v=1&seed=7&clients=8&load=1&batch=32&retention=65536";
@@ -40,4 +41,11 @@ test("a replay of another run ends when it outgrows a quarter of the memory limi
     replayRun(GROWING, 20_000, () => true),
     RunTooLarge,
   );
+});
+
+test("an event search says that it did not cover a large run", async () => {
+  const app = await openPage(`${GROWING}&at=4000`);
+  const search = new EventSearch(app, Boolean, () => {});
+  await search.extendTo(app.store.state.run.shown);
+  assert.match(search.refusal, /too large to replay/);
 });

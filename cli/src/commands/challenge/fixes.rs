@@ -95,7 +95,7 @@ fn stops_attack(challenge: &Challenge, replay: &Run) -> Result<bool, InputError>
     };
     let ruling = Judge::new(challenge.clone(), &setup, replay)?
         .monitored(MONITOR)
-        .finish();
+        .finish_within_memory()?;
     Ok(matches!(
         ruling.outcome,
         Outcome::NotReached | Outcome::OutOfTime

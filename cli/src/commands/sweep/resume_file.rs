@@ -259,6 +259,8 @@ fn read(
             return Ok(contents);
         } else if part.ends_with(b"\n") {
             match serde_json::from_slice(&part) {
+                // The seed runs again, since this sweep may have a higher limit.
+                Ok(Line::Row(row)) if row.verdict == VerdictKind::MemoryLimit => {}
                 Ok(Line::Row(row)) if contents.seeds.insert(row.seed) => on_row(*row),
                 Ok(Line::Row(_)) => {}
                 Ok(Line::Identity(found)) => contents.check_header(&found, headers)?,

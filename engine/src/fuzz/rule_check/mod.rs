@@ -151,7 +151,7 @@ impl RuleCheck {
     /// Does a few milliseconds of work, or all the shrinking. Returns the outcome once there is one.
     ///
     /// # Errors
-    /// If the engine refuses a run, or no run has failed and a rule needs one beyond the check's limits.
+    /// If the engine refuses a run, one reaches the memory limit, or no run has failed and a rule needs one beyond the check's limits.
     pub fn step(&mut self) -> Result<Option<RuleOutcome>, InputError> {
         if self.line == self.lines.len() {
             return self.end();
@@ -166,7 +166,7 @@ impl RuleCheck {
             let failure = Box::new(failure::describe(&trial.sim, step)?);
             return Ok(Some(RuleOutcome::Failed { failure }));
         }
-        let Some(has_passed) = trial.advance() else {
+        let Some(has_passed) = trial.advance()? else {
             return Ok(None);
         };
         if has_passed {
@@ -284,7 +284,7 @@ fn defeats_built_in_rules(attack: &Run, monitor: Monitor) -> Result<bool, InputE
     run.mutations.written = WrittenRules::NONE;
     let mut trial = Trial::new(run, Ending::Quiesce(last_tick(attack)), monitor)?;
     loop {
-        if let Some(has_passed) = trial.advance() {
+        if let Some(has_passed) = trial.advance()? {
             return Ok(!has_passed);
         }
     }

@@ -330,7 +330,7 @@ fn every_log_script_loses_a_write_to_some_wrong_choice() {
             let mut run = decode(&link).unwrap();
             run.write_rule("log", expression).unwrap();
             let mut trial = Trial::new(run, Ending::Script, Monitor::default()).unwrap();
-            while trial.advance().is_none() {}
+            while trial.advance().unwrap().is_none() {}
             trial::first_harm(&trial.sim).is_some_and(|it| !it.property.is_liveness())
         };
         let wrong = ["view, -length", "length", "last_op_view, length"];

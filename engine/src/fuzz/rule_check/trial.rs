@@ -29,8 +29,9 @@ impl Trial {
         Ok(Self { sim, ending })
     }
 
-    /// Simulates one slice. Returns whether the run passed, once that is known.
-    pub(super) fn advance(&mut self) -> Option<bool> {
+    /// Simulates one slice. Returns whether the run passed, once that is known. A run that stops at its memory
+    /// limit without a violation has no result.
+    pub(super) fn advance(&mut self) -> Result<Option<bool>, InputError> {
         let sim = &mut self.sim;
         let now = sim.now().0;
         let mut result = None;
@@ -45,10 +46,15 @@ impl Trial {
                 Ending::Quiesce(_) => result = sim.quiesce_for(SLICE_TICKS).then_some(true),
             }
         }
-        if sim.has_failed() || first_harm(sim).is_some() {
-            return Some(false);
+        if first_harm(sim).is_some() {
+            return Ok(Some(false));
         }
-        result
+        sim.check_memory()?;
+        Ok(if sim.has_failed() {
+            Some(false)
+        } else {
+            result
+        })
     }
 }
 

@@ -51,6 +51,10 @@ trait Situation {
     fn is_possible(&self, _size: Size) -> bool {
         true
     }
+    /// The largest value of a parameter that a run can have.
+    fn run_size_max(&self) -> u64 {
+        RUN_SIZE_MAX
+    }
     /// The URL of the run. `None` if it would exceed a limit, or no script reaches that size.
     fn link(&self, size: Size) -> Option<String>;
 }

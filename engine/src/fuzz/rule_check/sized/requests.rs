@@ -48,6 +48,10 @@ impl Situation for NextRequest {
         const { slice::from_ref(&(1..=UNBOUNDED)) }
     }
 
+    fn run_size_max(&self) -> u64 {
+        REQUEST_MAX
+    }
+
     fn question(&self, [last, ..]: Size) -> Question {
         Question::Request([last + 1, last])
     }

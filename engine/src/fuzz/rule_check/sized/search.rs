@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use super::{Question, RUN_SIZE_MAX, Situation, Size};
+use super::{Question, Situation, Size};
 use crate::vsr::written::expression::{
     ArithmeticError, Evaluated, Expression, Operator, precedence,
 };
@@ -36,7 +36,7 @@ pub(super) fn search(rule: &Expression, situation: &dyn Situation) -> Option<Fin
     let scanned = scanned
         .filter(|&(axis, _)| sizes.iter().any(|size| size[axis] > SMALL_MAX))
         .flat_map(|(axis, range)| {
-            let values = *range.start()..=RUN_SIZE_MAX.min(*range.end());
+            let values = *range.start()..=situation.run_size_max().min(*range.end());
             values.map(move |value| with(smallest, axis, value))
         });
     let mut out_of_reach = None;
