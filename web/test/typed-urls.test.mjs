@@ -46,6 +46,12 @@ test("a pasted URL whose # became %23 opens its run", async () => {
 
 test("the page and the 404 page restore a # that became %23, and change no other address", () => {
   const [, script] = /<script>(.*)<\/script>/s.exec(readFileSync(new URL("../404.html", import.meta.url), "utf8"));
+  const after404 = (href) => {
+    const { origin, pathname, search } = new URL(href);
+    const location = { href, origin, pathname, search, replace: (href) => Object.assign(location, { href }) };
+    runInNewContext(script, { location });
+    return location.href;
+  };
   for (const [given, expected = given] of [
     [`%23${RUN}`, `#${RUN}`],
     [`%2523${RUN}`, `#${RUN}`],
@@ -57,8 +63,9 @@ test("the page and the 404 page restore a # that became %23, and change no other
     ["?rule=log&expr=view%20%23first"],
   ]) {
     assert.equal(withRestoredHash(SITE + given), SITE + expected);
-    const location = { href: SITE + given, replace: (href) => Object.assign(location, { href }) };
-    runInNewContext(script, { location });
-    assert.equal(location.href, SITE + expected);
+    assert.equal(after404(SITE + given), SITE + expected);
   }
+  const withUser = "https://other.test%23v=1@vsr.test/missing";
+  assert.equal(after404(withUser), withUser);
+  assert.equal(after404(`https://vsr.test//other.test/%23${RUN}`), `https://vsr.test//other.test/#${RUN}`);
 });

@@ -15,32 +15,6 @@ pub(crate) fn ticks_per_unit(unit: &str) -> Option<(u64, u64)> {
     }
 }
 
-/// Whether a word after a number is meant as its unit, even one that no value takes.
-pub(super) fn resembles_unit(word: &str) -> bool {
-    const OTHERS: &str =
-        "% percent ppm us µs msec msecs millis millisecond milliseconds secs m mins h hour hours";
-    ticks_per_unit(word).is_some()
-        || OTHERS
-            .split(' ')
-            .any(|unit| unit.eq_ignore_ascii_case(word))
-}
-
-/// Removes the spaces between each number and its unit, as in `500 ms`.
-pub(super) fn with_joined_units(text: &str) -> String {
-    let mut joined = String::new();
-    for word in text.split_inclusive(' ') {
-        let unit = word
-            .split(|c: char| !c.is_alphanumeric() && c != '%')
-            .next();
-        let number = joined.trim_end_matches(' ');
-        if number.ends_with(|c: char| c.is_ascii_digit()) && unit.is_some_and(resembles_unit) {
-            joined.truncate(number.len());
-        }
-        joined += word;
-    }
-    joined
-}
-
 /// Rounds down to whole ticks, as Apache Iggy does, but never to zero.
 pub(crate) fn to_ticks(text: &str) -> Option<u64> {
     to_steps(text, 1)

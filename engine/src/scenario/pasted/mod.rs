@@ -8,6 +8,7 @@ mod note;
 mod pairs;
 mod scan;
 pub(super) mod text;
+pub(super) mod units;
 pub(super) mod url;
 
 use super::link::decode;
@@ -17,7 +18,7 @@ use crate::error::InputError;
 pub use note::{sender_note, url_with_note};
 pub(super) use pairs::normalize_action_case;
 use pairs::{RepairedUrl, repair};
-use scan::{UrlMatch, find_matches};
+use scan::{UrlMatch, find_in_prose, find_matches};
 pub use text::text_from_bytes;
 
 /// The maximum length of the text to search. The URL in it has a separate limit.
@@ -38,13 +39,18 @@ pub struct FoundLink {
 /// # Errors
 /// If there is no URL, the URL is invalid, or several URLs encode different runs.
 pub fn find_link(text: &str) -> Result<FoundLink, InputError> {
-    best_candidate(text)?.link
+    best_candidate(text, find_matches)?.link
+}
+
+/// Like [`find_link`], for a text that is known to allow a remark after its URL.
+pub(super) fn find_link_in_prose(text: &str) -> Result<FoundLink, InputError> {
+    best_candidate(text, find_in_prose)?.link
 }
 
 /// Whether [`find_link`] fails because two URLs in the text encode different runs. Unstable.
 #[must_use]
 pub fn has_different_runs(text: &str) -> bool {
-    best_candidate(text).is_ok_and(|best| best.is_ambiguous)
+    best_candidate(text, find_matches).is_ok_and(|best| best.is_ambiguous)
 }
 
 /// Returns the decoded value of a page's parameter, such as `note`, from the first share URL in a text that has it.
@@ -60,14 +66,14 @@ pub fn url_parameter(text: &str, key: &str) -> Option<String> {
     Some(url::percent_decode(&encoded.replace('+', " ")).into_owned())
 }
 
-fn best_candidate(text: &str) -> Result<Candidate, InputError> {
+fn best_candidate(text: &str, find: fn(&str) -> Vec<UrlMatch>) -> Result<Candidate, InputError> {
     if text.len() > TEXT_BYTES_MAX {
         let found = format!("{} bytes of text", text.len());
         let expected = format!("at most {TEXT_BYTES_MAX}");
         return Err(InputError::new("URL", found, expected));
     }
     let text = text::plain_text(text);
-    let matches = find_matches(&text);
+    let matches = find(&text);
     let mut candidates = Vec::from_iter(
         matches
             .iter()
@@ -219,3 +225,5 @@ fn no_url_error(text: &str) -> InputError {
 mod boundary_tests;
 #[cfg(test)]
 mod tests;
+#[cfg(test)]
+mod url_end_tests;

@@ -115,7 +115,17 @@ mod tests {
             ),
             ("#v=1&text=eJz&note=Why?", Some("Why?")),
             ("v=1&note=by hand", Some("by hand")),
-            ("https://vsr.test/#v=1&note=Hi look at this", Some("Hi")),
+            (
+                "https://vsr.test/#v=1&note=Why so slow?",
+                Some("Why so slow?"),
+            ),
+            ("https://vsr.test/#v=1&note=It's slow", Some("It's slow")),
+            (
+                "https://vsr.test/#v=1&note=Too%20slow look at this",
+                Some("Too slow"),
+            ),
+            ("See https://vsr.test/#v=1&note=Hi look at this", Some("Hi")),
+            ("See https://vsr.test/#v=1&note=太慢 now", Some("太慢")),
             (
                 "https://r.test/?url=https%3A%2F%2Fvsr.test%2F%23v%3D1%26note%3Da%2526b&note=no",
                 Some("a&b"),

@@ -3,10 +3,10 @@
 
 use super::keys::{is_ignored_key, run_key};
 use super::text::normalize_char;
+use super::units::{starts_with_unit, with_joined_units};
 use super::url::{key_of, percent_decode, split_pairs};
 use crate::collections::sort_by;
 use crate::error::InputError;
-use crate::scenario::duration::with_joined_units;
 use crate::scenario::link::{LINK_BYTES_MAX, parse_cursor, too_long_error, without_private};
 use crate::scenario::problem::excerpt_for_error;
 use crate::scenario::script::message_text::to_hex;
@@ -32,17 +32,9 @@ pub(super) struct RepairedUrl {
 /// If a key has two different values, or a value has a space or is an invalid rule.
 pub(super) fn repair(fragment: &str) -> Result<RepairedUrl, InputError> {
     let mut ignored: Vec<String> = Vec::new();
-    let mut pairs = without_private(split_pairs(fragment));
-    for pair in &mut pairs {
-        // Some programs append their own query, as in `seed=5?utm_source=chat`.
-        let (own, appended) = pair.split_once('?').unwrap_or((pair, ""));
-        if is_ignored_key(key_of(appended)) {
-            ignored.push(key_of(appended).to_owned());
-            *pair = own;
-        }
-    }
-    let foreign = pairs.extract_if(.., |pair| is_ignored_key(key_of(pair)));
-    ignored.extend(foreign.map(|pair| key_of(pair).to_owned()));
+    let encoded = own_pairs(split_pairs(fragment), &mut ignored);
+    let split = Vec::from_iter(encoded.into_iter().flat_map(with_plain_separators));
+    let pairs = own_pairs(split.iter().map(String::as_str).collect(), &mut ignored);
     let length: usize = pairs.iter().map(|pair| pair.len() + 1).sum();
     if length > ENCODED_BYTES_MAX {
         return Err(too_long_error(length - 1));
@@ -50,11 +42,11 @@ pub(super) fn repair(fragment: &str) -> Result<RepairedUrl, InputError> {
     let mut parts: Vec<String> = Vec::new();
     let mut given: Vec<(&str, String)> = Vec::new();
     // A final `&` stays, as evidence of truncation.
-    let is_truncated = fragment.ends_with('&');
+    let is_truncated = fragment.ends_with('&') || pairs.last() == Some(&"");
     let pairs = pairs.into_iter().filter(|pair| !pair.is_empty());
     for part in pairs.chain(is_truncated.then_some("")) {
         let pair = part.split_once('=').and_then(|(key, value)| {
-            Some((run_key(plain_value(&percent_decode(key)).trim())?, value))
+            Some((run_key(normalized(&percent_decode(key)).trim())?, value))
         });
         let Some((key, value)) = pair else {
             parts.push(percent_decode(part).into_owned());
@@ -85,14 +77,40 @@ pub(super) fn repair(fragment: &str) -> Result<RepairedUrl, InputError> {
     })
 }
 
+/// Drops private and foreign pairs, and adds the foreign keys to `ignored`.
+fn own_pairs<'a>(pairs: Vec<&'a str>, ignored: &mut Vec<String>) -> Vec<&'a str> {
+    let mut pairs = without_private(pairs);
+    for pair in &mut pairs {
+        // Some programs append their own query, as in `seed=5?utm_source=chat`.
+        let (own, appended) = pair.split_once('?').unwrap_or((pair, ""));
+        if is_ignored_key(key_of(appended)) {
+            ignored.push(key_of(appended).to_owned());
+            *pair = own;
+        }
+    }
+    let foreign = pairs.extract_if(.., |pair| is_ignored_key(key_of(pair)));
+    ignored.extend(foreign.map(|pair| key_of(pair).to_owned()));
+    pairs
+}
+
+/// Splits a pair whose `=` or `&` is percent-encoded. Any other stays encoded, since a rule's `%` may be a remainder.
+fn with_plain_separators(pair: &str) -> Vec<String> {
+    let decoded = percent_decode(pair);
+    let pairs = split_pairs(&decoded);
+    match pairs.len() == 1 && !percent_decode(key_of(pair)).contains('=') {
+        true => vec![pair.to_owned()],
+        false => Vec::from_iter(pairs.into_iter().map(str::to_owned)),
+    }
+}
+
 fn repair_value(key: &str, encoded: &str) -> Result<String, InputError> {
     if let Some(rule) = RuleName::from_key(key) {
         return repair_rule(rule, encoded);
     }
     let decoded = percent_decode(encoded);
     let value = match key {
-        "act" | "do" => plain_value(&with_hex_messages(&decoded)),
-        _ => plain_value(&decoded),
+        "act" | "do" => plain_value(key, &with_hex_messages(&decoded)),
+        _ => plain_value(key, &decoded),
     };
     if value.contains(char::is_whitespace) {
         let found = format!("a space interrupts {}", excerpt_for_error(&value));
@@ -119,8 +137,14 @@ fn repair_value(key: &str, encoded: &str) -> Result<String, InputError> {
     })
 }
 
-fn plain_value(text: &str) -> String {
-    with_joined_units(String::from_iter(text.chars().filter_map(normalize_char)).trim())
+fn normalized(text: &str) -> String {
+    text.chars().filter_map(normalize_char).collect()
+}
+
+fn plain_value(key: &str, text: &str) -> String {
+    with_joined_units(normalized(text).trim(), |_, unit| {
+        starts_with_unit(key, unit)
+    })
 }
 
 fn repair_rule(rule: RuleName, encoded: &str) -> Result<String, InputError> {

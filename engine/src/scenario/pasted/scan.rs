@@ -5,13 +5,12 @@
 //! like more of the URL, that is an error.
 
 use super::keys::{is_ignored_key, run_key};
-use super::url::{Url, key_of, leading_key, percent_decode, split_pairs};
+use super::units::{is_script, starts_with_unit, takes_unit};
+use super::url::{Url, is_key_character, key_of, leading_key, percent_decode, split_pairs};
 use crate::error::InputError;
-use crate::scenario::duration::resembles_unit;
 use crate::scenario::private::is_private;
 use crate::scenario::problem::excerpt_for_error;
 use crate::scenario::script::parse_story;
-use crate::scenario::setting::Setting;
 use crate::scenario::written::resembles_name;
 use crate::scenario::{EPOCH, LINK_BYTES_MAX};
 use crate::vsr::written::RuleName;
@@ -36,13 +35,11 @@ pub(super) struct UrlMatch {
 /// Returns the URLs of a text, in order.
 pub(super) fn find_matches(text: &str) -> Vec<UrlMatch> {
     let text = text.trim();
-    if let Some(url) = by_itself(text) {
-        return vec![UrlMatch {
-            url,
-            interruption: None,
-            is_shortened: false,
-        }];
-    }
+    by_itself(text).map_or_else(|| find_in_prose(text), |found| vec![found])
+}
+
+/// Like [`find_matches`], but never reads a URL past its first word.
+pub(super) fn find_in_prose(text: &str) -> Vec<UrlMatch> {
     let (mut matches, mut start) = (Vec::new(), 0);
     while start < text.len() && matches.len() < URLS_MAX {
         let end = start + word_length(&text[start..]);
@@ -53,7 +50,14 @@ pub(super) fn find_matches(text: &str) -> Vec<UrlMatch> {
 }
 
 /// Reads a text that is one URL with spaces or brackets in it, and not a URL followed by prose.
-fn by_itself(text: &str) -> Option<Url> {
+fn by_itself(text: &str) -> Option<UrlMatch> {
+    let whole = || {
+        Some(UrlMatch {
+            url: Url::parse(text)?,
+            interruption: None,
+            is_shortened: false,
+        })
+    };
     let (word, after) = text.split_at(word_length(text));
     if text.contains('\n') || after.contains("://") {
         return None;
@@ -62,7 +66,7 @@ fn by_itself(text: &str) -> Option<Url> {
         // The space may precede `v`, as in `?note=by hand#v=1`.
         let (_, pair) = word.rsplit_once(['?', '#', '&'])?;
         let key = leading_key(pair)?;
-        return (key == "note" || run_key(key).is_some()).then(|| Url::parse(text))?;
+        return (key == "note" || run_key(key).is_some()).then(whole)?;
     };
     if after
         .split_whitespace()
@@ -70,36 +74,99 @@ fn by_itself(text: &str) -> Option<Url> {
     {
         return None;
     }
-    let (key, _) = found.url.last_pair();
+    let (key, value) = found.url.last_pair();
     // Without an address, it comes from an argument or a field, and not from a chat.
     let is_bare = leading_key(word.trim_start_matches('#')).is_some();
-    let is_continued = match after.strip_prefix(' ').map(str::trim_start) {
-        _ if FINAL_KEYS.contains(&key.as_str()) || is_ignored_key(&key) => false,
-        Some(next) if is_bare => next.starts_with(char::is_alphanumeric),
-        Some(next) => next.chars().all(|c| c.is_ascii_digit() || c == ' '),
+    // A program would have encoded the spaces of a note, and `+` is one of them.
+    let is_typed_text =
+        is_private(&key, true) && !value.contains('+') && percent_decode(value) == value;
+    let starts_word = |text: &str| text.starts_with(char::is_alphanumeric);
+    let next = after.strip_prefix(' ').map(str::trim_start);
+    let is_continued = match next {
+        _ if FINAL_KEYS.contains(&key.as_str())
+            || is_ignored_key(&key)
+            || after.starts_with('\t') =>
+        {
+            false
+        }
         // A note keeps its final punctuation, and a rule its signs.
         None if after.is_empty() => key == "note",
-        None => {
-            RuleName::from_key(&key).is_some()
-                && after.starts_with(|c: char| c.is_ascii_punctuation())
+        _ if is_typed_text => true,
+        Some(next) if is_bare => starts_word(next),
+        Some(next) => {
+            is_arithmetic(next)
+                || (word.ends_with(|c: char| c.is_ascii_digit()) && may_be_unit(&key, next))
         }
+        None if RuleName::from_key(&key).is_some() => {
+            after.starts_with(|c: char| c.is_ascii_punctuation())
+        }
+        None => is_bare && after.strip_prefix([';', '\'']).is_some_and(starts_word),
     };
-    (is_continued || found.interruption.is_some()).then(|| Url::parse(text))?
+    if is_continued || found.interruption.is_some() {
+        return whole();
+    }
+    // More of a message would be valid whatever it says, so reading on could not reveal a remark.
+    let next = next.filter(|_| ends_with_typed_message(&key, value))?;
+    Some(UrlMatch {
+        interruption: Some(interruption_error("a space", next)),
+        ..found
+    })
+}
+
+/// Whether the text is the rest of a number, as in `1 500` or `400 + 20`.
+fn is_arithmetic(text: &str) -> bool {
+    text.ends_with(|c: char| c.is_ascii_digit())
+        && text
+            .chars()
+            .all(|c| c.is_ascii_digit() || " .,+*/".contains(c))
+}
+
+/// One word in lower case is as likely an unknown unit as a remark. A name has a capital.
+fn may_be_unit(key: &str, text: &str) -> bool {
+    takes_unit(key) && !is_script(key) && text.chars().all(char::is_lowercase)
+}
+
+fn ends_with_typed_message(key: &str, script: &str) -> bool {
+    let action = script.rsplit('_').next().unwrap_or_default();
+    let arguments = action.split_once(".send.c").filter(|_| is_script(key));
+    arguments.is_some_and(|(_, it)| it.matches('.').count() == 1)
 }
 
 /// The length of the first word, which may be a URL. A value may have balanced brackets, as in `(view,length)`.
 fn word_length(text: &str) -> usize {
     let (mut is_in_value, mut depth) = (false, 0_usize);
+    // These may have any character.
+    let (mut is_in_text, mut is_in_message) = (false, false);
     for (at, character) in text.char_indices() {
         match character {
-            '=' => is_in_value = true,
+            '=' => {
+                let before = text[..at].trim_end_matches(is_key_character);
+                if !is_in_value || before.ends_with(['&', '#', '?']) {
+                    let key = &text[before.len()..at];
+                    is_in_text = is_private(key, true)
+                        || is_ignored_key(key)
+                        || RuleName::from_key(key).is_some();
+                }
+                is_in_value = true;
+            }
+            '.' if text[at..].starts_with(".send.c") => is_in_message = true,
+            '_' | '&' => is_in_message = false,
             '(' if is_in_value => depth += 1,
             ')' if depth > 0 => depth -= 1,
             _ if is_separator(character) => return at,
+            _ if is_unspaced(character) && is_in_value && !is_in_text && !is_in_message => {
+                return at;
+            }
             _ => {}
         }
     }
     text.len()
+}
+
+/// Whether the character is an emoji, or of a script whose words touch a URL, such as Thai or Chinese. Other letters
+/// and mathematical signs may be a mistake in a value, so they stay and are reported.
+fn is_unspaced(character: char) -> bool {
+    matches!(character, '\u{e00}'..='\u{17ff}' | '\u{2190}'..='\u{21ff}' | '\u{2300}'..)
 }
 
 fn is_separator(character: char) -> bool {
@@ -120,7 +187,8 @@ fn match_word(text: &str, start: usize, end: usize) -> Option<UrlMatch> {
     let has_punctuation = length < url.fragment.len();
     url.fragment.truncate(length);
     let after = &text[end..text.floor_char_boundary(end + LINK_BYTES_MAX)];
-    let interruption = interruption(&url, after, has_punctuation);
+    let opener = text[..start].trim_end_matches(' ').chars().next_back();
+    let interruption = interruption(&url, opener, after, has_punctuation);
     let mut keys = split_pairs(&url.fragment).into_iter().map(key_of);
     let last_key = keys.rfind(|key| !is_private(key, true)).unwrap_or_default();
     let is_shortened = after.starts_with('…') && !FINAL_KEYS.contains(&last_key);
@@ -144,10 +212,14 @@ fn without_final_punctuation<'a>(fragment: &'a str, line: &str) -> &'a str {
     fragment.trim_end_matches(|c| ".,:!?~/\\".contains(c) || emphasis.contains(&c))
 }
 
-fn interruption(url: &Url, after: &str, has_punctuation: bool) -> Option<InputError> {
-    let is_closed = after
-        .strip_prefix(|c| QUOTES_AND_CLOSERS.contains(c))
-        .is_some_and(|rest| !rest.starts_with(char::is_alphanumeric));
+/// `opener` is the last character before the URL, other than a space.
+fn interruption(
+    url: &Url,
+    opener: Option<char>,
+    after: &str,
+    has_punctuation: bool,
+) -> Option<InputError> {
+    let is_closed = is_closed(opener, after);
     let (line, later_lines) = after.split_once('\n').unwrap_or((after, ""));
     let is_line_end = line.trim().is_empty();
     let next = match (is_closed, is_line_end) {
@@ -159,21 +231,41 @@ fn interruption(url: &Url, after: &str, has_punctuation: bool) -> Option<InputEr
         || (is_line_end && has_run_keys(&text_before_url(wrapped_lines(later_lines))));
     let (key, value) = url.last_pair();
     let is_value_continued = match RuleName::from_key(&key) {
-        _ if is_closed || next.is_empty() || line.starts_with('\t') => false,
+        _ if is_closed || line.starts_with('\t') => false,
         Some(rule) if !is_line_end => continues_rule(rule, value, line, &next),
+        _ if next.is_empty() || line.trim_start().starts_with(['|', '>']) => false,
+        _ if !is_line_end && continues_list(&key, &next) => true,
         _ => !has_punctuation && continues_value(&key, value, &next, is_line_end),
     };
-    (has_keys || is_value_continued).then(|| {
-        let cause = match is_line_end {
-            true => "a line break",
-            false => "a space or another character",
-        };
-        InputError::new(
-            "URL",
-            format!("{cause} interrupts it before {}", excerpt_for_error(&next)),
-            "the URL in one piece, or in quotes if it ends there",
-        )
-    })
+    let cause = match is_line_end {
+        true => "a line break",
+        false => "a space or another character",
+    };
+    let shown = if next.is_empty() { line } else { &next };
+    (has_keys || is_value_continued).then(|| interruption_error(cause, shown))
+}
+
+fn interruption_error(cause: &str, next: &str) -> InputError {
+    InputError::new(
+        "URL",
+        format!("{cause} interrupts it before {}", excerpt_for_error(next)),
+        "the URL in one piece, or in quotes if it ends there",
+    )
+}
+
+/// `>` and `|` are also operators, so they only close `<URL>`, Slack's `<URL|label>` and a table's cell.
+fn is_closed(opener: Option<char>, after: &str) -> bool {
+    let is_bar = |text: &str| text.starts_with('|') && !text.starts_with("||");
+    match (opener, after.strip_prefix('>')) {
+        (Some('<'), Some(rest)) => {
+            !rest.starts_with(|c: char| c.is_ascii_alphanumeric() || "=(".contains(c))
+        }
+        (Some('<'), None) if is_bar(after) => true,
+        (Some('|'), _) if is_bar(after.trim_start_matches(' ')) => true,
+        _ => after
+            .strip_prefix(|c| QUOTES_AND_CLOSERS.contains(c))
+            .is_some_and(|rest| !rest.starts_with(char::is_alphanumeric)),
+    }
 }
 
 /// The lines that a wrapped URL may fill, and the one in which it would end.
@@ -204,7 +296,7 @@ fn has_run_keys(text: &str) -> bool {
     let mut ampersands = text.match_indices('&').map(|(at, _)| at);
     is_pair(text.trim_start_matches([' ', '&', ';', ',']))
         || ampersands.any(|at| {
-            text[..at].ends_with(|c: char| c.is_alphanumeric() || c == ')')
+            text[..at].ends_with(|c: char| c.is_alphanumeric() || c == ')' || is_unspaced(c))
                 && is_pair(&text[at + 1..])
         })
 }
@@ -220,7 +312,34 @@ fn continues_rule(rule: RuleName, value: &str, line: &str, next: &str) -> bool {
     let words = next
         .split(|c: char| !c.is_alphanumeric())
         .filter(|word| !word.is_empty());
-    (is_typed && line.starts_with(' ')) || words.take(2).any(is_operand)
+    let is_tag = line.starts_with("</") || line.starts_with("<br");
+    let touches_operator = !is_tag && line.starts_with(|c| "|<>｜＜＞＋＊／％".contains(c));
+    let has_operator = ["||", "&&", "+ ", "* "]
+        .iter()
+        .any(|it| line.trim_start().starts_with(it));
+    let has_words = line.starts_with(' ') && !next.is_empty();
+    has_operator || (is_typed && (touches_operator || has_words)) || words.take(2).any(is_operand)
+}
+
+/// Whether `next` has another of the key's mutations or actions, whatever separates them.
+fn continues_list(key: &str, next: &str) -> bool {
+    let mut words = next
+        .split(|c| !is_key_character(c) && c != '.')
+        .map(|word| word.trim_matches(['.', '-', '_']))
+        .filter(|word| !["", "and", "then"].contains(word));
+    let first = words.next().unwrap_or_default();
+    let is_number = |text: &str| text.starts_with(|c: char| c.is_ascii_digit());
+    if key == "mutations" {
+        return first.strip_prefix(['M', 'm']).is_some_and(is_number);
+    }
+    // A mistyped action counts too.
+    let is_action = |word: &str| {
+        let is_timed =
+            is_number(word) && word.matches('.').count() > 1 && word.contains(char::is_alphabetic);
+        is_timed || (word.contains('.') && parse_story(key, word).is_ok())
+    };
+    let has_joined_action = |word: &str| word.split('_').skip(1).any(is_action);
+    is_script(key) && (is_action(first) || has_joined_action(first) || words.any(has_joined_action))
 }
 
 /// Whether `next` starts with the value's unit, more of its script or rule, or the rest of its epoch.
@@ -228,12 +347,15 @@ fn continues_value(key: &str, value: &str, next: &str, is_next_line: bool) -> bo
     let first = next.split_whitespace().next().unwrap_or_default();
     let word = first.trim_end_matches(|c: char| !c.is_alphanumeric() && c != '%');
     let is_unit = value.ends_with(|c: char| c.is_ascii_digit())
-        && resembles_unit(word)
+        && starts_with_unit(key, next)
         && (!is_next_line || first == next);
     match key {
         "act" | "do" => {
-            let is_script = |joint| parse_story(key, &format!("{value}{joint}{word}")).is_ok();
-            (is_unit || word.contains(['.', '_'])) && (is_script("") || is_script("_"))
+            let is_valid = |joint| parse_story(key, &format!("{value}{joint}{word}")).is_ok();
+            // An action's last number is a time only if it takes a unit.
+            let is_time =
+                is_unit && (is_valid("") || parse_story(key, &format!("{value}s")).is_ok());
+            is_time || (word.contains(['.', '_']) && (is_valid("") || is_valid("_")))
         }
         _ if let Some(rule) = RuleName::from_key(key) => {
             word.contains('.') && rule.read(&format!("{value}{word}")).is_ok()
@@ -245,6 +367,6 @@ fn continues_value(key: &str, value: &str, next: &str, is_next_line: bool) -> bo
                     .parse()
                     .is_ok_and(|it: u32| it <= EPOCH)
         }
-        _ => is_unit && (key == "at" || Setting::from_name(key).is_some()),
+        _ => is_unit,
     }
 }

@@ -1,17 +1,12 @@
 //! Turns a file or a paste into plain text.
 
-/// What HTML and Markdown write for the characters in and around a URL, in the order in which they are replaced.
-const ESCAPES: [(&str, &str); 14] = [
+use pulldown_cmark::{Event, Parser};
+
+/// What HTML and Markdown write for the characters in a URL, in the order in which they are replaced.
+const ESCAPES: [(&str, &str); 6] = [
+    // HTML may have been escaped more than once.
     ("&amp;amp;", "&"),
     ("&amp;", "&"),
-    ("&#38;", "&"),
-    ("&#038;", "&"),
-    ("&#x26;", "&"),
-    ("&lt;", "<"),
-    ("&gt;", ">"),
-    ("&quot;", "\""),
-    ("&#39;", "'"),
-    ("&nbsp;", " "),
     ("\\&", "&"),
     ("\\_", "_"),
     ("\r\n", "\n"),
@@ -45,16 +40,35 @@ fn has_zero_bytes_at(index: usize, bytes: &[u8]) -> bool {
 
 /// Removes escapes, and invisible and lookalike characters.
 pub(in crate::scenario) fn plain_text(text: &str) -> String {
-    let plain = text.chars().filter_map(|character| match character {
+    let replace = |text: String, (escape, plain): (&str, &str)| text.replace(escape, plain);
+    // UTF-16 that was decoded as UTF-8 has NULs inside its escapes.
+    let unescaped = ESCAPES.into_iter().fold(text.replace('\0', ""), replace);
+    let decoded = without_entities(&unescaped);
+    let plain = decoded.chars().filter_map(|character| match character {
         // A tab separates columns. The others are part of a word or an emoji in a message or a note.
-        '\t' | '\r' | '\u{200c}' | '\u{200d}' | '\u{fe0f}' => Some(character),
+        '\t' | '\u{200c}' | '\u{200d}' | '\u{fe0f}' => Some(character),
         _ => normalize_char(character),
     });
-    let replace = |text: String, (escape, plain): (&str, &str)| text.replace(escape, plain);
-    ESCAPES
-        .into_iter()
-        .fold(plain.collect(), replace)
-        .replace('\r', "\n")
+    plain.collect()
+}
+
+/// Decodes HTML entities. Markdown has the same ones.
+fn without_entities(text: &str) -> String {
+    let (mut plain, mut copied) = (String::new(), 0);
+    for (at, _) in text.match_indices('&') {
+        let name = &text[at + 1..];
+        let rest = name.trim_start_matches(|c: char| c.is_ascii_alphanumeric() || c == '#');
+        if let Some(rest) = rest.strip_prefix(';') {
+            plain += &text[copied..at];
+            copied = text.len() - rest.len();
+            for event in Parser::new(&text[at..copied]) {
+                if let Event::Text(decoded) = event {
+                    plain += &decoded;
+                }
+            }
+        }
+    }
+    plain + &text[copied..]
 }
 
 /// Maps a typographic character to its plain equivalent. Returns `None` for an invisible character.

@@ -122,7 +122,7 @@ pub(in crate::scenario) fn percent_decode(text: &str) -> Cow<'_, str> {
     percent_decode_str(text).decode_utf8_lossy()
 }
 
-fn is_key_character(character: char) -> bool {
+pub(in crate::scenario) fn is_key_character(character: char) -> bool {
     character.is_ascii_alphanumeric() || "-_".contains(character)
 }
 

@@ -124,6 +124,11 @@ impl Setting {
         }
     }
 
+    pub(crate) fn takes_duration(self) -> bool {
+        self == Self::ClockOffsetMax
+            || matches!(self.syntax(), Syntax::Ticks(..) | Syntax::Latencies)
+    }
+
     pub(crate) fn is_probability(self) -> bool {
         matches!(self.syntax(), Syntax::Rate)
     }

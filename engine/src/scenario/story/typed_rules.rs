@@ -7,11 +7,56 @@ use crate::scenario::script::message_text::to_hex;
 use crate::scenario::written::{CHARACTERS_MAX, HEX_PREFIX, parse};
 use crate::vsr::written::RuleName;
 
+/// Bounds the search for where each rule ends.
+const RULES_MAX: usize = 32;
+
 /// A rule that does not parse becomes hex, so that the decoder reports it as typed.
 pub(super) fn respell_rules(text: &str) -> String {
+    replace_rules(text, |rule, typed| {
+        let parsed = rule.read_url_value(typed.trim_start());
+        let value = match parsed.or_else(|_| rule.read(&percent_decode(typed))) {
+            Ok(expression) => expression.url_value(),
+            Err(_) => format!("{HEX_PREFIX}{}", to_hex(typed.trim_start())),
+        };
+        Some((typed.len(), value))
+    })
+}
+
+/// In a URL, markup or a remark may follow a rule. So this respells the longest valid rule, and leaves the rest for
+/// the URL's reader to judge.
+pub(super) fn respell_url_rules(text: &str) -> String {
+    replace_rules(text, |rule, typed| {
+        let first = typed.split_whitespace().next()?;
+        if percent_decode(first) != first {
+            return None;
+        }
+        let ends = typed.rmatch_indices(|c: char| c.is_whitespace() || ")]>|\"'`".contains(c));
+        let ends = std::iter::once(typed.len()).chain(ends.map(|(at, _)| at));
+        let heads = ends.map(|end| typed[..end].trim_end_matches([' ', '.', ',', '*', '_']));
+        // The parser allows a final `then`, as it does a final comma.
+        let mut heads = heads.filter(|head| !head.ends_with(" then"));
+        let (length, valid) = heads.find_map(|head| Some((head.len(), parse(rule, head).ok()?)))?;
+        // An operator after it means that the rest is a mistyped rule.
+        let next = typed[length..]
+            .strip_prefix(' ')
+            .and_then(|it| it.split(' ').next());
+        let is_operator = |word: &str| match word {
+            "then" => rule == RuleName::Log,
+            "and" | "or" => rule != RuleName::Log,
+            _ => word.starts_with(['+', '*', '/', '%', '<', '>', '=', '!']),
+        };
+        (!next.is_some_and(is_operator)).then(|| (length, valid.url_value()))
+    })
+}
+
+/// `replace` gets a rule's text, and returns the length to replace and its replacement.
+fn replace_rules(
+    text: &str,
+    replace: impl Fn(RuleName, &str) -> Option<(usize, String)>,
+) -> String {
     let lowercase = text.to_ascii_lowercase();
     let (mut respelled, mut copied) = (String::new(), 0);
-    for (key, _) in lowercase.match_indices("rule-") {
+    for (key, _) in lowercase.match_indices("rule-").take(RULES_MAX) {
         let mut rules = RuleName::ALL.into_iter();
         let Some(rule) = rules.find(|it| key >= copied && lowercase[key..].starts_with(it.key()))
         else {
@@ -23,15 +68,12 @@ pub(super) fn respell_rules(text: &str) -> String {
         else {
             continue;
         };
-        let typed = typed_rule(rule, rest).trim_end();
-        let start = text.len() - rest.len();
-        respelled += &text[copied..start];
-        let parsed = rule.read_url_value(typed.trim_start());
-        respelled += &match parsed.or_else(|_| rule.read(&percent_decode(typed))) {
-            Ok(expression) => expression.url_value(),
-            Err(_) => format!("{HEX_PREFIX}{}", to_hex(typed.trim_start())),
-        };
-        copied = start + typed.len();
+        if let Some((length, value)) = replace(rule, typed_rule(rule, rest).trim_end()) {
+            let start = text.len() - rest.len();
+            respelled += &text[copied..start];
+            respelled += &value;
+            copied = start + length;
+        }
     }
     respelled + &text[copied..]
 }

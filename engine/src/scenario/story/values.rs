@@ -1,10 +1,11 @@
 //! Parses the values of `Settings:`, `Rules:` and `Level:`.
 
-use super::typed_rules::respell_rules;
-use crate::scenario::duration::with_joined_units;
+use super::typed_rules::{respell_rules, respell_url_rules};
 use crate::scenario::link::keys;
 use crate::scenario::pasted::text::{normalize_char, plain_text};
-use crate::scenario::pasted::{find_link, read_pairs};
+use crate::scenario::pasted::units::{starts_with_unit, with_joined_units};
+use crate::scenario::pasted::url::is_key_character;
+use crate::scenario::pasted::{find_link, find_link_in_prose, read_pairs};
 use crate::scenario::problem::{Problem, excerpt_for_error};
 use crate::scenario::run::Run;
 
@@ -37,9 +38,11 @@ pub(super) fn starts_with_setting(text: &str) -> bool {
 pub(super) fn parse_settings(text: &str) -> Result<Run, Problem> {
     let text = normalize_typography(text);
     let found = if text.contains("://") || text.contains("#v=") || text.contains("(v=") {
-        find_link(&text)
+        let respelled = with_joined_units(&respell_url_rules(&plain_text(&text)), is_unit);
+        // Without a remark, the URL is by itself.
+        find_link_in_prose(&respelled).or_else(|_| find_link(&text))
     } else {
-        let text = with_joined_units(&respell_rules(&plain_text(&text)));
+        let text = with_joined_units(&respell_rules(&plain_text(&text)), is_unit);
         read_pairs(&split_pairs(&text)?.join("&"))
     };
     let run = found
@@ -53,6 +56,21 @@ pub(super) fn parse_settings(text: &str) -> Result<Run, Problem> {
             "settings only (put the actions in cards)",
         ))
     }
+}
+
+/// Whether `after` starts with a unit for the setting that `before` ends with, and not with a remark.
+fn is_unit(before: &str, after: &str) -> bool {
+    let before = before.trim_end_matches(|c: char| c.is_ascii_digit() || ". ".contains(c));
+    let Some(before) = before.strip_suffix(['=', ':']) else {
+        return false;
+    };
+    let key = before.trim_end().rsplit(|c| !is_key_character(c)).next();
+    // As in `retry=50 second example`.
+    let is_ordinal = after.strip_prefix("second ").is_some_and(|rest| {
+        let word = rest.split(' ').next().unwrap_or_default();
+        word.starts_with(char::is_alphabetic) && word != "and" && !word.contains(['=', ':'])
+    });
+    !is_ordinal && key.is_some_and(|key| starts_with_unit(&key.to_ascii_lowercase(), after))
 }
 
 fn split_pairs(text: &str) -> Result<Vec<String>, Problem> {
