@@ -180,7 +180,7 @@ impl Playground {
     /// # Errors
     /// If the text is not a valid script.
     pub fn plan(&mut self, actions: &str) -> Result<(), JsError> {
-        Ok(self.sim.replace_future(actions)?)
+        Ok(self.sim.plan(actions)?)
     }
 
     /// Selects the consensus group to display, such as `meta` or `g0`. The run is unaffected.

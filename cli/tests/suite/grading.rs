@@ -1,5 +1,7 @@
 //! Tests of grading: exports of spreadsheets, forms and learning management systems, and the gradebook.
 
+mod property;
+
 use std::io::{Cursor, Write};
 use std::path::Path;
 use std::process::Output;

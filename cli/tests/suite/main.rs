@@ -10,7 +10,6 @@ mod crash_points;
 mod deployment;
 mod executor;
 mod grading;
-mod grading_property;
 mod harness;
 mod history;
 mod homework;

@@ -125,7 +125,7 @@ impl Lookahead {
             sim.hold_faults();
         }
         for action in actions {
-            sim.schedule_action(sim.parse_action(action)?);
+            sim.act(action)?;
         }
         if question == Question::Remedy {
             for &verb in &diagnosis.remedy {

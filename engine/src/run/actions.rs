@@ -5,8 +5,8 @@ use thiserror::Error;
 use super::Simulation;
 use crate::error::InputError;
 use crate::ids::Tick;
-use crate::scenario::link_size::check_fits;
-use crate::scenario::{Action, Cluster, LINK_BYTES_MAX, Run, TimedAction, Verb, parse_acts};
+use crate::scenario::link_size::free_bytes;
+use crate::scenario::{Action, Cluster, LINK_BYTES_MAX, TimedAction, Verb, parse_acts};
 use crate::sim::StopAt;
 
 /// Why an action was not applied.
@@ -15,19 +15,9 @@ pub enum ActionError {
     /// An argument is out of range, or names a replica or client that the cluster does not have.
     #[error(transparent)]
     Input(#[from] InputError),
-    /// The action is impossible in the current state, such as crashing a replica that is down, or the run's
-    /// share URL has no room for it.
+    /// The action is impossible in the current state, such as crashing a replica that is down.
     #[error("Action rejected: {0}.")]
     Refused(String),
-}
-
-impl ActionError {
-    fn url_full() -> Self {
-        let kib = LINK_BYTES_MAX >> 10;
-        Self::Refused(format!(
-            "the run's URL is full ({kib} KiB). Undo an action, or start a new run"
-        ))
-    }
 }
 
 /// # Applying actions
@@ -38,19 +28,9 @@ impl Simulation {
     /// each other, such as crashing a replica and wiping its disk.
     ///
     /// # Errors
-    /// If an argument is invalid for this cluster, the action is impossible now, or the [share URL](Self::link)
-    /// would pass 16 KiB. The run is then unchanged.
+    /// If an argument is invalid for this cluster, or the action is impossible now. The run is then unchanged.
     pub fn apply(&mut self, action: impl Into<Action>) -> Result<TimedAction, ActionError> {
         let action = validated(action.into(), self.run.cluster)?;
-        self.check_room(&[action], self.next_tick())
-            .map_err(|_| ActionError::url_full())?;
-        self.apply_closing(action)
-    }
-
-    /// Like [`apply`](Self::apply), for a valid action that heals a run at its end, even one whose URL is full.
-    /// Unstable.
-    #[doc(hidden)]
-    pub fn apply_closing(&mut self, action: Action) -> Result<TimedAction, ActionError> {
         match self.simulator.refusal_reason(action) {
             Some(because) => Err(ActionError::Refused(because)),
             None => Ok(self.schedule_action(action)),
@@ -64,12 +44,15 @@ impl Simulation {
         }
     }
 
-    /// Like [`apply`](Self::apply), for an action in script syntax.
+    /// Like [`apply`](Self::apply), for a person's action in script syntax. Their run must stay shareable.
     ///
     /// # Errors
-    /// If the text is not a valid action, and as for [`apply`](Self::apply).
+    /// If the text is not a valid action for this cluster, the action is impossible now, or the
+    /// [share URL](Self::link) would pass 16 KiB.
     pub fn apply_text(&mut self, text: &str) -> Result<TimedAction, ActionError> {
-        self.apply(Action::from_text(text)?)
+        let action = Action::from_text(text)?;
+        self.check_room(&[action], Tick(self.now().0 + 1))?;
+        self.apply(action)
     }
 
     /// Runs actions in script syntax at the start of the next tick, and stops there, before any timer fires
@@ -85,8 +68,7 @@ impl Simulation {
         // `end-story` also cancels the story's actions of its tick, and those have run.
         let joins = self.is_tick_open() && actions.iter().all(|it| it.verb != Verb::EndStory);
         let tick = Tick(self.now().0 + u64::from(!joins));
-        self.check_room(&actions, tick)
-            .map_err(|_| ActionError::url_full())?;
+        self.check_room(&actions, tick)?;
         let before = self.run.acts.clone();
         let mut applied = Vec::new();
         for action in actions {
@@ -135,36 +117,14 @@ impl Simulation {
 
     /// Schedules an action such as `crash.0` for the next tick. It is skipped if impossible by
     /// then.
-    ///
-    /// # Errors
-    /// If the action is invalid for this cluster, or the share URL has no room for it.
     pub fn act(&mut self, text: &str) -> Result<TimedAction, InputError> {
-        let action = self.parse_action(text)?;
-        self.check_room(&[action], self.next_tick())?;
+        let action = Action::from_text(text)?;
+        self.check_targets(action)?;
         Ok(self.schedule_action(action))
     }
 
     /// Replaces all future actions with a script such as `100.crash.0_400.restart.0`.
-    ///
-    /// # Errors
-    /// If an action is invalid for this cluster, or the share URL has no room for them. The run is then unchanged.
     pub fn plan(&mut self, actions: &str) -> Result<(), InputError> {
-        let run = self.run_with_future(actions)?;
-        check_fits(&run)?;
-        self.set_actions(run.acts);
-        Ok(())
-    }
-
-    /// Like [`plan`](Self::plan), without the size limit: after a rewind, a stored run must get all its actions
-    /// back. Unstable.
-    #[doc(hidden)]
-    pub fn replace_future(&mut self, actions: &str) -> Result<(), InputError> {
-        let run = self.run_with_future(actions)?;
-        self.set_actions(run.acts);
-        Ok(())
-    }
-
-    fn run_with_future(&self, actions: &str) -> Result<Run, InputError> {
         let now = self.simulator.tick();
         let planned = if actions.is_empty() {
             Vec::new()
@@ -174,18 +134,13 @@ impl Simulation {
         for timed in &planned {
             self.check_targets(timed.action)?;
         }
-        let mut run = self.run.clone();
-        run.acts.retain(|timed| timed.tick <= now);
+        self.run.acts.retain(|timed| timed.tick <= now);
         for timed in planned.into_iter().filter(|timed| timed.tick > now) {
-            run.add_act(timed);
+            self.run.add_act(timed);
         }
-        Ok(run)
-    }
-
-    fn set_actions(&mut self, actions: Vec<TimedAction>) {
-        self.simulator.replace_actions(&actions);
-        self.run.acts = actions;
+        self.simulator.replace_actions(&self.run.acts);
         self.monitoring.on_script_changed();
+        Ok(())
     }
 
     /// Cancels all future actions, including the story's, and reseeds the run in the next tick.
@@ -213,23 +168,17 @@ impl Simulation {
     }
 
     /// Checks that the share URL has room for these actions.
-    fn check_room(&self, actions: &[Action], tick: Tick) -> Result<(), InputError> {
+    fn check_room(&self, actions: &[Action], tick: Tick) -> Result<(), ActionError> {
         let mut run = self.run.clone();
         for &action in actions {
             run.add_act(TimedAction { tick, action });
         }
-        check_fits(&run)
-    }
-
-    fn next_tick(&self) -> Tick {
-        Tick(self.simulator.tick().0 + 1)
-    }
-
-    /// Parses an action for this cluster.
-    pub(crate) fn parse_action(&self, text: &str) -> Result<Action, InputError> {
-        let action = Action::from_text(text)?;
-        self.check_targets(action)?;
-        Ok(action)
+        free_bytes(&run).map(drop).ok_or_else(|| {
+            let kib = LINK_BYTES_MAX >> 10;
+            ActionError::Refused(format!(
+                "the run's URL is full ({kib} KiB). Undo an action, or start a new run"
+            ))
+        })
     }
 
     /// Checks that the replicas, clients and region that an action names exist.
@@ -240,7 +189,7 @@ impl Simulation {
     }
 
     pub(crate) fn schedule_action(&mut self, action: Action) -> TimedAction {
-        self.schedule_action_at(action, self.next_tick())
+        self.schedule_action_at(action, Tick(self.simulator.tick().0 + 1))
     }
 
     fn schedule_action_at(&mut self, action: Action, tick: Tick) -> TimedAction {

@@ -4,7 +4,6 @@ use super::actions::validated;
 use super::{Gates, Simulation};
 use crate::error::InputError;
 use crate::ids::{GROUP_PARTITION_0, ReplicaId, TICK_MAX, Tick};
-use crate::scenario::link_size::check_fits;
 use crate::scenario::{Action, Profile, Run, Setting, TimedAction};
 use crate::sim::Simulator;
 use crate::trace::{EVENTS_KEPT_DEFAULT, Recorder, Recording};
@@ -135,7 +134,7 @@ impl Builder {
     /// Starts the simulation at tick 0.
     ///
     /// # Errors
-    /// If a size, setting or action is out of range, two settings conflict, or the share URL would pass 16 KiB.
+    /// If a size, setting or action is out of range, or two settings conflict.
     pub fn build(self) -> Result<Simulation, InputError> {
         let (recording, events_max) = self
             .recording
@@ -185,7 +184,6 @@ impl Builder {
                 ));
             }
         }
-        check_fits(&run)?;
         Ok(run)
     }
 }

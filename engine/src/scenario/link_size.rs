@@ -2,7 +2,6 @@
 
 use super::link::{LINK_BYTES_MAX, encode};
 use super::run::Run;
-use crate::error::InputError;
 
 /// The keys that change as a run plays, and their longest form.
 const POSITION_KEYS: [&str; 3] = ["at", "epoch", "hash"];
@@ -23,14 +22,6 @@ fn len_without(link: &str, keys: &[&str]) -> usize {
 /// How many bytes of actions can still be added to a run. `None` if it is over the limit.
 pub(crate) fn free_bytes(run: &Run) -> Option<usize> {
     LINK_BYTES_MAX.checked_sub(len_without(&encode(run), &POSITION_KEYS) + POSITION_BYTES_MAX)
-}
-
-/// Checks that a run's URL is within the limit at any position.
-pub(crate) fn check_fits(run: &Run) -> Result<(), InputError> {
-    free_bytes(run).map(drop).ok_or_else(|| {
-        let expected = format!("a run of at most {} KiB", LINK_BYTES_MAX >> 10);
-        InputError::new("URL", "no room for more actions", expected)
-    })
 }
 
 /// Whether the decoder refuses a URL fragment for its length. It does not count what [`encode`] adds to a run that

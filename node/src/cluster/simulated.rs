@@ -134,7 +134,7 @@ impl Player {
         *end = self.sim.now();
         measured.history.phase = Phase::Healing;
         for verb in plan.healing_verbs() {
-            let _ = self.sim.apply_closing(verb.into());
+            let _ = self.sim.apply(verb);
         }
         self.tick();
     }

@@ -8,7 +8,7 @@ import { isAboutExecutor } from "../../pure/story/playback.js";
 import { withSource } from "../../pure/story/url.js";
 import { Engine, EngineTrap } from "../../sim/engine.js";
 import { StoryLoadError, storyIndex } from "../../sim/stories.js";
-import { branchWith, findBranch, rootBranch } from "../branches.js";
+import { branchWith, findBranch, rootBranch, storyKey } from "../branches.js";
 import { messageOf, tellTrap } from "../errors.js";
 import { branchOf, challengeOf } from "../store.js";
 import { loadRun } from "./load.js";
@@ -236,7 +236,7 @@ export class Runs {
     this.#count += 1;
     const cluster = mergeLink(sim.link(), { act: null, at: null, hash: null });
     const at = parsePosition(valueIn(link, "at") ?? "");
-    const known = reusesBranch ? this.#findKnown(cluster, actsOf(link), telling) : undefined;
+    const known = reusesBranch ? await this.#findKnown(cluster, actsOf(link), telling) : undefined;
     const root = known ?? rootBranch(run.nextBranch(), this.#count, cluster, actsOf(link), name, telling);
     if (note !== null) notes.attach(root, note);
     if (run.value.earlier) run.set({ earlier: null, phase: "loading" });
@@ -248,11 +248,17 @@ export class Runs {
   }
 
   /** @param {string} cluster @param {string[]} acts @param {Telling | null} telling @returns the branch of that run */
-  #findKnown(cluster, acts, telling) {
+  async #findKnown(cluster, acts, telling) {
     const { run } = this.#store;
     const { branches } = run.value;
     const lastShown = branches.filter(({ id }) => id === this.#lastShown);
     this.#lastShown = null;
+    // After Undo of a story's answer, the URL no longer says which answer its branch belongs to.
+    const [last] = lastShown;
+    const hasLastStory = telling && last?.storedStory?.source === withSource("", telling);
+    if (hasLastStory && last.cluster === cluster && last.acts.join() === acts.join() && last.storedStory?.key !== storyKey(telling)) {
+      if (await this.loadStoredStory(last.id)) return branchWith(run.value.branches, last.id);
+    }
     const known = findBranch([...branches, ...lastShown], cluster, acts, telling);
     if (!known?.storedStory) return known;
     run.reviseStory(known.run, telling);

@@ -15,7 +15,8 @@ import { branchOf } from "../store.js";
 /** @import { App } from "../parts.js" */
 
 /**
- * @typedef {{ title: string, key: string, link: string }} StoredStory link: loads the story again
+ * @typedef {{ title: string, source: string, key: string, link: string }} StoredStory source: without its answer;
+ *   link: loads the story again
  * @typedef {object} StoredRun
  * @property {number} run
  * @property {string} cluster
@@ -61,11 +62,25 @@ export function keepBranches(app, storage, release) {
   });
   // The end of the shown branch moves with every frame, so it is not watched.
   const listener = new AbortController();
-  addEventListener("pagehide", save, { signal: listener.signal });
-  return () => {
+  const { signal } = listener;
+  const stop = () => {
     unsubscribe();
     listener.abort();
   };
+  let left = "";
+  const hide = () => {
+    save();
+    left = recordIn(storage, key);
+  };
+  // Back may revive this page after a later one has stored more branches, which its next write would discard.
+  const show = (/** @type {PageTransitionEvent} */ { persisted }) => {
+    if (!persisted || recordIn(storage, key) === left) return;
+    stop();
+    location.reload();
+  };
+  addEventListener("pagehide", hide, { signal });
+  addEventListener("pageshow", show, { signal });
+  return stop;
 }
 
 /** @param {import("./commands.js").Controls} controls @param {StoredTab} stored */
@@ -107,7 +122,8 @@ function storyOf(root) {
   if (!telling) return storedStory;
   // A lesson's fix is judged by its attack. Any other story depends only on the actions of its answer.
   const acts = telling.challenge ? root.acts : (telling.given ?? []);
-  return { title: telling.title, key: storyKey(telling), link: withSource(linkOf({ ...root, acts }, null), telling) };
+  const link = withSource(linkOf({ ...root, acts }, null), telling);
+  return { title: telling.title, source: withSource("", telling), key: storyKey(telling), link };
 }
 
 /**
@@ -129,15 +145,20 @@ function write(storage, key, tab) {
   }
 }
 
+/** @param {() => Storage} storage @param {string} key @returns {string} empty if there is none, or storage is blocked */
+function recordIn(storage, key) {
+  try {
+    return storage().getItem(key) ?? "";
+  } catch {
+    return "";
+  }
+}
+
 /** @param {() => Storage} storage @param {string} key @returns {StoredTab | null} */
 function read(storage, key) {
-  try {
-    const [, checksum, json] = /^(\d+) (.*)$/s.exec(storage().getItem(key) ?? "") ?? [];
-    // A branch replays from its parent's checkpoints, so a damaged record could show a wrong state.
-    return json && Number(checksum) === hashText(key + json) ? unpack(json) : null;
-  } catch {
-    return null;
-  }
+  const [, checksum, json] = /^(\d+) (.*)$/s.exec(recordIn(storage, key)) ?? [];
+  // A branch replays from its parent's checkpoints, so a damaged record could show a wrong state.
+  return json && Number(checksum) === hashText(key + json) ? unpack(json) : null;
 }
 
 /**

@@ -3,6 +3,9 @@
 import { makeParts, named, openPage } from "./node-page.mjs";
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { rulesOf } from "../../pure/story/consequences.js";
+import { decide } from "../../state/story/answers.js";
+import { goToCard } from "../../state/story/moves.js";
 import { keepBranches } from "../../state/run/stored-branches.js";
 import { branchOf } from "../../state/store.js";
 import { openTab } from "../orderings/tab.mjs";
@@ -175,4 +178,40 @@ test("a long run's undo steps do not each repeat its actions", async () => {
   const [record] = storage.items.values();
   assert.ok(record.length < 30_000, `${record.length} characters`);
   assert.deepEqual((await reload(app, storage)).commands.undoable, app.commands.undoable);
+});
+
+test("a reload keeps Redo of a story's answer", async () => {
+  const storage = newStorage();
+  const app = await load(storage, "v=1&story=when-to-reply");
+  const { alternatives } = branchOf(app.store.state).telling;
+  const { card, answer } = alternatives.find((each) => rulesOf(each).length > 0);
+  await app.commands.send("edit", (controls) => goToCard(controls, card + 1));
+  await app.commands.send("rerun", (controls) => decide(controls, card, answer));
+  const answered = branchOf(app.store.state).acts;
+  assert.ok(answered.length > 0);
+  await app.commands.undo();
+  const again = await reload(app, storage);
+  assert.equal(again.store.state.run.branch, app.store.state.run.branch);
+  await again.commands.redo();
+  assert.deepEqual(branchOf(again.store.state).acts, answered);
+});
+
+test("a page that Back revives reloads instead of discarding a later page's branches", async (t) => {
+  const storage = newStorage();
+  await load(storage, RUN);
+  const dispatch = dispatchEvent;
+  const revive = () => dispatch(Object.assign(new Event("pageshow"), { persisted: true }));
+  dispatch(new Event("pagehide"));
+  const reloadPage = t.mock.fn();
+  location.reload = reloadPage;
+  revive();
+  assert.equal(reloadPage.mock.callCount(), 0);
+
+  dispatch(new Event("pagehide"));
+  const { app } = await forked(storage);
+  location.reload = reloadPage;
+  revive();
+  dispatch(new Event("pagehide"));
+  assert.equal(reloadPage.mock.callCount(), 1);
+  assert.equal(branchesOf(await load(storage, app.now.link())).length, branchesOf(app).length);
 });

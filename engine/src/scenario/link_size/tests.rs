@@ -43,12 +43,8 @@ fn action_that_does_not_fit_is_refused_and_changes_nothing() {
     let room = "_21.crash.0".len() - 1;
     let mut sim = with_room(room);
     let is_full = |error: ActionError| error.to_string().contains("URL is full");
-    assert!(is_full(sim.apply(Verb::Crash(ReplicaId(0))).unwrap_err()));
     assert!(is_full(sim.apply_text("crash.0").unwrap_err()));
     assert!(is_full(sim.apply_now(&["heal", "heal"]).unwrap_err()));
-    let no_room = "no room for more actions";
-    assert_eq!(sim.act("crash.0").unwrap_err().found, no_room);
-    assert_eq!(sim.plan("21.crash.0").unwrap_err().found, no_room);
 
     let mut untouched = with_room(room);
     sim.advance_ticks(10);
@@ -57,16 +53,10 @@ fn action_that_does_not_fit_is_refused_and_changes_nothing() {
 }
 
 #[test]
-fn builder_refuses_more_actions_than_fit() {
-    let with_heals = |count| {
-        let ticks = (1..=count).map(Tick);
-        let builder = ticks.fold(Simulation::builder(), |it, tick| {
-            it.action_at(tick, Verb::Heal)
-        });
-        builder.build().err().map(|error| error.found)
-    };
-    assert_eq!(with_heals(1_700), None);
-    assert_eq!(with_heals(1_800).unwrap(), "no room for more actions");
+fn a_program_may_apply_more_actions_than_fit() {
+    let mut sim = with_room(0);
+    sim.apply(Verb::Crash(ReplicaId(0))).unwrap();
+    assert_eq!(free_bytes(sim.run()), None);
 }
 
 #[test]
@@ -75,8 +65,7 @@ fn stored_url_without_room_replays_whole() {
     let mut sim = simulation_from_url(&url);
     let acts = sim.run().acts.clone();
     // The page does this whenever it rewinds.
-    sim.replace_future(&url[url.find("act=").unwrap() + 4..])
-        .unwrap();
+    sim.plan(&url[url.find("act=").unwrap() + 4..]).unwrap();
     sim.advance_ticks(20);
     assert_eq!(sim.run().acts, acts);
 }
