@@ -136,6 +136,13 @@ mod tests {
     }
 
     #[test]
+    fn a_stored_url_keeps_a_parameter_with_a_semicolon() {
+        let url = format!("https://vsr.test/?vary=replicas=3,5;clients=1,2#{LINK}");
+        let vary = super::url_parameter(&url, "vary");
+        assert_eq!(vary.as_deref(), Some("replicas=3,5;clients=1,2"));
+    }
+
+    #[test]
     fn a_note_of_over_280_characters_is_refused_but_not_its_run() {
         let url = |length| url_with_note(LINK, &"🙂".repeat(length));
         assert!(sender_note(&url(280)).is_ok());

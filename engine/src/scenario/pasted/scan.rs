@@ -66,7 +66,7 @@ fn by_itself(text: &str) -> Option<UrlMatch> {
         // The space may precede `v`, as in `?note=by hand#v=1`.
         let (_, pair) = word.rsplit_once(['?', '#', '&'])?;
         let key = leading_key(pair)?;
-        return (key == "note" || run_key(key).is_some()).then(whole)?;
+        return (is_private(key, true) || run_key(key).is_some()).then(whole)?;
     };
     if after
         .split_whitespace()

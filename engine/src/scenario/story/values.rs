@@ -1,11 +1,12 @@
 //! Parses the values of `Settings:`, `Rules:` and `Level:`.
 
 use super::typed_rules::{respell_rules, respell_url_rules};
+use crate::error::InputError;
 use crate::scenario::link::keys;
 use crate::scenario::pasted::text::{normalize_char, plain_text};
 use crate::scenario::pasted::units::{starts_with_unit, with_joined_units};
 use crate::scenario::pasted::url::is_key_character;
-use crate::scenario::pasted::{find_link, find_link_in_prose, read_pairs};
+use crate::scenario::pasted::{FoundLink, find_link, find_link_in_prose, read_pairs};
 use crate::scenario::problem::{Problem, excerpt_for_error};
 use crate::scenario::run::Run;
 
@@ -40,14 +41,14 @@ pub(super) fn parse_settings(text: &str) -> Result<Run, Problem> {
     let found = if text.contains("://") || text.contains("#v=") || text.contains("(v=") {
         let respelled = with_joined_units(&respell_url_rules(&plain_text(&text)), is_unit);
         // Without a remark, the URL is by itself.
-        find_link_in_prose(&respelled).or_else(|_| find_link(&text))
+        let found = find_link_in_prose(&respelled).or_else(|_| find_link(&text));
+        // A URL that spaces or line breaks interrupt is a list of pairs.
+        let listed = || read_listed(text.split_once('#')?.1).ok();
+        found.or_else(|error| listed().ok_or_else(|| problem(error)))?
     } else {
-        let text = with_joined_units(&respell_rules(&plain_text(&text)), is_unit);
-        read_pairs(&split_pairs(&text)?.join("&"))
+        read_listed(&text)?
     };
-    let run = found
-        .map_err(|error| Problem::new(format!("{}: {}", error.what, error.found), error.expected))?
-        .run;
+    let run = found.run;
     if run.story.actions().is_empty() && run.acts.is_empty() {
         Ok(run)
     } else {
@@ -56,6 +57,15 @@ pub(super) fn parse_settings(text: &str) -> Result<Run, Problem> {
             "settings only (put the actions in cards)",
         ))
     }
+}
+
+fn problem(error: InputError) -> Problem {
+    Problem::new(format!("{}: {}", error.what, error.found), error.expected)
+}
+
+fn read_listed(text: &str) -> Result<FoundLink, Problem> {
+    let text = with_joined_units(&respell_rules(&plain_text(text)), is_unit);
+    read_pairs(&split_pairs(&text)?.join("&")).map_err(problem)
 }
 
 /// Whether `after` starts with a unit for the setting that `before` ends with, and not with a remark.
