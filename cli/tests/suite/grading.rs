@@ -983,6 +983,7 @@ fn a_stray_quote_does_not_swallow_rows() {
 fn only_the_announced_column_is_graded() {
     for list in [
         "name,url,comment\nAda,,same as RIGHT\nBo,RIGHT,\nCy,WRONG,\n",
+        "name,url,comment\nAda,,same as RIGHT\nBo,RIGHT,\nCy,WRONG,or RIGHT\n",
         "name,url,comment\nAda,none,like Bo, RIGHT\nBo,RIGHT,\nCy,WRONG,\n",
         "name,url\nAda,,RIGHT\nBo,RIGHT\nCy,WRONG\n",
     ] {

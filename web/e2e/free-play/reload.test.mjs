@@ -1,6 +1,5 @@
 /** A reload, or Back from another page, keeps a run's branches, and a run at the URL's size limit. */
 
-import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
@@ -54,7 +53,7 @@ test("an embed stores no branches", async () => {
   await page.goto(`${site.url}embed.html?autoplay=1#v=1&seed=7&act=50.crash.0&at=100`);
   await page.waitForFunction(() => document.querySelector("vsr-app")?.tick >= 100);
   await page.reload();
-  assert.deepEqual(await page.evaluate(() => Object.keys(sessionStorage)), []);
+  await poll(() => page.evaluate(() => Object.keys(sessionStorage))).toEqual([]);
   await close();
 });
 
@@ -70,6 +69,6 @@ test("the action that does not fit the URL is refused, and the run outlasts a re
   await page.getByText("the run's URL is full").first().waitFor();
   await page.reload();
   await person.stands();
-  assert.deepEqual(await person.place(), full);
+  await poll(() => person.place()).toEqual(full);
   await person.close();
 });

@@ -113,13 +113,15 @@ test("a large constant gets a run of its size, and one that is too large is refu
   const person = await Person.calm(host.site, { viewport: { width: 390, height: 720 } });
   const { button, result, check, states } = editorIn(person.page);
   await person.open("", "?rule=log");
-  assert.match(await check("(view, min(length, 1000000))"), /no verdict/);
+  const refused = await check("(view, min(length, 1000000))");
+  assert.match(refused, /no verdict/);
   await expect(result.getByRole("alert")).toContainText("1000001 ops");
   await expect(result.getByRole("alert")).toBeInViewport({ ratio: 1 });
   await expect(button("Check my rule")).toBeVisible();
   await poll(async () => [...new Set(await states())]).toEqual(["passed"]);
 
-  assert.match(await check("(view, min(length, 256))"), /loses/);
+  const failed = await check("(view, min(length, 256))");
+  assert.match(failed, /loses/);
   await poll(async () => (await states()).slice(-2)).toEqual(["passed", "failed"]);
   await person.close();
 });

@@ -267,7 +267,7 @@ test("a stored URL opens whole, and only its first request has its query", async
     await expect(page).toHaveURL(/\?view=messages#v=1.*&compare=.*&note=zebrafish$/);
     await page.reload();
     await page.getByRole("region", { name: WORD }).waitFor();
-    assert.equal(await page.evaluate(() => document.querySelector("vsr-page").app.store.state.senderNote), WORD);
+    await poll(() => page.evaluate(() => document.querySelector("vsr-page").app.store.state.senderNote)).toBe(WORD);
     assert.equal(requests.shift().url, `/${path}?${query}`);
     assertNothingSent();
   }

@@ -381,7 +381,11 @@ impl Table {
         let role = |column: usize| titles.get(column).and_then(|it| columns::column_role(it));
         let is_titled = |column: usize| role(column) == Some(Role::Answer);
         // Beside a column titled as an answer, others with only a few URLs are comments. Counts alone decide nothing.
-        let keeps_all = !is_free_form && !used.iter().any(|&(column, _)| is_titled(column));
+        let has_titled = used.iter().any(|&(column, _)| is_titled(column));
+        if has_titled {
+            used.retain(|&(column, _)| role(column) != Some(Role::Other));
+        }
+        let keeps_all = !is_free_form && !has_titled;
         let main = used
             .iter()
             .filter(|&&(column, count)| keeps_all || 2 * count > most || is_titled(column));
