@@ -136,13 +136,18 @@ export class Person {
   async open(fragment, query = "") {
     if (this.page.url() !== "about:blank") {
       if (this.#isShared && fragment !== "" && query === "") return this.visit(fragment);
-      await this.page.evaluate(forgetBranchesOnLeaving);
-      await this.page.goto("about:blank");
+      await this.leave();
     }
     await this.page.goto(`${this.url}${query}${fragment === "" ? "" : `#${fragment}`}`);
     await this.stands();
     // The fonts load after the first frame, and move the layout. A page that plays is not kept waiting for them.
     if (this.#isCalm) await this.page.waitForFunction(() => document.fonts.size > 0);
+  }
+
+  /** Leaves the site, so that the next URL opens without this tab's branches. */
+  async leave() {
+    await this.page.evaluate(forgetBranchesOnLeaving);
+    await this.page.goto("about:blank");
   }
 
   /**

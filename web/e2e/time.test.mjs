@@ -107,7 +107,7 @@ sweep("clicks, keys and drags on the timeline seek, and the logs follow", async 
   const logs = await person.logsDrawing.textContent();
   assert.ok(logs?.trim());
   // Only a page load replays the same run in a new engine.
-  await page.goto("about:blank");
+  await person.leave();
   await person.open(link);
   await page.getByText("verified", { exact: true }).waitFor();
   await person.view("Logs");

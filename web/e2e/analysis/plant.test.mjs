@@ -149,7 +149,7 @@ test("a search ends by itself, and any other rule can be planted", async () => {
   await person.page.getByRole("searchbox", { name: "Search the rules" }).fill("fsync ack");
   await isClean(person, "the list of rules");
   await person.button(/^fsync before ack/).click();
-  await person.page.waitForURL(/bug=M17&first=\d+/);
+  await person.page.waitForURL(/bug=M17#(.*&)?first=\d+/);
   await title(person, /^\d+ of \d+ clusters? failed\.$/);
   await person.button(/^Open seed/).click();
   await person.page.waitForURL(/#.*mutations=M17/);
