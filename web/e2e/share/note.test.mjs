@@ -50,6 +50,7 @@ test("Share adds a note to the URL, refuses a long one, and passes a received on
   const noted = await url.inputValue();
   assert.equal(noted.split("&note=")[0], plain);
 
+  await person.leave();
   await page.goto(noted);
   await expectNote(person, note);
   await poll(async () => (await person.place()).hash).toBe(hash);

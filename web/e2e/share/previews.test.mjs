@@ -91,7 +91,7 @@ test("a preview page opens its run, and Share uses it", async () => {
   const { page } = person;
   await page.goto(`${site.url}experiment/durability.html`);
   await page.getByText(READY_EXPERIMENTS.find(({ name }) => name === "durability")?.answer ?? "").waitFor();
-  await expectShared(person, /\/vsr\/experiment\/durability\.html\?view=experiment&vary=/);
+  await expectShared(person, /\/vsr\/experiment\/durability\.html\?view=experiment#.*&vary=/);
 
   await page.goto(`${site.url}challenge/failover.html?theme=dark#_=_`);
   await page.getByRole("heading", { name: "Trigger a failover" }).waitFor();

@@ -28,7 +28,7 @@ test("Write a rule offers its exercise, with the rule in the editor", async () =
   await person.open("v=1&seed=7&act=10.crash.0", "?rule=log&expr=log.view");
   await person.page.locator("vsr-write-rule").getByRole("textbox").fill("log.length");
   const dialog = await person.share("Figure");
-  await expect(codeField(dialog)).toHaveValue(/<vsr-playground figure rule="log" expr="log.length" /);
+  await expect(codeField(dialog)).toHaveValue(/<vsr-playground figure rule="log" [^>]*expr="log.length" /);
   await expect(dialog.getByText("open last")).toHaveCount(0);
   const code = await codeField(dialog).inputValue();
   assert.doesNotMatch(code, /crash\.0/);
@@ -75,7 +75,7 @@ test("Plant a bug and crash points offer their results, and a fuzzed run offers 
   const person = await Person.calm(host.site);
   const { page } = person;
   await person.open("", "?bug=early-reply&first=17");
-  await expect(codeField(await person.share("Figure"))).toHaveValue(/<vsr-playground figure bug="early-reply" first="17" /);
+  await expect(codeField(await person.share("Figure"))).toHaveValue(/<vsr-playground figure bug="early-reply" [^>]*first="17" /);
 
   await person.open("v=1&load=0&delay-mean=1&act=20.send.c0.hi&at=19", "?view=crashes");
   await person.button("Try every crash").click();
