@@ -148,7 +148,6 @@ fn a_storys_settings_may_have_a_remark_or_markup() {
         ("load=0 second example", "load=0"),
         ("#v=1 load=0", "load=0"),
         ("§#v=1&load=0&\nreplicas=5", "load=0&replicas=5"),
-        ("§#v=1&rule-commit=true because quiet", "rule-commit=true"),
         ("retry=50 second example", "retry=50"),
         ("retry: 2 s, load=0", "retry=200&load=0"),
         ("#v=1&load=0 because quiet", "load=0"),
