@@ -140,7 +140,10 @@ impl Situation for OneView {
     fn link(&self, size @ [ops, view, missed, later]: Size) -> Option<String> {
         let [primary, needed, rival] = Self::roles(view + later);
         let [_, next, _] = primaries_from(view + later);
-        let restart = |replica| format!("a0.crash.{replica} a1.restart.{replica}");
+        // With thousands of ops, the default timeout would end the view change before the restarted replica wins it.
+        let restart = |replica| {
+            format!("a0.set.view-change-wait.9000 a0.crash.{replica} a1.restart.{replica}")
+        };
         let (pause, restart) = match self.0 {
             Commits::OneBehind => (0, String::new()),
             Commits::Known => (60, String::new()),
