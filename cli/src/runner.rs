@@ -6,10 +6,11 @@ use std::time::{Duration, Instant};
 use engine::Totals;
 use engine::digest::mix;
 use engine::error::InputError;
-use engine::frame::{
-    AccountLine, History, Outage, ViolationFrame, WhatHappened, account, describe_stall,
-    explain_outage, violations,
-};
+use engine::explain::account::{AccountLine, account};
+use engine::explain::history::History;
+use engine::explain::narrative::WhatHappened;
+use engine::explain::outage::{Outage, describe_stall, explain_outage};
+use engine::frame::{ViolationFrame, violations};
 use engine::fuzz::{FuzzOptions, FuzzRun, ProtocolCoverage};
 use engine::oracle::{Invariant, Suspension};
 use engine::run::{MutationState, Simulation, VerdictKind};

@@ -163,7 +163,7 @@ impl WithoutRules {
         }
         if violation.is_none() {
             // Some rules matter only once the cluster is healed and must converge.
-            sim.settle();
+            sim.quiesce();
             violation = broken(&sim);
         }
         let end = End::capture(&sim);
@@ -216,7 +216,7 @@ fn judge(story: &ParsedStory, last_shown: Tick) -> Result<(End, bool), InputErro
         sim.tick();
     }
     let is_violation_expected = sim.has_only_expected_violations();
-    sim.settle();
+    sim.quiesce();
     let mut end = End::capture(&sim);
     if end.verdict.kind == VerdictKind::Excused && is_vacuous(&sim) {
         end.verdict.kind = VerdictKind::Vacuous;

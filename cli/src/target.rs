@@ -53,7 +53,7 @@ impl Target {
     ) -> Result<Option<FirstFailure>, InputError> {
         match requested {
             Some(text) => values::invariant(text).map(FirstFailure::Broken).map(Some),
-            None => FirstFailure::find_monitored(&self.run, self.limit, stop, MONITOR),
+            None => FirstFailure::find(&self.run, self.limit, stop, MONITOR),
         }
     }
 }

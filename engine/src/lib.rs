@@ -101,12 +101,11 @@
 //! Most programs need only the types at the crate root. The modules are the layers beneath them.
 
 mod collections;
-mod compat;
 pub mod deployment;
-mod diagnosis;
+pub mod diagnosis;
 pub mod digest;
 pub mod error;
-mod explain;
+pub mod explain;
 pub mod frame;
 pub mod ids;
 pub mod prng;
@@ -131,9 +130,6 @@ pub mod trace;
 pub mod vsr;
 pub mod workload;
 
-#[doc(hidden)]
-pub use fuzz as hunt;
-
 #[doc(inline)]
 pub use crate::{
     deployment::Region,
@@ -146,9 +142,6 @@ pub use crate::{
     trace::{Event, EventKind, Recording},
     vsr::{io::Status, mutation::Mutation},
 };
-
-#[doc(hidden)]
-pub use compat::*;
 
 #[cfg(doctest)]
 #[doc = include_str!("../../docs/library.md")]

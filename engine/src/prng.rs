@@ -8,10 +8,6 @@ use rand_xoshiro::rand_core::{Rng as _, SeedableRng};
 
 use crate::digest::mix;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::TickTrials as Throw;
-
 /// The child seeds, one per subsystem, derived from the run's seed in this order. Append only:
 /// reordering them would change the run that every seed produces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

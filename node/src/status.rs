@@ -87,7 +87,7 @@ impl GroupStatus {
             waits_for: unstable::unready_machines(replica).iter().collect(),
             change_obstacle: unstable::change_obstacle(replica),
             step_down_obstacle: unstable::step_down_obstacle(replica),
-            blocker: engine::frame::replica_blocker(replica),
+            blocker: engine::diagnosis::replica_blocker(replica),
         }
     }
 

@@ -1,5 +1,8 @@
 //! Exposes moments, lanes and the content of cards. They are read from the run as it stands, without a replay.
 
+use engine::explain::history::recent_history;
+use engine::explain::lanes::main_decision;
+use engine::explain::lanes::sequence;
 use engine::frame;
 use engine::ids::{Op, Tick};
 use engine::run::MomentFilter;
@@ -28,7 +31,7 @@ impl Playground {
 
     /// Returns the selected group's messages, waits and decisions between two ticks.
     pub fn sequence(&self, from: u32, until: u32, heartbeats: bool) -> Result<JsValue, JsError> {
-        to_js(&frame::sequence(
+        to_js(&sequence(
             &self.sim,
             Tick(from.into())..=Tick(until.into()),
             heartbeats,
@@ -37,7 +40,7 @@ impl Playground {
 
     /// Returns the most important decision among the events from `first` up to `end`, or null.
     pub fn main_decision(&self, first: f64, end: f64) -> Result<JsValue, JsError> {
-        to_js(&frame::main_decision(&self.sim, first as u64..end as u64))
+        to_js(&main_decision(&self.sim, first as u64..end as u64))
     }
 
     /// The number of the next event.
@@ -63,7 +66,7 @@ impl Playground {
 
     /// Returns the history of an op of the selected group, or null if that takes a replay.
     pub fn op_history(&self, op: u32) -> Result<JsValue, JsError> {
-        to_js(&frame::recent_history(&self.sim, Op(op.into())))
+        to_js(&recent_history(&self.sim, Op(op.into())))
     }
 }
 

@@ -1,5 +1,6 @@
 //! Exposes histories and event details. They replay the run in a second wasm instance.
 
+use engine::explain::{history, narrative};
 use engine::frame;
 use engine::ids::{GroupId, Op, Tick};
 use engine::oracle::Invariant;
@@ -10,7 +11,7 @@ use crate::to_js;
 
 /// Builds the history of an op or a violation.
 #[wasm_bindgen]
-pub struct HistoryReplay(frame::HistoryReplay);
+pub struct HistoryReplay(history::HistoryReplay);
 
 #[wasm_bindgen]
 impl HistoryReplay {
@@ -23,8 +24,8 @@ impl HistoryReplay {
         let run = decode(link)?;
         let invariant = Invariant::CHECKED.into_iter().find(|it| it.id() == subject);
         Ok(Self(match (invariant, subject.parse()) {
-            (Some(invariant), _) => frame::HistoryReplay::of_violation(&run, invariant)?,
-            (None, Ok(op)) => frame::HistoryReplay::of_op(&run, GroupId(group as u64), Op(op))?,
+            (Some(invariant), _) => history::HistoryReplay::of_violation(&run, invariant)?,
+            (None, Ok(op)) => history::HistoryReplay::of_op(&run, GroupId(group as u64), Op(op))?,
             (None, Err(_)) => return Err(JsError::new("there is no such op or invariant")),
         }))
     }
@@ -37,7 +38,7 @@ impl HistoryReplay {
 
 /// Tells what happened in a run.
 #[wasm_bindgen]
-pub struct WhatHappenedReplay(frame::WhatHappenedReplay);
+pub struct WhatHappenedReplay(narrative::WhatHappenedReplay);
 
 #[wasm_bindgen]
 impl WhatHappenedReplay {
@@ -54,7 +55,7 @@ impl WhatHappenedReplay {
         looks_ahead: bool,
     ) -> Result<WhatHappenedReplay, JsError> {
         let replay =
-            frame::WhatHappenedReplay::new(&decode(link)?, question, GroupId(group as u64))?;
+            narrative::WhatHappenedReplay::new(&decode(link)?, question, GroupId(group as u64))?;
         Ok(Self(if looks_ahead {
             replay.looking_ahead()
         } else {

@@ -6,7 +6,6 @@
 //!
 //! A call that documents no errors fails only if serialization does.
 
-mod compat;
 mod details;
 mod experiment;
 mod history;
@@ -14,17 +13,17 @@ mod judge;
 mod rules;
 mod worker;
 
-#[doc(hidden)]
-pub use compat::{built_in_stories, read_story};
-
 use engine::bindings::{
     AppliedAction, ParsedLink, PastedLink, Series, SettingRefusal, StorySteps, log_rows,
 };
 use engine::command::{read_pasted, real, replay_command};
-use engine::frame::{Lookahead, Question, TrialRun, diagnosed_frame, disk, fault_history, packets};
+use engine::explain::lookahead::{Lookahead, Question};
+use engine::explain::outage::fault_history;
+use engine::explain::trial::TrialRun;
+use engine::frame::{disk, frame, packets};
 use engine::ids::Tick;
 use engine::run::{CardStops, Simulation, Until};
-use engine::scenario::{GroupCondition, Run, decode, encode};
+use engine::scenario::{Run, decode, encode};
 use engine::trace::{Recorder, Recording, story_step};
 use serde::Serialize;
 use wasm_bindgen::prelude::*;
@@ -108,21 +107,12 @@ impl Playground {
 
     /// Runs one tick and returns its task schedule, or null if the simulation has failed.
     pub fn trace_tick(&mut self) -> Result<JsValue, JsError> {
-        to_js(&engine::bindings::trace_tick(&mut self.sim))
+        to_js(&self.sim.trace_tick())
     }
 
     /// Advances by one event. Returns false if there was none within ten simulated seconds.
     pub fn advance_event(&mut self) -> bool {
         self.sim.advance_event(QUIET_TICKS_MAX)
-    }
-
-    /// Advances up to `ticks_max` ticks until a script condition holds. Returns whether it held.
-    ///
-    /// # Errors
-    /// If the text is not a valid condition for this cluster.
-    pub fn advance_until(&mut self, condition: &str, ticks_max: u32) -> Result<bool, JsError> {
-        let awaited = GroupCondition::for_cluster(condition, self.sim.run().cluster)?;
-        Ok(self.sim.advance_until(&awaited, ticks_max))
     }
 
     /// Sets the goal of `advance_towards`, counted from now.
@@ -193,7 +183,7 @@ impl Playground {
 
     /// Returns the current state for the page to render.
     pub fn frame(&self) -> Result<JsValue, JsError> {
-        to_js(&diagnosed_frame(&self.sim))
+        to_js(&frame(&self.sim))
     }
 
     /// Returns the faults that were active at or after tick `since`, as spans of time.
@@ -226,9 +216,7 @@ impl Playground {
 
     /// Returns the frame without the text of rules and invariants, which is half of it.
     pub fn compact_frame(&self) -> Result<JsValue, JsError> {
-        to_js(&engine::bindings::CompactFrame::from(diagnosed_frame(
-            &self.sim,
-        )))
+        to_js(&engine::bindings::CompactFrame::from(frame(&self.sim)))
     }
 
     /// Returns what compact frames omit. It is the same for every run.
@@ -409,23 +397,23 @@ impl Playground {
 
     /// What clients saw so far, what is wrong now, and which guarantees do not apply.
     pub fn account(&self) -> Result<JsValue, JsError> {
-        to_js(&engine::frame::account(&self.sim))
+        to_js(&engine::explain::account::account(&self.sim))
     }
 
     /// Acknowledged and lost writes, recent latency, and the latest outages.
     pub fn impact(&self) -> Result<JsValue, JsError> {
-        to_js(&engine::frame::impact(&self.sim))
+        to_js(&engine::explain::impact::impact(&self.sim))
     }
 
     /// What the run strip draws between two ticks, at a resolution of `columns`.
     pub fn strip(&self, from: u32, until: u32, columns: u32) -> Result<JsValue, JsError> {
         let ticks = Tick(from.into())..Tick(until.into());
-        to_js(&engine::frame::strip(&self.sim, ticks, columns))
+        to_js(&engine::explain::strip::strip(&self.sim, ticks, columns))
     }
 
     /// The card of the outage that began at tick `from`, or null. `results` are those of the trials that it has asked for so far.
     pub fn outage_card(&self, from: u32, results: &[u32]) -> Result<JsValue, JsError> {
-        to_js(&engine::frame::outage_card(
+        to_js(&engine::explain::cause::outage_card(
             &self.sim,
             Tick(from.into()),
             results,
@@ -434,12 +422,12 @@ impl Playground {
 
     /// The run without a fault of the strip, or null if it cannot be left out.
     pub fn without_fault(&self, id: u32) -> Result<JsValue, JsError> {
-        to_js(&engine::frame::without_fault(&self.sim, id))
+        to_js(&engine::explain::removal::without_fault(&self.sim, id))
     }
 
     /// Throughput and latency before and during a fault of the strip, unless there is too little to compare.
     pub fn service_during(&self, id: u32) -> Option<String> {
-        engine::frame::service_during(&self.sim, id)
+        engine::explain::slowdown::service_during(&self.sim, id)
     }
 
     /// Starts to measure a trial whose actions are planned. This changes the run, so call it on a copy of the instance's memory.

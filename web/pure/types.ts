@@ -7,7 +7,7 @@ export type * from "./engine-types.js";
 
 export type Acted = Engine.AppliedAction;
 export type Client = Engine.ClientFrame;
-export type Frame = Omit<Engine.DiagnosedFrame, "replicas"> & { replicas: Replica[] } & Pick<Engine.FrameTables, "tools" | "aliases">;
+export type Frame = Omit<Engine.Frame, "replicas"> & { replicas: Replica[] } & Pick<Engine.FrameTables, "tools" | "aliases">;
 export type FoundLink = Engine.PastedLink;
 export type GroupSummary = Engine.GroupFrame;
 export type LogEntry = Engine.OpFrame;
@@ -114,7 +114,7 @@ export type Playground = {
   events(from: number, max: number): Engine.LogRow[];
   frame_tables(): Engine.FrameTables;
   fault_history(since: number): Engine.FaultSpan[];
-  frame(): Engine.DiagnosedFrame;
+  frame(): Engine.Frame;
   free(): void;
   hash(): string;
   is_tick_open(): boolean;
@@ -157,7 +157,7 @@ export type Playground = {
   outcome(conditions: string, asked_at: number): Engine.ChosenOutcome | null;
   story_failed_action(): number | undefined;
   tick(): number;
-  trace_tick(): Engine.TracedTick | null;
+  trace_tick(): Engine.TickSchedule | null;
   verdict(): Engine.Verdict;
   view_change(view: number): Engine.ViewChangeTable | null;
 };

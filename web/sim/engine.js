@@ -641,7 +641,7 @@ export class Sim {
     this.#timed(() => this.#handle.advance_ticks(ticks));
   }
 
-  /** @returns {import("../pure/engine-types.js").TracedTick | null} runs one tick, and records it poll by poll */
+  /** @returns {import("../pure/engine-types.js").TickSchedule | null} runs one tick, and records it poll by poll */
   traceTick() {
     return this.#call(() => this.#handle.trace_tick());
   }

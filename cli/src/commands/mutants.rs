@@ -47,7 +47,7 @@ pub(crate) fn run(arguments: &MutantsArgs) -> Result<u8, InputError> {
     let rows = u32::try_from(MUTANTS.len()).unwrap_or(u32::MAX);
     let mut failed = 0;
     for (index, mutant) in (0..).zip(MUTANTS) {
-        let trial = mutant.try_story_monitored(MONITOR);
+        let trial = mutant.try_story(MONITOR);
         failed += u32::from(!trial.passed);
         // Time left unused by one mutation is shared among the remaining ones.
         let left = end.saturating_duration_since(Instant::now());
@@ -77,7 +77,7 @@ fn sweep(mutant: &Mutant, seeds_max: u64, time_limit: Duration) -> FuzzResult {
             if seed > seeds_max {
                 return;
             }
-            if let Some(violation) = mutant.try_seed_monitored(seed, MONITOR)
+            if let Some(violation) = mutant.try_seed(seed, MONITOR)
                 && let Ok(mut found) = found.lock()
                 && found.as_ref().is_none_or(|(first, _)| seed < *first)
             {

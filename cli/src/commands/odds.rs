@@ -2,8 +2,7 @@
 
 use engine::error::InputError;
 use engine::fuzz::{
-    Jump, JumpSearch, Limit, MonitoredGoal, OutcomeQuery, Reaches, TickSample, jumps_monitored,
-    play_unless,
+    Jump, JumpSearch, Limit, MonitoredGoal, OutcomeQuery, Reaches, TickSample, jumps, play_unless,
 };
 use engine::ids::Tick;
 use engine::scenario::{Run, whole_number};
@@ -56,7 +55,7 @@ pub(crate) fn run(arguments: &OddsArgs) -> Result<u8, InputError> {
             out::line(row(sample));
         }
     })?;
-    let jumps = jumps_monitored(&target.run, &samples, MONITOR)?;
+    let jumps = jumps(&target.run, &samples, MONITOR)?;
     if arguments.json {
         out::line(json!({ "of": of, "moments": samples, "jumps": jumps, "whole": is_complete }));
     } else if is_complete || !jumps.is_empty() {
@@ -116,8 +115,7 @@ impl Sampler<'_> {
             if stop() {
                 return Ok(None);
             }
-            self.question
-                .sample_monitored(self.run, tick, seed, &stop, MONITOR)
+            self.question.sample(self.run, tick, seed, &stop, MONITOR)
         });
         let samples: Option<Vec<bool>> = samples.collect::<Result<_, InputError>>()?;
         Ok(samples.map(|samples| TickSample {

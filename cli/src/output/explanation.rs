@@ -1,6 +1,8 @@
 //! Explains a failing run as the page does: the history that led to its violation or stall.
 
-use engine::frame::{History, HistoryLine, HistoryReplay, ViolationFrame, WhatHappened};
+use engine::explain::history::{History, HistoryLine, HistoryReplay};
+use engine::explain::narrative::WhatHappened;
+use engine::frame::ViolationFrame;
 use engine::oracle::Invariant;
 use engine::scenario::Run;
 

@@ -4,13 +4,14 @@ use std::time::{Duration, Instant};
 
 use engine::Tick;
 use engine::command::replay_command;
-use engine::frame::{
-    OutageCard, PROOF_EVENTS, Role, Strip, StripRole, WhatHappened, prove_worst_within, roles_near,
-    strip,
-};
+use engine::explain::cause::OutageCard;
+use engine::explain::narrative::WhatHappened;
+use engine::explain::proof::{PROOF_EVENTS, prove_worst_within};
+use engine::explain::strip::{Strip, StripRole, roles_near, strip};
 use engine::fuzz::compare::duration_text;
 use engine::run::Simulation;
 use engine::scenario::decode;
+use engine::sim::roles::Role;
 use serde::Serialize;
 
 use crate::args::Prove;
@@ -217,7 +218,8 @@ fn replica_lane(strip: &Strip, roles: &[Vec<StripRole>], id: u8) -> Lane {
         };
     }
     let down = lane.cells.clone();
-    let is_here = |it: &&engine::frame::StripFault| it.replicas.iter().any(|it| it.0 == id);
+    let is_here =
+        |it: &&engine::explain::strip::StripFault| it.replicas.iter().any(|it| it.0 == id);
     for fault in strip.faults.iter().filter(is_here) {
         lane.paint(
             fault.from,

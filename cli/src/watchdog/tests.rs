@@ -266,7 +266,7 @@ fn the_runs_that_the_engine_starts_are_monitored() {
     let broken = decode("v=1&story=a9&mutations=M02").unwrap();
     let limit = Limit::At(Tick(3_000));
     assert_eq!(
-        recorded(|| FirstFailure::find_monitored(&broken, limit, go_on, RECORDING)).len(),
+        recorded(|| FirstFailure::find(&broken, limit, go_on, RECORDING)).len(),
         1
     );
     let goal = MonitoredGoal(&Reaches::violation_of(Invariant::Durability), RECORDING);
@@ -282,7 +282,7 @@ fn the_runs_that_the_engine_starts_are_monitored() {
     assert_eq!(shrinking.len() as u64, runs);
 
     let query = OutcomeQuery::parse("reply", &run, Some(10)).unwrap();
-    let reseeded = recorded(|| query.sample_monitored(&run, Tick(10), 5, go_on, RECORDING));
+    let reseeded = recorded(|| query.sample(&run, Tick(10), 5, go_on, RECORDING));
     assert_eq!(reseeded[0].run.acts[0].to_string(), "11.luck.5");
 
     let mut terms = SearchTerms::new("view-1", None, None);
@@ -311,8 +311,5 @@ fn the_runs_that_the_engine_starts_are_monitored() {
     });
     assert!(checking.len() >= 2);
 
-    assert_eq!(
-        recorded(|| MUTANTS[0].try_story_monitored(RECORDING)).len(),
-        2
-    );
+    assert_eq!(recorded(|| MUTANTS[0].try_story(RECORDING)).len(), 2);
 }

@@ -310,7 +310,9 @@ fn first_idle_success_matches_judging_an_empty_attempt() {
     let text = "# Late\n\nSettings: load=0\n\nGoal: primary\n\nHold: 2 s\n\nTools: crash\n";
     let story = engine::scenario::ParsedStory::read(text).unwrap();
     let challenge = story.challenge().unwrap();
-    let first = |last| engine::judge::first_idle_success(&challenge, &story.run, last).unwrap();
+    let first = |last| {
+        engine::judge::first_idle_success(&challenge, &story.run, last, Default::default()).unwrap()
+    };
     let judge = engine::judge::Judge::new(challenge.clone(), &story.run, &story.run).unwrap();
     let tick = judge.finish().tick;
     assert_eq!((first(tick - 1), first(tick)), (None, Some(tick)));

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::frame::DiagnosedFrame;
+use crate::frame::Frame;
 use crate::oracle::{CheckState, Invariant};
 use crate::scenario::Tool;
 use crate::vsr::mutation::Mutation;
@@ -62,7 +62,7 @@ pub fn frame_tables() -> FrameTables {
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct CompactFrame {
     /// Its `checks` are empty, and its `mutations` are only those that are on or have been hit.
-    frame: DiagnosedFrame,
+    frame: Frame,
     checks: Vec<CheckCounts>,
 }
 
@@ -78,10 +78,10 @@ struct CheckCounts {
     text: Option<String>,
 }
 
-impl From<DiagnosedFrame> for CompactFrame {
-    fn from(mut frame: DiagnosedFrame) -> Self {
-        frame.frame.mutations.retain(|it| it.on || it.hits > 0);
-        let checks = frame.frame.checks.drain(..).map(|check| CheckCounts {
+impl From<Frame> for CompactFrame {
+    fn from(mut frame: Frame) -> Self {
+        frame.mutations.retain(|it| it.on || it.hits > 0);
+        let checks = frame.checks.drain(..).map(|check| CheckCounts {
             text: (check.state == CheckState::Violated).then_some(check.text),
             state: check.state,
             compared: check.compared,

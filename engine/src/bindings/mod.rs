@@ -16,7 +16,7 @@ pub use refusal::SettingRefusal;
 use serde::Serialize;
 
 use crate::collections::sort_by_key;
-use crate::frame::{Outage, explain_outage};
+use crate::explain::outage::{Outage, explain_outage};
 use crate::fuzz::compare::{Histogram, Percentiles};
 use crate::judge::{goal_text, goal_with_names};
 use crate::run::Simulation;
@@ -52,11 +52,6 @@ pub struct LogRow {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, ts(optional))]
     message: Option<&'static str>,
-}
-
-/// Runs one tick and returns its schedule, with the facts of each task. `None` if the simulator has livelocked.
-pub fn trace_tick(sim: &mut Simulation) -> Option<impl Serialize + use<>> {
-    sim.trace_tick_with_facts()
 }
 
 /// Returns up to `max` rows, starting at event number `first`.

@@ -28,27 +28,27 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<super::rules::RuleInfo>();
     types.visit::<super::story::StoryDocument<'_>>();
     types.visit::<super::ActionFacts>();
-    types.visit::<crate::frame::AccountLine>();
-    types.visit::<crate::frame::Impact>();
-    types.visit::<crate::frame::OutageCard>();
-    types.visit::<crate::frame::Sequence>();
-    types.visit::<crate::frame::Strip>();
-    types.visit::<crate::frame::OpCopies>();
+    types.visit::<crate::explain::account::AccountLine>();
+    types.visit::<crate::explain::impact::Impact>();
+    types.visit::<crate::explain::cause::OutageCard>();
+    types.visit::<crate::explain::lanes::Sequence>();
+    types.visit::<crate::explain::strip::Strip>();
+    types.visit::<crate::sim::copies::OpCopies>();
     types.visit::<crate::frame::Breakdown>();
     types.visit::<crate::frame::Catalog>();
     types.visit::<crate::frame::ChosenOutcome>();
     types.visit::<crate::frame::Details>();
     types.visit::<crate::frame::DiskTable>();
-    types.visit::<crate::frame::DiagnosedFrame>();
+    types.visit::<crate::frame::Frame>();
     types.visit::<crate::frame::DiskView>();
     types.visit::<crate::frame::RecentChanges>();
     types.visit::<crate::frame::ViewChangeTable>();
     types.visit::<crate::frame::EventDetail>();
     types.visit::<crate::frame::Frame>();
-    types.visit::<crate::frame::Prediction>();
-    types.visit::<crate::frame::Question>();
-    types.visit::<crate::frame::History>();
-    types.visit::<crate::frame::WhatHappened>();
+    types.visit::<crate::explain::lookahead::Prediction>();
+    types.visit::<crate::explain::lookahead::Question>();
+    types.visit::<crate::explain::history::History>();
+    types.visit::<crate::explain::narrative::WhatHappened>();
     types.visit::<crate::frame::Vocabulary>();
     types.visit::<crate::fuzz::compare::Metric>();
     types.visit::<crate::fuzz::compare::Plan>();
@@ -59,7 +59,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<crate::run::Reached>();
     types.visit::<crate::trace::Milestone>();
     types.visit::<crate::trace::Row>();
-    types.visit::<crate::trace::schedule::TracedTick>();
+    types.visit::<crate::trace::schedule::TickSchedule>();
 }
 
 struct Declarations {

@@ -1,7 +1,6 @@
 //! `workload-fuzz` command lines as data. The CLI and the page both use this mapping from flags to a
 //! run, so a command gives the same hash in either.
 
-mod compat;
 #[doc(hidden)]
 pub mod cut_url;
 mod flag;

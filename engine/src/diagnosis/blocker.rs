@@ -1,4 +1,4 @@
-//! What can block a group or a replica: one row each, with its released classification and its sentence.
+//! What can block a group or a replica: one row each, with its classification and its sentence.
 
 use serde::Serialize;
 

@@ -4,14 +4,13 @@
 mod blocker;
 mod context;
 mod decide;
-pub(crate) mod faults;
+pub mod faults;
 mod members;
-pub(crate) mod membership;
+pub mod membership;
 mod obstacle;
 mod quorum;
 pub(crate) mod quorum_log;
 pub(crate) mod silence;
-pub(crate) mod stall;
 pub(crate) mod waiting;
 mod wording;
 
@@ -223,7 +222,7 @@ pub(crate) fn diagnose_with(
     if let Some(timeout) = timeout.filter(|_| serving.is_none() && phase != GroupPhase::NoQuorum) {
         context += &context::short_timeout(&timeout);
     }
-    // The released causes also say whether there is a quorum.
+    // The causes also say whether there is a quorum.
     let cause = blocker.map(|it| match (it.row().cause, &serving) {
         _ if phase == GroupPhase::NoQuorum => WaitCause::NoQuorum,
         (WaitCause::MissingAcks, None) => WaitCause::TooFewBackups,

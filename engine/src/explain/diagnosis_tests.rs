@@ -10,10 +10,11 @@ use crate::vsr::ReplicaSet;
 use crate::vsr::mutation::{Mutation, Mutations};
 
 use crate::diagnosis::membership::inspect_running;
-use crate::diagnosis::{diagnose, replica_blocker, stall::why_nothing_commits};
+use crate::diagnosis::{diagnose, replica_blocker};
 
 fn stall_text(sim: &Simulation) -> Option<String> {
-    why_nothing_commits(sim.simulator(), sim.selected_group()).map(|reason| reason.text)
+    let diagnosis = diagnose(sim.simulator(), sim.selected_group());
+    (diagnosis.is_stalled && diagnosis.cause.is_some()).then(|| diagnosis.context + &diagnosis.text)
 }
 
 /// Advances by `ticks`, and returns the number of ticks in which a stall was reported.
@@ -232,7 +233,14 @@ fn a_liveness_violation_says_once_what_is_awaited() {
             if index > 0 {
                 sim.quiesce();
             }
-            let summary = sim.record().oracles.summaries().last().unwrap().clone();
+            let summary = sim
+                .record()
+                .oracles
+                .violations()
+                .last()
+                .unwrap()
+                .summary
+                .clone();
             assert!(summary.ends_with(ending), "{summary}");
         }
     }

@@ -7,6 +7,7 @@ use crate::ids::{Checksum, ClientId, GroupId, Op, REPLICAS_MAX, ReplicaId, Reque
 use crate::machine::codec::{Answer, Command, PINNED_MAX, pinned_text};
 use crate::scenario::MESSAGE_BYTES_MAX;
 use crate::sim::Simulator;
+use crate::sim::copies::OpCopies;
 use crate::sim::requests::RequestState;
 use crate::sim::requests::progress::{PreparedEntry, WriteStage};
 use crate::trace::Actor;
@@ -160,7 +161,7 @@ fn missed_writes(earlier: &[&WriteFrame], texts: &[String]) -> Vec<u32> {
 
 /// By machine, the copies of an op of the selected group. Unstable.
 #[must_use]
-pub fn copies(sim: &crate::run::Simulation, op: Op) -> Vec<super::OpCopies> {
+pub fn copies(sim: &crate::run::Simulation, op: Op) -> Vec<OpCopies> {
     sim.simulator().copies(sim.selected_group(), op)
 }
 

@@ -14,14 +14,14 @@ impl Simulation {
     ///
     /// # Errors
     /// The first violation. A livelock in the simulator, or a stop at the memory limit, counts as a failed assertion
-    /// (I0). After an empty line, its text says [what happened](Self::what_happened) until then, for which the first
+    /// (I0). When printed, it ends with [what happened](Self::what_happened) until then, for which the first
     /// failing call replays the run.
     pub fn check_invariants(&self) -> Result<(), Violation> {
         let Some(mut violation) = self.first_violation() else {
             return Ok(());
         };
         let told = (self.failure_account).get_or_init(|| self.what_happened_until(violation.tick));
-        violation.text = format!("{}\n\nWhat happened: {told}", violation.text);
+        violation.what_happened = Some(told.clone());
         Err(violation)
     }
 

@@ -2,11 +2,11 @@
 
 use serde_json::Value;
 
-use super::MachineRole::{Joining, Leaving, Member, Removed, Spare};
+use crate::diagnosis::membership::MachineRole::{Joining, Leaving, Member, Removed, Spare};
 use crate::diagnosis::membership::*;
-use crate::frame::{
-    HistoryReplay, account, diagnosed_frame, disk_table, recent_changes, view_change_table,
-};
+use crate::explain::account::account;
+use crate::explain::history::HistoryReplay;
+use crate::frame::{disk_table, frame, recent_changes, view_change_table};
 use crate::ids::*;
 use crate::run::Simulation;
 use crate::testing::simulate;
@@ -24,7 +24,7 @@ fn membership(sim: &Simulation) -> MembershipFrame {
 }
 
 fn diagnosis(sim: &Simulation) -> String {
-    let diagnosis = diagnosed_frame(sim).diagnosis;
+    let diagnosis = frame(sim).diagnosis;
     diagnosis.context + &diagnosis.text
 }
 
@@ -97,8 +97,8 @@ fn a_stall_after_a_handover_names_the_members_without_its_snapshot() {
 #[test]
 fn quorums_are_those_of_the_configuration() {
     let sim = run("100.members.01234", 400);
-    let frame = diagnosed_frame(&sim);
-    assert_eq!(frame.frame.quorums, Quorums::of(5));
+    let frame = frame(&sim);
+    assert_eq!(frame.quorums, Quorums::of(5));
     assert_eq!(frame.effective_quorums, Quorums::of(5));
     assert_eq!(frame.membership.quorums_by_size[2], Quorums::of(3));
     let rows = sim.event_log(0, usize::MAX).into_iter();
@@ -165,7 +165,7 @@ fn no_text_shows_a_packed_view() {
         let mut handovers = Vec::new();
         while sim.now().0 < 800 && !sim.has_failed() {
             sim.advance_ticks(3);
-            let frame = diagnosed_frame(&sim);
+            let frame = frame(&sim);
             handovers.clone_from(&frame.membership.handovers);
             let table = view_change_table(&sim, frame.diagnosis.view);
             check(serde_json::json!([

@@ -23,35 +23,6 @@ mod settings;
 mod tables;
 mod violations;
 
-pub use crate::diagnosis::faults::{FaultKind, FaultSpan, active_faults};
-pub use crate::diagnosis::membership::{MachineRole, MembershipFrame};
-#[doc(hidden)]
-pub use crate::diagnosis::replica_blocker;
-pub use crate::diagnosis::stall::{StallReason, why_nothing_commits};
-pub use crate::diagnosis::{Diagnosis, GroupPhase, WaitCause, diagnose};
-pub use crate::explain::history::{Departure, History, HistoryLine, HistoryReplay};
-pub use crate::explain::lookahead::{Lookahead, Prediction, Question};
-pub use crate::explain::outage::fault_history;
-#[doc(hidden)]
-pub use crate::explain::{
-    account::{AccountLine, account},
-    cause::{Cause, OutageCard, outage_card},
-    facts::Fact,
-    history::recent_history,
-    impact::{Impact, impact},
-    lanes::{LaneDecision, Sequence, main_decision, sequence},
-    narrative::{
-        CellEntry, FoldedFault, Holding, NarratedRequest, NarratedSentence, NarratedStep,
-        OfferedSubject, ReplicaCell, SentenceKind, WaitPart, WaitPartKind, WhatHappened,
-        WhatHappenedReplay,
-    },
-    outage::{Outage, describe_stall, explain_outage},
-    proof::{PROOF_EVENTS, prove_worst, prove_worst_within},
-    removal::{Removal, without_fault},
-    slowdown::service_during,
-    strip::{Strip, StripFault, StripRole, roles_near, strip},
-    trial::{Trial, TrialRun},
-};
 pub use authoring::{Vocabulary, story_settings, vocabulary};
 pub use catalog::{Catalog, catalog};
 pub use clients::ClientFrame;
@@ -77,7 +48,6 @@ pub use tables::{
 pub use violations::{ViolationFrame, violations};
 #[doc(hidden)]
 pub use {
-    crate::sim::{copies::OpCopies, roles::Role},
     data::copies,
     details::{Details, arrival, details},
     event_detail::{event_detail, source_lines},
@@ -89,8 +59,10 @@ use links::link_frame;
 use replicas::replica_frame;
 use serde::Serialize;
 
-use crate::diagnosis::membership::{self, group_name};
-use crate::diagnosis::{self, faults, stall};
+use crate::diagnosis::faults::{self, FaultSpan};
+use crate::diagnosis::membership::{self, MembershipFrame, group_name};
+use crate::diagnosis::{self, Diagnosis};
+use crate::explain::lookahead::Prediction;
 use crate::explain::outlook::{Outlook, Reach};
 use crate::ids::{Checksum, ClientId, REPLICAS_MAX, ReplicaId, Tick, View};
 use crate::oracle::{Check, Suspension};
@@ -102,10 +74,6 @@ use crate::sim::Quiesce;
 use crate::sim::record::Totals;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::quorum::Quorums;
-
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{QuiesceView as SettleView, StallReason as Why};
 
 /// Everything that the web UI displays about a simulation at one moment.
 #[derive(Debug, Serialize)]
@@ -132,10 +100,8 @@ pub struct Frame {
     pub data: data::DataFrame,
     pub links: Vec<LinkFrame>,
     pub groups: Vec<GroupFrame>,
-    /// The name of the group that `replicas`, `clients` and `why` describe.
+    /// The name of the group that `replicas`, `clients` and `diagnosis` describe.
     pub group: String,
-    /// The reason that the group is stalled, if it is.
-    pub why: Option<StallReason>,
     pub checks: Vec<Check>,
     pub violations: Vec<ViolationFrame>,
     pub totals: Totals,
@@ -144,15 +110,6 @@ pub struct Frame {
     pub settle: Option<QuiesceView>,
     pub verdict: Verdict,
     pub next_event: u64,
-}
-
-/// A [`Frame`] with the selected group's diagnosis and the active faults.
-#[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct DiagnosedFrame {
-    #[serde(flatten)]
-    pub frame: Frame,
     pub diagnosis: Diagnosis,
     pub active_faults: Vec<FaultSpan>,
     /// The actions that undo every active fault.
@@ -196,8 +153,7 @@ pub struct DiagnosedFrame {
     views: Vec<ViewParts>,
     /// The same for the view of the diagnosis.
     view: ViewParts,
-    /// For how long, and why, each liveness check was suspended. Unstable.
-    #[doc(hidden)]
+    /// For how long, and why, each liveness check was suspended.
     pub suspensions: Vec<Suspension>,
 }
 
@@ -247,16 +203,15 @@ pub struct QuiesceView {
 /// Captures the simulation's current state for display.
 #[must_use]
 pub fn frame(sim: &Simulation) -> Frame {
-    frame_with(
-        sim,
-        why_nothing_commits(sim.simulator(), sim.selected_group()),
-    )
-}
-
-/// Like [`frame`], with the diagnosis and the active faults.
-#[must_use]
-pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
     let simulator = sim.simulator();
+    let values = simulator.current_settings();
+    let cursor = sim.cursor();
+    let selected = sim.selected_group();
+    let count = values.cluster.replicas;
+    let replica_ids = || (0..count).map(ReplicaId);
+    let replicas = Vec::from_iter(replica_ids().map(|id| replica_frame(simulator, id, selected)));
+    let data = data::data_frame(simulator, selected);
+
     let spans = simulator.active_faults();
     let mut active_faults = Vec::new();
     faults::report(&spans, &mut active_faults);
@@ -264,72 +219,22 @@ pub fn diagnosed_frame(sim: &Simulation) -> DiagnosedFrame {
     let is_cut = spans
         .iter()
         .any(|it| it.fault.kind.impact() == crate::scenario::fault::Impact::Disconnects);
-    let diagnosis = diagnosis::diagnose_with(simulator, sim.selected_group(), spans);
-    let reach = is_cut.then(|| Reach::new(simulator, sim.selected_group()));
+    let diagnosis = diagnosis::diagnose_with(simulator, selected, spans);
+    let reach = is_cut.then(|| Reach::new(simulator, selected));
     let unknown = Prediction::default();
-    let frame = frame_with(sim, stall::stall_reason(&diagnosis));
-    let members = frame
-        .replicas
+
+    let members = replicas
         .iter()
         .filter(|it| it.view.members(REPLICAS_MAX).contains(it.id));
     let entered = members.map(|it| it.view).max().unwrap_or_default();
-    let (progress, voters) = (
-        sim.record().progress(sim.selected_group()),
-        sim.members_in(sim.selected_group()),
-    );
-    let lags = frame
-        .replicas
+    let (progress, voters) = (sim.record().progress(selected), sim.members_in(selected));
+    let lags = replicas
         .iter()
-        .map(|it| match simulator.group(it.id, sim.selected_group()) {
+        .map(|it| match simulator.group(it.id, selected) {
             _ if !voters.contains(it.id) => 0,
             Some(state) => progress.lag(state.borrow().replica.complete_through(), sim.now()),
             None => progress.lag(it.head, sim.now()),
         });
-    DiagnosedFrame {
-        lags: lags.collect(),
-        decisions: decisions::decisions(sim),
-        goals: sim.goal_log.reached_in(sim.selected_group()),
-        own_client: sim.run().deployment().own_client(),
-        views: Vec::from_iter(
-            frame
-                .replicas
-                .iter()
-                .map(|it| ViewParts::of(it.view, frame.replica_count)),
-        ),
-        view: ViewParts::of(diagnosis.view, frame.replica_count),
-        counted: tables::counted_quorums(sim, &frame.data),
-        first_view: progress.first_view,
-        outlooks: reach.map_or(Vec::new(), |it| {
-            it.outlooks(Some(&diagnosis), diagnosis.may_miscount, &unknown)
-        }),
-        frame,
-        entered_view: entered.min(diagnosis.view),
-        diagnosis,
-        lost_ops: simulator.losses().iter().map(|it| it.1.count).sum(),
-        had_random_faults: simulator.had_random_faults(),
-        payloads: payloads::payloads(simulator, sim.selected_group()),
-        truncated: tables::truncated_entries(sim),
-        regions: settings::region_frames(sim.run()),
-        retries_to_all: simulator.current_settings().deployment().retries_to_all,
-        membership: membership::membership_frame(simulator, sim.selected_group()),
-        effective_quorums: simulator.effective_quorums(sim.selected_group()),
-        suspensions: sim.suspensions(),
-        written_rules: sim.run().written_rules(),
-        active_faults,
-        heal,
-        cache_faults: (0..sim.run().cluster.replicas)
-            .map(|id| disk::cache_faults(simulator, ReplicaId(id), sim.selected_group()))
-            .collect(),
-    }
-}
-
-fn frame_with(sim: &Simulation, why: Option<StallReason>) -> Frame {
-    let simulator = sim.simulator();
-    let values = simulator.current_settings();
-    let cursor = sim.cursor();
-    let selected = sim.selected_group();
-    let count = values.cluster.replicas;
-    let replicas = (0..count).map(ReplicaId);
     Frame {
         tick: cursor.tick,
         step: cursor.step,
@@ -345,11 +250,7 @@ fn frame_with(sim: &Simulation, why: Option<StallReason>) -> Frame {
         knobs: values.knobs.clone(),
         faults: FaultsView::from_run(values),
         workload: WorkloadView::from_run(values),
-        replicas: replicas
-            .map(|replica| replica_frame(simulator, replica, selected))
-            .collect(),
         clients: client_frames(simulator, selected),
-        data: data::data_frame(simulator, selected),
         links: simulator
             .network()
             .links(simulator.tick().0)
@@ -361,7 +262,6 @@ fn frame_with(sim: &Simulation, why: Option<StallReason>) -> Frame {
             .map(|&group| group_frame(simulator, group))
             .collect(),
         group: group_name(simulator, selected),
-        why,
         checks: sim.checks(),
         violations: violations(sim),
         totals: sim.totals(),
@@ -374,7 +274,40 @@ fn frame_with(sim: &Simulation, why: Option<StallReason>) -> Frame {
         },
         settle: simulator.quiesce_state().map(quiesce_view),
         verdict: sim.verdict(),
-        next_event: simulator.world().record.borrow().recorder().next_number(),
+        next_event: sim.record().recorder().next_number(),
+        lags: lags.collect(),
+        decisions: decisions::decisions(sim),
+        goals: sim.goal_log.reached_in(selected),
+        own_client: sim.run().deployment().own_client(),
+        views: replicas
+            .iter()
+            .map(|it| ViewParts::of(it.view, count))
+            .collect(),
+        view: ViewParts::of(diagnosis.view, count),
+        counted: tables::counted_quorums(sim, &data),
+        first_view: progress.first_view,
+        outlooks: reach.map_or(Vec::new(), |it| {
+            it.outlooks(Some(&diagnosis), diagnosis.may_miscount, &unknown)
+        }),
+        entered_view: entered.min(diagnosis.view),
+        lost_ops: simulator.losses().iter().map(|it| it.1.count).sum(),
+        had_random_faults: simulator.had_random_faults(),
+        payloads: payloads::payloads(simulator, selected),
+        truncated: tables::truncated_entries(sim),
+        regions: settings::region_frames(sim.run()),
+        retries_to_all: values.deployment().retries_to_all,
+        membership: membership::membership_frame(simulator, selected),
+        effective_quorums: simulator.effective_quorums(selected),
+        suspensions: sim.suspensions(),
+        written_rules: sim.run().written_rules(),
+        cache_faults: replica_ids()
+            .map(|id| disk::cache_faults(simulator, id, selected))
+            .collect(),
+        replicas,
+        data,
+        diagnosis,
+        active_faults,
+        heal,
     }
 }
 

@@ -23,10 +23,9 @@ pub fn violations(sim: &Simulation) -> Vec<ViolationFrame> {
     let record = sim.record();
     let found = record.oracles.violations().iter();
     found
-        .zip(record.oracles.summaries())
-        .map(|(violation, words)| ViolationFrame {
+        .map(|violation| ViolationFrame {
             violation: violation.clone(),
-            words: words.to_string(),
+            words: violation.summary.clone(),
             felt: violation.property.is_client_visible(),
         })
         .collect()

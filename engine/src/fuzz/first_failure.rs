@@ -20,29 +20,11 @@ pub enum FirstFailure {
 }
 
 impl FirstFailure {
-    /// Simulates a run up to `limit` and returns its first failure.
+    /// Simulates a run up to `limit` and returns its first failure, or `None` once `stop` is true.
     ///
     /// # Errors
     /// If the run is invalid.
-    pub fn find(run: &Run, limit: Limit) -> Result<Self, InputError> {
-        Ok(Self::find_unless(run, limit, &|| false)?.unwrap_or(Self::Nothing))
-    }
-
-    /// Like [`FirstFailure::find`], but abandons a long run and returns `None` once `stop` is true.
-    ///
-    /// # Errors
-    /// If the run is invalid.
-    pub fn find_unless(
-        run: &Run,
-        limit: Limit,
-        stop: &dyn Fn() -> bool,
-    ) -> Result<Option<Self>, InputError> {
-        Self::find_monitored(run, limit, stop, Monitor::default())
-    }
-
-    /// Like [`Self::find_unless`], and reports every tick to a watchdog. Unstable.
-    #[doc(hidden)]
-    pub fn find_monitored(
+    pub fn find(
         run: &Run,
         limit: Limit,
         stop: &dyn Fn() -> bool,

@@ -70,7 +70,7 @@ impl FuzzRun {
 
     /// Adds fuzzed actions to the fault phase.
     pub fn fuzz_actions(&mut self, strategy: Strategy) {
-        self.start_fuzzer(Source::Released(strategy), Pacing::default());
+        self.start_fuzzer(Source::Strategy(strategy), Pacing::default());
     }
 
     /// Drives the fault phase by the plan that the run came from. Unstable.

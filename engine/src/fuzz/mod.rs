@@ -16,7 +16,6 @@ mod actions;
 mod candidates;
 mod caveats;
 pub mod compare;
-mod compat;
 mod coverage;
 #[doc(hidden)]
 pub mod crash_points;
@@ -46,26 +45,15 @@ pub use fuzz_run::{FuzzOptions, FuzzRun};
 pub use goal::MonitoredGoal;
 pub use goal::{EngineFails, Goal, Reaches};
 pub use mutants::{MUTANTS, Mutant, Trial};
-#[doc(hidden)]
-pub use odds::jumps_monitored;
 pub use odds::{Jump, JumpSearch, OutcomeQuery, TickSample, fork_reseeded, jumps};
 pub use probe::{GoalMet, Limit, Probe, play, play_unless};
 pub use regression_test::{test_name, test_source};
 pub use reproduction::Reproduction;
-pub use rewrite::{faults_to_script, packet_faults_to_script};
+pub use rewrite::faults_to_script;
 pub use search::{Continuation, Explorer, Hit, Search, SearchTerms, Tried};
 pub use shrink::{Progress, ShrinkError, ShrinkInput, Shrunk, shrink, shrink_and_describe};
 #[doc(hidden)]
 pub use shrink::{Scope, shrink_within};
-
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{
-    FirstFailure as Shown, FuzzOptions as Storm, FuzzRun as Storming, GoalMet as Found,
-    JumpSearch as Inquiry, OutcomeQuery as Question, ShrinkError as NotFound, ShrinkInput as Hunt,
-    TickSample as Moment, faults_to_script as rewrite, fork_reseeded as future_of,
-    packet_faults_to_script as spell_out_packets,
-};
 
 #[cfg(test)]
 mod reproduction_tests;

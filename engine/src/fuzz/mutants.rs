@@ -466,14 +466,7 @@ impl Mutant {
 
     /// Runs the story with and without the mutation.
     #[must_use]
-    pub fn try_story(&self) -> Trial {
-        self.try_story_monitored(Monitor::default())
-    }
-
-    /// Like [`Self::try_story`], and reports every tick to a watchdog. Unstable.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn try_story_monitored(&self, monitor: Monitor) -> Trial {
+    pub fn try_story(&self, monitor: Monitor) -> Trial {
         let clean = run_to_verdict(self.story_run(Mutations::NONE), monitor);
         let mut sim = start_simulation(self.story_run(self.mutations()), monitor);
         let has_broken = |sim: &Simulation, invariant: &Invariant| {
@@ -493,7 +486,7 @@ impl Mutant {
         }
         if !breaks_all(&sim) {
             // Some violations appear only in the quiesce phase.
-            sim.settle();
+            sim.quiesce();
         }
         let hits = sim.mutations()[self.mutation.index()].hits;
         Trial {
@@ -506,14 +499,7 @@ impl Mutant {
 
     /// Returns the first violation of a random run with the mutation, if it passes without it.
     #[must_use]
-    pub fn try_seed(&self, seed: u64) -> Option<Violation> {
-        self.try_seed_monitored(seed, Monitor::default())
-    }
-
-    /// Like [`Self::try_seed`], and reports every tick to a watchdog. Unstable.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn try_seed_monitored(&self, seed: u64, monitor: Monitor) -> Option<Violation> {
+    pub fn try_seed(&self, seed: u64, monitor: Monitor) -> Option<Violation> {
         let run = |mutations| {
             let mut run = Run {
                 seed,
@@ -540,7 +526,7 @@ fn start_simulation(run: Run, monitor: Monitor) -> Simulation {
 fn run_to_verdict(run: Run, monitor: Monitor) -> Verdict {
     let mut sim = start_simulation(run, monitor);
     sim.advance_ticks(STORY_TICKS);
-    sim.settle();
+    sim.quiesce();
     sim.verdict()
 }
 
@@ -572,7 +558,7 @@ fn first_violation(run: Run, monitor: Monitor) -> Option<Violation> {
             return Some(violation.clone());
         }
     }
-    sim.settle();
+    sim.quiesce();
     sim.violations().first().cloned()
 }
 

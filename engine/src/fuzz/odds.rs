@@ -85,18 +85,6 @@ impl OutcomeQuery {
         after: Tick,
         seed: u32,
         stop: &dyn Fn() -> bool,
-    ) -> Result<Option<bool>, InputError> {
-        self.sample_monitored(run, after, seed, stop, Monitor::default())
-    }
-
-    /// Like [`Self::sample`], and reports every tick to a watchdog. Unstable.
-    #[doc(hidden)]
-    pub fn sample_monitored(
-        &self,
-        run: &Run,
-        after: Tick,
-        seed: u32,
-        stop: &dyn Fn() -> bool,
         monitor: Monitor,
     ) -> Result<Option<bool>, InputError> {
         let mut sim =
@@ -130,7 +118,7 @@ impl OutcomeQuery {
         let reached = holds
             || self.awaits_violation() && {
                 fork.heal();
-                fork.settle();
+                fork.quiesce();
                 let simulator = fork.simulator();
                 self.awaited.holds(simulator, &Baseline::default())
             };
@@ -298,17 +286,7 @@ pub struct Jump {
 ///
 /// # Errors
 /// If the run is invalid.
-pub fn jumps(run: &Run, known: &[TickSample]) -> Result<Vec<Jump>, InputError> {
-    jumps_monitored(run, known, Monitor::default())
-}
-
-/// Like [`jumps`], and reports every tick to a watchdog. Unstable.
-#[doc(hidden)]
-pub fn jumps_monitored(
-    run: &Run,
-    known: &[TickSample],
-    monitor: Monitor,
-) -> Result<Vec<Jump>, InputError> {
+pub fn jumps(run: &Run, known: &[TickSample], monitor: Monitor) -> Result<Vec<Jump>, InputError> {
     let mut steps = significant_changes(known);
     let height = |&[first, last]: &[usize; 2]| {
         (known[last].probability() - known[first].probability()).abs()

@@ -99,11 +99,7 @@ fn disabling_actions(verb: Verb) -> impl Iterator<Item = Action> {
 ///
 /// # Errors
 /// If the run is invalid.
-pub fn packet_faults_to_script(script: &Run, until: Tick) -> Result<Run, InputError> {
-    packet_faults_to_script_monitored(script, until, Monitor::default())
-}
-
-pub(super) fn packet_faults_to_script_monitored(
+pub(super) fn packet_faults_to_script(
     script: &Run,
     until: Tick,
     monitor: Monitor,

@@ -1,6 +1,7 @@
 //! A random run and its script have equal run hashes at every tick.
 
-use crate::fuzz::{Goal, Limit, faults_to_script, packet_faults_to_script, play};
+use crate::fuzz::rewrite::packet_faults_to_script;
+use crate::fuzz::{Goal, Limit, faults_to_script, play};
 use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::scenario::{Run, Setting, decode};
@@ -141,7 +142,7 @@ fn scripted_packet_loss_and_duplication_deliver_the_same_packets() {
     for seed in 0..10 {
         let link = format!("v=1&seed={seed}&loss=0.1&replay=0.05&clients=2&load=1");
         let random = decode(&link).unwrap();
-        let scripted = packet_faults_to_script(&random, Tick(TICKS)).unwrap();
+        let scripted = packet_faults_to_script(&random, Tick(TICKS), Default::default()).unwrap();
         action_count += scripted.acts.len();
         let (mut random, mut scripted) =
             (simulation_from_run(random), simulation_from_run(scripted));

@@ -12,7 +12,7 @@ use crate::fuzz::caveats::Caveats;
 use crate::fuzz::minimise::delta_debug;
 use crate::fuzz::probe::{Attempt, GoalMet, Limit, simulate};
 use crate::fuzz::reproduction::{Reproduction, failure_of};
-use crate::fuzz::rewrite::{faults_to_script, packet_faults_to_script_monitored};
+use crate::fuzz::rewrite::{faults_to_script, packet_faults_to_script};
 use crate::fuzz::{Goal, candidates, weaken};
 use crate::ids::Tick;
 use crate::scenario::link_size::free_bytes;
@@ -498,7 +498,7 @@ impl Shrinker<'_> {
             return;
         }
         let (until, monitor) = (self.best.found.tick, self.goal.monitor());
-        let scripted = packet_faults_to_script_monitored(&self.best.run, until, monitor).ok();
+        let scripted = packet_faults_to_script(&self.best.run, until, monitor).ok();
         let scripted = scripted.filter(|run| run.acts.len() <= PACKET_ACTS_MAX);
         let Some(scripted) = scripted.and_then(|run| self.probe(run, None)) else {
             return;

@@ -1,6 +1,5 @@
 //! The WAL and superblock of one group: disk layout, write ordering and recovery decisions. Performs no I/O.
 
-mod compat;
 mod recovery;
 mod superblock;
 
@@ -12,22 +11,10 @@ pub use recovery::{
 pub(crate) use recovery::{ClassifiedSlot, recover_slots};
 pub use superblock::{COPIES, SuperblockError, open_superblock, write_order};
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use crate::vsr::DamagedSlot as Unreadable;
-
 use crate::ids::{GroupId, Op};
 use crate::vsr::io::Superblock;
 use crate::vsr::message::{Header, Prepare};
 use crate::vsr::sync::snapshot::Snapshot;
-
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{
-    RecoveredWal as Rings, SuperblockError as Unopenable, block_index as place,
-    classify_slot as case, group_range as everything_of, recover_wal as recover_rings,
-    recovery_decision as decide,
-};
 
 /// The contents of one disk block. Payloads are shared with memory, never copied.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -308,16 +308,6 @@ pub fn first_idle_success(
     challenge: &Challenge,
     setup: &Run,
     last_tick: u64,
-) -> Result<Option<u64>, InputError> {
-    first_idle_success_monitored(challenge, setup, last_tick, Monitor::default())
-}
-
-/// Like [`first_idle_success`], and reports every tick to a watchdog. Unstable.
-#[doc(hidden)]
-pub fn first_idle_success_monitored(
-    challenge: &Challenge,
-    setup: &Run,
-    last_tick: u64,
     monitor: Monitor,
 ) -> Result<Option<u64>, InputError> {
     let mut control = Replay::new(setup.clone())?;

@@ -7,7 +7,6 @@
 use std::rc::Rc;
 
 pub mod codec;
-mod compat;
 pub mod metadata;
 mod partition;
 mod wire;

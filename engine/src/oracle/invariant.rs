@@ -8,7 +8,6 @@ macro_rules! invariants {
         /// The safety and liveness invariants that every run is checked against.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         #[cfg_attr(test, derive(ts_rs::TS))]
-        #[doc(alias = "Property")]
         pub enum Invariant {
             $(#[doc = $meaning] #[cfg_attr(test, ts(rename = stringify!($code)))] $property,)+
         }

@@ -10,7 +10,6 @@
 
 mod canonical_log;
 mod claims;
-mod compat;
 mod configurations;
 mod destroyed_copies;
 mod explain;
@@ -32,8 +31,6 @@ mod violation;
 pub(crate) use configurations::Configuration;
 use configurations::{Configurations, Sizes};
 pub use explain::assumptions::BrokenAssumption;
-#[doc(hidden)]
-pub use invariant::{INVARIANT_COUNT as PROPERTIES, Invariant as Property};
 pub use invariant::{INVARIANT_COUNT, Invariant};
 pub use liveness::active_faults::{ActiveFaults, Timing};
 pub use liveness::convergence::{Unconverged, check_converged};
@@ -49,12 +46,6 @@ pub use safety::linearizability::{Operation, SearchResult, Sequential, search};
 pub(crate) use surveys::SurveyRound;
 pub use view::{Bounds, ClusterConfig, ClusterView, FullestLink, Logs, MemberView, Timers};
 pub use violation::{Violation, ViolationLog};
-
-// Names of earlier releases.
-#[doc(hidden)]
-pub use crate::vsr::ReplicaSet as Replicas;
-
-use std::rc::Rc;
 
 use serde::Serialize;
 
@@ -84,15 +75,6 @@ use liveness::suspension::Reason;
 use liveness::window::Window;
 use safety::retired_machines::RetiredMachines;
 use violation::{Report, format_seconds};
-
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{
-    ActiveFaults as Weather, ClusterConfig as Roster, DurableSlot as SlotFact,
-    DurableState as DiskFacts, SearchResult as Searched, Timing as Pace, ViolationLog as Book,
-    check_converged as converged, prove_missing_body as lost_body,
-    prove_view_change_stall as undecidable,
-};
 
 /// The status of one invariant, as shown in the page's list of invariants.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -599,8 +581,7 @@ impl Oracles {
 
     /// Appends to the summary of a violation.
     pub(crate) fn extend_summary(&mut self, index: usize, text: &str) {
-        let summary = &mut self.violation_log.summaries[index];
-        *summary = format!("{summary}{text}").into();
+        self.violation_log.kept[index].summary += text;
     }
 
     /// Records a fault that the protocol is not designed to survive. Later violations name it.
@@ -748,13 +729,6 @@ impl Oracles {
     /// Whether a violation reported the loss of an op other than a session registration.
     pub(crate) fn has_lost_request(&self) -> bool {
         self.violation_log.has_lost_request
-    }
-
-    /// Returns a plain-language summary of each violation, in the same order: the affected request,
-    /// what happened to it, and the disabled rules that may have caused it.
-    #[must_use]
-    pub fn summaries(&self) -> &[Rc<str>] {
-        self.violation_log.summaries()
     }
 
     /// Returns the violations, and the check and violation counts of each invariant.

@@ -12,6 +12,7 @@ use crate::ids::{ClientId, GroupId, Op, TICK_MICROS, Tick};
 use crate::trace::ViolationSummary;
 use crate::vsr::ReplicaSet;
 
+/// A failed check of an invariant.
 #[derive(Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Violation {
@@ -24,6 +25,15 @@ pub struct Violation {
     pub replicas: ReplicaSet,
     /// A precise description, with op and view numbers.
     pub text: String,
+    /// What the checker found, in plain language, without a capital or a full stop.
+    #[serde(skip)]
+    pub(crate) clause: String,
+    /// The clause as a sentence, with the disabled rules and broken assumptions that may have caused it.
+    #[serde(skip)]
+    pub(crate) summary: String,
+    /// What happened until then. Only the error of [`check_invariants`](crate::Simulation::check_invariants) has it.
+    #[serde(skip)]
+    pub what_happened: Option<String>,
 }
 
 impl std::fmt::Display for Violation {
@@ -33,30 +43,51 @@ impl std::fmt::Display for Violation {
             f,
             "{name} ({id}) violated at tick {}: {}",
             self.tick, self.text
-        )
+        )?;
+        self.write_what_happened(f)
     }
 }
 
 /// `?` and `unwrap` print this. What happened follows the fields, since inside one its line breaks would be escaped.
 impl std::fmt::Debug for Violation {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let end = self.text.find("\n\n").unwrap_or(self.text.len());
-        let (text, what_happened) = self.text.split_at(end);
         f.debug_struct("Violation")
             .field("property", &self.property)
             .field("tick", &self.tick)
             .field("group", &self.group)
             .field("op", &self.op)
             .field("replicas", &self.replicas)
-            .field("text", &text)
+            .field("text", &self.text)
             .finish()?;
-        f.write_str(what_happened)
+        self.write_what_happened(f)
     }
 }
 
 impl std::error::Error for Violation {}
 
 impl Violation {
+    /// Creates a violation that names no op and no replica.
+    pub(crate) fn new(property: Invariant, tick: Tick, group: GroupId, text: String) -> Self {
+        Self {
+            property,
+            tick,
+            group,
+            op: None,
+            replicas: ReplicaSet::NONE,
+            text,
+            clause: String::new(),
+            summary: String::new(),
+            what_happened: None,
+        }
+    }
+
+    fn write_what_happened(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match &self.what_happened {
+            Some(account) => write!(f, "\n\nWhat happened: {account}"),
+            None => Ok(()),
+        }
+    }
+
     /// Converts the violation to the payload of a trace event.
     #[must_use]
     pub fn to_event(&self) -> ViolationSummary {
@@ -78,11 +109,7 @@ const KEPT_PER_INVARIANT: u64 = 16;
 /// The first violations of each invariant, in order, with counts of all violations and checks.
 #[derive(Debug, Default)]
 pub struct ViolationLog {
-    kept: Vec<Violation>,
-    /// A plain-language summary of each kept violation.
-    pub(super) summaries: Vec<Rc<str>>,
-    /// What the checker found, without the disabled rules and broken assumptions that its summary adds.
-    clauses: Vec<String>,
+    pub(super) kept: Vec<Violation>,
     violation_counts: [u64; INVARIANT_COUNT],
     check_counts: [u64; INVARIANT_COUNT],
     pub(super) suspensions: SuspensionLog,
@@ -110,28 +137,19 @@ impl ViolationLog {
         let found = &mut self.violation_counts[violation.property as usize];
         *found += 1;
         if *found <= KEPT_PER_INVARIANT {
-            self.kept.push(violation);
             let clause = clause();
-            self.summaries.push(Rc::from(summarize(&clause)));
-            self.clauses.push(clause);
+            self.kept.push(Violation {
+                summary: summarize(&clause),
+                clause,
+                ..violation
+            });
         }
-    }
-
-    /// What the checker found in a kept violation, without a capital or a full stop.
-    pub(crate) fn clause(&self, index: usize) -> &str {
-        &self.clauses[index]
     }
 
     /// Returns the kept violations, in the order they were found.
     #[must_use]
     pub fn violations(&self) -> &[Violation] {
         &self.kept
-    }
-
-    /// Returns a plain-language summary of each kept violation, in the same order.
-    #[must_use]
-    pub fn summaries(&self) -> &[Rc<str>] {
-        &self.summaries
     }
 
     /// Returns how many times an invariant was violated, including violations that were not kept.
@@ -215,12 +233,14 @@ impl Report<'_> {
         self.violation_log.has_lost_request |=
             invariant.reports_lost_op() && !op.is_some_and(|op| owners.is_registration(op));
         let violation = Violation {
-            property: invariant,
-            tick: self.tick,
-            group: self.group,
             op,
             replicas,
-            text: causes.with_assumptions(text),
+            ..Violation::new(
+                invariant,
+                self.tick,
+                self.group,
+                causes.with_assumptions(text),
+            )
         };
         self.violation_log
             .report_with(violation, || summary(owners), &|it| {
@@ -252,12 +272,8 @@ mod tests {
         for op in 0..40 {
             log.report(
                 Violation {
-                    property: Invariant::EqualState,
-                    tick: Tick(op),
-                    group: GroupId(1),
                     op: Some(Op(op)),
-                    replicas: ReplicaSet::NONE,
-                    text: String::new(),
+                    ..Violation::new(Invariant::EqualState, Tick(op), GroupId(1), String::new())
                 },
                 || format!("{op}"),
             );
@@ -265,8 +281,7 @@ mod tests {
         assert_eq!(log.violations().len(), 16);
         assert_eq!(log.violation_count(Invariant::EqualState), 40);
         assert_eq!(log.violations()[15].op, Some(Op(15)));
-        assert_eq!(log.summaries().len(), 16);
-        assert_eq!(&*log.summaries()[15], "15");
+        assert_eq!(log.violations()[15].summary, "15");
     }
 
     #[test]
@@ -287,12 +302,14 @@ mod tests {
     #[test]
     fn event_names_a_replica_only_if_exactly_one_is_involved() {
         let mut violation = Violation {
-            property: Invariant::Durability,
-            tick: Tick(731),
-            group: GroupId(1),
             op: Some(Op(7)),
             replicas: ReplicaSet::one(ReplicaId(2)),
-            text: "op 7 is gone".to_string(),
+            ..Violation::new(
+                Invariant::Durability,
+                Tick(731),
+                GroupId(1),
+                "op 7 is gone".to_string(),
+            )
         };
         let event = violation.to_event();
         assert_eq!((event.property, event.name), ("I4", "Durability"));

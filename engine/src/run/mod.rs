@@ -2,7 +2,6 @@
 
 // Rustdoc lists the methods in the order of these modules.
 mod builder;
-mod compat;
 
 mod time;
 
@@ -35,10 +34,6 @@ pub(crate) use until::normalize_condition;
 pub use until::{Reached, Until};
 pub use verdict::{Verdict, VerdictKind};
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{ActionError as NotDone, Simulation as Session};
-
 use crate::diagnosis::quorum_log::QuorumLog;
 use crate::ids::GroupId;
 use crate::scenario::{Run, TimedAction, encode};
@@ -53,7 +48,6 @@ use crate::workload::Histories;
 /// Create one with [`Simulation::builder`]. Time passes only when you advance it, in ticks of 10 simulated
 /// milliseconds. Reading its state never changes the outcome. See the [crate documentation](crate) for
 /// examples.
-#[doc(alias = "Session")]
 pub struct Simulation {
     run: Run,
     simulator: Simulator,

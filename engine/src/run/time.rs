@@ -6,7 +6,7 @@ use crate::ids::Tick;
 use crate::oracle::Invariant;
 use crate::scenario::{Action, Baseline, Cursor, GroupCondition, Verb};
 use crate::sim::StopAt;
-use crate::trace::schedule::{TickSchedule, TracedTick};
+use crate::trace::schedule::TickSchedule;
 
 /// # Advancing time
 impl Simulation {
@@ -106,10 +106,6 @@ impl Simulation {
 
     /// Runs one tick and returns its task schedule, or `None` if the simulation [has failed](Self::has_failed).
     pub fn trace_tick(&mut self) -> Option<TickSchedule> {
-        Some(self.trace_tick_with_facts()?.schedule)
-    }
-
-    pub(crate) fn trace_tick_with_facts(&mut self) -> Option<TracedTick> {
         if self.is_at_memory_limit() {
             return None;
         }
@@ -126,12 +122,6 @@ impl Simulation {
     /// a scheduled action disturbs the core, the phase starts again.
     pub fn quiesce(&mut self) {
         while !self.quiesce_for(u32::MAX) {}
-    }
-
-    /// The released name of [`quiesce`](Self::quiesce).
-    #[doc(hidden)]
-    pub fn settle(&mut self) {
-        self.quiesce();
     }
 
     /// Starts or continues the quiesce phase for at most `ticks` ticks. Returns whether it has finished.

@@ -6,7 +6,6 @@ use super::Simulation;
 use crate::ids::GROUP_METADATA;
 use crate::oracle::{Check, Invariant, Suspension, Violation};
 use crate::sim::{Outcome, Quiesce};
-use crate::vsr::ReplicaSet;
 
 /// The outcome of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -67,14 +66,7 @@ impl Simulation {
         let livelock = self.fault.map(|livelock| livelock.to_string());
         livelock
             .or_else(|| self.memory_stop())
-            .map(|text| Violation {
-                property: Invariant::Assertions,
-                tick: self.now(),
-                group: GROUP_METADATA,
-                op: None,
-                replicas: ReplicaSet::NONE,
-                text,
-            })
+            .map(|text| Violation::new(Invariant::Assertions, self.now(), GROUP_METADATA, text))
     }
 
     /// Ends the run with the [quiesce phase](Self::quiesce) and the final checks, and returns the verdict.

@@ -48,10 +48,6 @@ impl Profile {
         Self::Chaos,
     ];
 
-    /// The profiles up to `swarm-3`. The array's length is part of the released API.
-    #[deprecated = "use `Profile::all`"]
-    pub const ALL: [Self; 6] = *Self::EVERY.first_chunk().expect("no profile is removed");
-
     /// Iterates over [`Self::EVERY`].
     pub fn all() -> impl DoubleEndedIterator<Item = Self> {
         Self::EVERY.iter().copied()

@@ -2,7 +2,6 @@
 
 mod bounds;
 pub mod challenge;
-mod compat;
 pub(crate) mod duration;
 mod epoch;
 pub(crate) mod fault;
@@ -81,14 +80,3 @@ pub use story::{Alternative, BrokenRun, Outcome, PlaybackCue, PlaybackSetting, Q
 pub(crate) use story::{CARD_MARKS, LessonPlan, Marks, STORY_TERMS};
 pub(crate) use story_scripts::StoryScript;
 pub use values::{Cluster, Shards, Values, Workload};
-
-#[doc(hidden)]
-pub use compat::*;
-
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{
-    ActionButton as Invite, GroupBaseline as Since, GroupCondition as Awaited,
-    ObservedCluster as Observed, ParsedStory as Telling, Predicate as Claim,
-    ReplicaPredicate as ReplicaWhat, TimedAction as TimedAct, WalPart as Part,
-};

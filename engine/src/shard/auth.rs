@@ -19,10 +19,6 @@ use crate::vsr::login::{Credentials, Login, LoginRefusal};
 use crate::vsr::message::{Operation, Rejection, Request};
 use crate::vsr::sessions::Sessions;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::Authenticator as Front;
-
 /// Tracks which user each client is logged in as, on this replica.
 #[derive(Debug)]
 pub struct Authenticator {

@@ -28,14 +28,6 @@ use crate::vsr::mutation::{Mutation, Rules};
 use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::{Context, DamagedSlot, Recovered, Replica, ReplicaConfig};
 
-// Keeps an import path of an earlier release.
-#[doc(hidden)]
-pub use super::start::{boot_and_run, start_pumps};
-
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::open_group as bring_up;
-
 /// The configuration and shared state of one incarnation of a replica.
 pub struct Boot<B: MessageBus> {
     /// The replica's configuration in the metadata group. Other groups differ only in group id.

@@ -5,7 +5,6 @@
 pub mod auth;
 pub mod boot;
 pub mod bus;
-mod compat;
 #[cfg(feature = "encoding")]
 pub mod encoding;
 mod group;
@@ -32,9 +31,6 @@ mod storage;
 mod task;
 mod volatile_offsets;
 
-#[doc(hidden)]
-pub use auth as front;
-
 pub use group::{Group, GroupHandle, Lease, Leases};
 pub use host::Host;
 pub use mailbox::{Completion, Mailbox, MailboxCapacity};
@@ -43,7 +39,3 @@ pub use observed::Observation;
 pub use parked::PARKED_FRAMES_MAX;
 pub use pump::Shard;
 pub use task::TaskKind;
-
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::MailboxCapacity as Room;

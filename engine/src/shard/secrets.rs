@@ -10,13 +10,6 @@ use crate::digest::checksum_bytes;
 use crate::machine::metadata::{Command, Password, StoredPassword};
 use crate::prng::{Purpose, Rng};
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{
-    HashedBody as Sealed, HashedSecret as Hashed, SecretHasher as Secrets,
-    verify_password as is_password,
-};
-
 /// Argon2's memory cost in KiB: the minimum for one lane.
 const MEMORY_KIB: u32 = Params::MIN_M_COST;
 const PASSES: u32 = 1;

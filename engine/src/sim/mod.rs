@@ -5,8 +5,7 @@
 pub mod client;
 mod client_pool;
 mod cluster;
-mod compat;
-pub(crate) mod copies;
+pub mod copies;
 mod deleted_groups;
 pub mod disk;
 mod facade;
@@ -19,7 +18,7 @@ mod probe;
 mod quiesce;
 pub mod record;
 pub(crate) mod requests;
-pub(crate) mod roles;
+pub mod roles;
 pub mod runtime;
 mod schedule;
 mod script;
@@ -39,10 +38,3 @@ pub(crate) use cluster::checks::running_member;
 pub use quiesce::{Outcome, Quiesce};
 pub use simulator::{Node, Simulator, StopAt};
 pub use stall_cause::{StallCause, StallCounts};
-
-#[doc(hidden)]
-pub use compat::*;
-
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{Node as Place, Quiesce as Settle, WarmUp as Warming};

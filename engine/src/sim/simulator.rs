@@ -21,10 +21,6 @@ use crate::vsr::ReplicaSet;
 pub use crate::sim::cluster::WireFrame;
 pub use crate::sim::cluster::node::{DurableState, INBOX_FRAMES_MAX, Node};
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{DurableState as Known, Node as Place, WireFrame as Parcel};
-
 /// How often expired pages are written back, and the state of deleted groups is freed.
 pub(crate) const BACKGROUND_INTERVAL_TICKS: u64 = 64;
 

@@ -3,7 +3,6 @@
 pub(crate) mod activity;
 mod class;
 mod cluster_sizes;
-mod compat;
 pub(crate) mod course;
 mod event;
 mod export;
@@ -44,12 +43,3 @@ pub(crate) use text::script::{
 };
 pub use text::{Context, Row, describe};
 pub(crate) use text::{loss_reason, loss_reason_in};
-
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{
-    EventClass as Class, PacketOutcome as Fate, RejectedAction as Skipped,
-    SecondStats as SecondFrame, SourcedAction as Act, TimeSeries as Series,
-    ViolationSummary as Violated, action_summary as act_in_brief, is_major as is_big,
-    rule_summary as rule_in_brief,
-};

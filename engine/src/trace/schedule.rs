@@ -4,10 +4,6 @@ use serde::Serialize;
 
 use crate::ids::{Checksum, Op, ReplicaId, ShardId, Tick};
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::ScheduleEntry as Moment;
-
 /// Identifies a task by its executor slot and that slot's generation.
 pub type TaskKey = (u32, u32);
 
@@ -103,22 +99,8 @@ pub struct TaskView {
     pub name: String,
     /// What the task is blocked on, or `None` if it is ready.
     pub waits_for: Option<String>,
-}
-
-/// A schedule, and the fields for which its released types have no room.
-#[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
-pub(crate) struct TracedTick {
-    #[serde(flatten)]
-    pub(crate) schedule: TickSchedule,
-    /// For each of `moments`, the facts of its `changed` tasks, in their order.
-    pub(crate) task_facts: Vec<Vec<TaskFacts>>,
-}
-
-/// What a `TaskView` says in words.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
-pub(crate) struct TaskFacts {
+    /// The same as data.
+    pub(crate) wait: Option<TaskWait>,
     pub(crate) kind: TaskVerb,
     /// The group for which it works, such as `g0` or `meta`.
     pub(crate) group: Option<String>,
@@ -126,8 +108,6 @@ pub(crate) struct TaskFacts {
     pub(crate) op: Option<Op>,
     /// What else it works on, such as `snapshot`.
     pub(crate) object: Option<&'static str>,
-    /// Null if it is ready.
-    pub(crate) wait: Option<TaskWait>,
 }
 
 /// What a task does. Tasks of one kind can share a lane.

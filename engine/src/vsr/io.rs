@@ -12,10 +12,6 @@ pub use crate::vsr::superblock::{Checkpoint, Durability, SNAPSHOT_AREAS, Superbl
 use crate::vsr::sync::snapshot::Snapshot;
 pub use crate::vsr::timeout::Timer;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::SNAPSHOT_AREAS as SNAPSHOT_PLACES;
-
 /// An input to a replica. Each is handled to completion before the next.
 #[derive(Debug)]
 pub enum Input {

@@ -9,10 +9,6 @@ use crate::collections::{VecMap, VecSet};
 use crate::ids::{Checksum, GroupId, Op};
 use crate::vsr::entry::{Header, Prepare};
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{DroppedEntry as Dropped, FillError as Unfilled};
-
 /// The contents of the log at one op.
 #[derive(Clone, Debug)]
 enum Slot {

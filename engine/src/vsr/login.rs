@@ -7,10 +7,6 @@ use serde::Serialize;
 use crate::digest::{checksum_bytes, mix};
 use crate::ids::{ClientId, Op, UserId};
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{Credentials as Proof, LoginOutcome as LoginJudged};
-
 /// A client's request to authenticate to a replica as a user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "encoding", derive(serde::Serialize, serde::Deserialize))]

@@ -15,10 +15,6 @@ use crate::vsr::login::{Login, LoginRefusal, login_result_word};
 use crate::vsr::membership::{Health, Round};
 use crate::vsr::sync::snapshot::SnapshotManifest;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::MinIncarnations as Lives;
-
 /// For each replica, the oldest incarnation whose votes count. Zero if its disk was never wiped.
 pub type MinIncarnations = [Incarnation; REPLICAS_MAX as usize];
 

@@ -32,8 +32,6 @@
 //! | Acks from memory | `replicated/` |
 //! | Changing the members (the paper's section 7) | `membership/` |
 
-mod compat;
-
 pub(crate) mod awaited;
 mod config;
 pub mod entry;
@@ -77,10 +75,3 @@ pub(crate) use membership::{Health, Obstacle, Wish};
 pub use recovery::{DamagedSlot, Recovered};
 pub use replica::{Context, Replica};
 pub use replica_set::ReplicaSet;
-
-#[doc(hidden)]
-pub use compat::*;
-
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::ReplicaConfig as Roster;

@@ -400,10 +400,6 @@ impl Mutation {
         self == Self::ReuseRequestNumbers
     }
 
-    /// The mutations up to M73. The array's length is part of the released API.
-    #[deprecated = "use `Mutation::all`"]
-    pub const ALL: [Self; 68] = *Self::EVERY.first_chunk().expect("no mutation is removed");
-
     /// Iterates over [`Self::EVERY`].
     pub fn all() -> impl Iterator<Item = Self> + Clone {
         Self::EVERY.iter().copied()

@@ -7,10 +7,6 @@ use serde::Serialize;
 use crate::ids::{Checksum, GroupId, Incarnation, Op, REPLICAS_MAX, ReplicaId, View};
 use crate::vsr::entry::Header;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::SNAPSHOT_AREAS as SNAPSHOT_PLACES;
-
 /// A replica's durable protocol state for one group (protocol section 2).
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "encoding", derive(serde::Serialize, serde::Deserialize))]

@@ -6,7 +6,6 @@
 
 mod action;
 mod audit;
-mod compat;
 mod generator;
 mod model;
 mod ops;
@@ -25,14 +24,3 @@ pub use generator::{GeneratedRequest, Generator, Load};
 pub use ops::PartitionSummary;
 pub use ops::logins::GeneratedLogin;
 pub use outcome::{Coverage, Outcome};
-
-// Keeps an import path from an earlier release working.
-#[doc(hidden)]
-pub use crate::scenario::Plane;
-
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{
-    AuditInvariant as AuditProperty, GeneratedLogin as DrawnLogin, GeneratedRequest as Drawn,
-    PartitionSummary as Known,
-};

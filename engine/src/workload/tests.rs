@@ -9,7 +9,7 @@ fn run_and_check_histories(link: &str) -> Simulation {
     let mut sim = simulation_from_url(link);
     sim.keep_histories();
     sim.advance_ticks(3_000);
-    sim.settle();
+    sim.quiesce();
     sim.search_histories();
     assert_eq!(sim.violations(), [], "{link}");
     sim

@@ -4,7 +4,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 use anyhow::Result;
-use engine::frame::AccountLine;
+use engine::explain::account::AccountLine;
 use engine::vsr::ReplicaSet;
 use serde::Serialize;
 

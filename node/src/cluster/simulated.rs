@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use engine::command::real::TICKS_MAX;
-use engine::frame::{AccountLine, account};
+use engine::explain::account::{AccountLine, account};
 use engine::ids::{Checksum, RequestNumber, TICK_MICROS};
 use engine::scenario::{EPOCH, GroupCondition, Trigger};
 use engine::trace::{Actor, Recorder, Recording};

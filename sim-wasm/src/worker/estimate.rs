@@ -1,7 +1,7 @@
 //! The failure probability job: reseeds a run at many ticks and counts how often a condition is met.
 
 use engine::bindings::job::{Jump, JumpEvent, Report, Sample};
-use engine::fuzz::{JumpSearch, OutcomeQuery, TickSample, jumps_monitored};
+use engine::fuzz::{JumpSearch, OutcomeQuery, TickSample, jumps};
 use engine::ids::Tick;
 use engine::scenario::{Run, decode};
 use wasm_bindgen::JsError;
@@ -38,7 +38,7 @@ impl Job for Estimate {
             Some(pending) => pending,
             None => {
                 let Some(tick) = self.inquiry.next_tick() else {
-                    let jumps = jumps_monitored(&self.run, self.inquiry.samples(), MONITOR)?;
+                    let jumps = jumps(&self.run, self.inquiry.samples(), MONITOR)?;
                     emit(&Report::Jumped {
                         jumps: jumps.iter().map(jump_report).collect(),
                     });
@@ -55,9 +55,9 @@ impl Job for Estimate {
                 )
             }
         };
-        let is_met =
-            self.question
-                .sample_monitored(&self.run, moment.tick, reseed, &|| false, MONITOR)?;
+        let is_met = self
+            .question
+            .sample(&self.run, moment.tick, reseed, &|| false, MONITOR)?;
         if is_met == Some(true) {
             moment.came.push(reseed);
         }

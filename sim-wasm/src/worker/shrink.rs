@@ -43,7 +43,7 @@ impl Job for Shrink {
         let limit = Limit::At(self.run.at.map_or(Tick(0), |at| at.tick));
         if self.invariant.is_none()
             && let Some(FirstFailure::Broken(first)) =
-                FirstFailure::find_monitored(&self.run, limit, &|| false, MONITOR)?
+                FirstFailure::find(&self.run, limit, &|| false, MONITOR)?
         {
             self.invariant = Some(first);
         }

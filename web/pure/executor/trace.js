@@ -1,7 +1,7 @@
 /** Reads the executor's schedule tick by tick, and attaches to each poll its events and the inbox item that it took. */
 
 /**
- * @import { LaneDecision, ScheduleEntry, TaskFacts, TaskPoll, TaskView, TracedTick } from "../engine-types.js"
+ * @import { LaneDecision, ScheduleEntry, TaskView, TickSchedule } from "../engine-types.js"
  * @import { EventRow, Frame } from "../types.js"
  */
 
@@ -14,15 +14,13 @@
  * @property {string | null} packet
  *
  * @typedef {{ arrived: Item[], took: Item | null, queued: Item[] }} InboxChange queued: all items afterwards
- * @typedef {TaskView & TaskFacts} Task
- * @typedef {{ changed: Task[], poll: (Omit<TaskPoll, "task"> & { task: Task }) | null }} EntryTasks
- * @typedef {Omit<ScheduleEntry, keyof EntryTasks> & EntryTasks} TypedEntry
- * @typedef {TypedEntry & InboxChange & { rows: EventRow[], decision: LaneDecision | null }} Entry a poll or a phase
+ * @typedef {TaskView} Task
+ * @typedef {ScheduleEntry & InboxChange & { rows: EventRow[], decision: LaneDecision | null }} Entry a poll or a phase
  * @typedef {{ hasLostWakeup: boolean, views: number[], groups: Frame["groups"] }} Context views: by replica
- * @typedef {Omit<TracedTick, "moments" | "task_facts"> & { entries: Entry[], context: Context }} Traced
+ * @typedef {Omit<TickSchedule, "moments"> & { entries: Entry[], context: Context }} Traced
  *
  * @typedef {object} Source a `Sim` fits
- * @property {() => TracedTick | null} traceTick
+ * @property {() => TickSchedule | null} traceTick
  * @property {() => Frame} frame
  * @property {(from: number, max: number, groups: Frame["groups"]) => EventRow[]} events
  * @property {(first: number, end: number) => LaneDecision | null} mainDecision
@@ -64,11 +62,11 @@ export function readTasks(source, last) {
 export function readTick(source, previous) {
   const schedule = source.traceTick();
   if (!schedule) return null;
-  const { moments, task_facts: facts, ...totals } = schedule;
+  const { moments, ...totals } = schedule;
   const hasEvents = moments.some(({ events }) => events.end > events.start);
   const context = previous && !hasEvents ? previous.context : contextOf(source.frame());
   let queued = previous?.entries.at(-1)?.queued ?? [];
-  const entries = withFacts(moments, facts).map((moment) => {
+  const entries = moments.map((moment) => {
     const { start, end } = moment.events;
     const rows = end > start ? source.events(start, end - start, context.groups) : [];
     const decision = moment.poll && end > start ? source.mainDecision(start, end) : null;
@@ -77,18 +75,6 @@ export function readTick(source, previous) {
     return { ...moment, ...change, rows, decision };
   });
   return { ...totals, entries, context };
-}
-
-/** @param {ScheduleEntry[]} moments of a tick @param {TaskFacts[][]} facts @returns {TypedEntry[]} */
-function withFacts(moments, facts) {
-  /** The first moment lists every task. @type {Map<string, Task>} */
-  const latest = new Map();
-  return moments.map((moment, at) => {
-    const polled = moment.poll && latest.get(moment.poll.task.id.join());
-    const changed = moment.changed.map((task, index) => ({ ...task, ...facts[at][index] }));
-    for (const task of changed) latest.set(task.id.join(), task);
-    return { ...moment, changed, poll: moment.poll && polled ? { ...moment.poll, task: polled } : null };
-  });
 }
 
 /** Whether any task or inbox changes in a tick. @param {Traced} traced */
@@ -109,7 +95,7 @@ export function itemsOf(items, { replica, shard }) {
 
 /**
  * The schedule has each arrival and each inbox's length, and a pump takes at most one item per poll.
- * @param {TypedEntry} moment
+ * @param {ScheduleEntry} moment
  * @param {EventRow[]} rows
  * @param {Item[]} before
  * @returns {InboxChange}
@@ -144,7 +130,7 @@ function nextItem(items) {
   return SOURCES.flatMap((source) => items.find((item) => item.source === source) ?? [])[0];
 }
 
-/** @param {TypedEntry} moment @param {EventRow[]} rows @param {Item | null} took @returns {Item[]} */
+/** @param {ScheduleEntry} moment @param {EventRow[]} rows @param {Item | null} took @returns {Item[]} */
 function arrivalsOf({ effects, poll }, rows, took) {
   const deliveries = rows.filter(({ fate, to }) => fate === "delivered" && !to?.startsWith("c"));
   /** @type {Item[]} */

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use engine::bindings::lesson::Homework;
 use engine::error::InputError;
-use engine::judge::{Judge, Outcome, Ruling, first_idle_success_monitored};
+use engine::judge::{Judge, Outcome, Ruling, first_idle_success};
 use engine::scenario::challenge::Challenge;
 use engine::scenario::{EPOCH, Run, commit_of_epoch, encode};
 use rayon::prelude::*;
@@ -218,9 +218,8 @@ fn judge_all<'a>(
         })
         .collect();
     let last_tick = rulings.values().flatten().map(|ruling| ruling.tick).max();
-    let idle_success = catch_errors(|| {
-        first_idle_success_monitored(challenge, setup, last_tick.unwrap_or(0), MONITOR)
-    });
+    let idle_success =
+        catch_errors(|| first_idle_success(challenge, setup, last_tick.unwrap_or(0), MONITOR));
     if let Some(tick) = idle_success.unwrap_or(Some(0)) {
         rulings.par_iter_mut().for_each(|(key, ruling)| {
             if ruling.as_ref().is_ok_and(|ruling| ruling.tick >= tick) {

@@ -20,8 +20,7 @@ pub(super) fn run(
     setup: &Run,
 ) -> Result<u8, InputError> {
     let searcher = Searcher::new(&arguments.effort)?;
-    let search =
-        Search::for_challenge_monitored(challenge, setup, &|| searcher.should_stop(), MONITOR)?;
+    let search = Search::for_challenge(challenge, setup, &|| searcher.should_stop(), MONITOR)?;
     let mut result = searcher.run(&search)?;
     if let Some(found) = &mut result.found
         && CHALLENGES.iter().chain(LESSONS).any(|(id, _)| *id == name)

@@ -120,18 +120,13 @@ impl Explanation {
     fn find(sim: &Simulation, invariant: Invariant) -> Option<Self> {
         let record = sim.record();
         let violations = record.oracles.violations();
-        let index = violations.iter().position(|it| it.property == invariant)?;
-        let words = record.oracles.summaries()[index].to_string();
-        Some(Self::new(sim, violations[index].clone(), words))
+        let found = violations.iter().find(|it| it.property == invariant)?;
+        Some(Self::new(sim, found.clone(), found.summary.clone()))
     }
 
     fn of_expected_stall(sim: &Simulation) -> Option<Self> {
         let verdict = Some(sim.verdict()).filter(|it| it.kind == VerdictKind::Excused)?;
         let stall = Violation {
-            property: Invariant::Convergence,
-            tick: sim.now(),
-            group: stuck_op::stalled_group(sim)?,
-            op: None,
             replicas: sim
                 .simulator()
                 .quiesce_state()?
@@ -139,7 +134,12 @@ impl Explanation {
                 .iter()
                 .copied()
                 .collect(),
-            text: String::new(),
+            ..Violation::new(
+                Invariant::Convergence,
+                sim.now(),
+                stuck_op::stalled_group(sim)?,
+                String::new(),
+            )
         };
         Some(Self {
             is_expected: true,
@@ -154,12 +154,8 @@ impl Explanation {
         let is_same = |it: &Self| (it.violation.group, it.violation.op) == (group, op);
         Some(known.filter(is_same).unwrap_or_else(|| {
             let stand_in = Violation {
-                property: Invariant::Durability,
-                tick: sim.now(),
-                group,
                 op,
-                replicas: ReplicaSet::NONE,
-                text: String::new(),
+                ..Violation::new(Invariant::Durability, sim.now(), group, String::new())
             };
             Self {
                 is_expected: true,

@@ -64,13 +64,8 @@ pub(super) struct Harms {
 impl Harms {
     pub(super) fn find_violations(&mut self, sim: &Simulation, past: Past, events: &[Event]) {
         let record = sim.record();
-        let log = record.oracles.violation_log();
-        for (index, violation) in log
-            .violations()
-            .iter()
-            .enumerate()
-            .skip(self.violations_seen)
-        {
+        let found = record.oracles.violations();
+        for violation in found.iter().skip(self.violations_seen) {
             let invariant = violation.property;
             if self
                 .violations
@@ -96,7 +91,7 @@ impl Harms {
                 group: violation.group,
                 tick: violation.tick,
                 event: events.iter().find(is_its_event).map(|it| it.number),
-                clause: log.clause(index).to_owned()
+                clause: violation.clause.clone()
                     + &failed_assertion(violation, events).unwrap_or_default(),
                 target: harmed
                     .map(|it| it.0)
@@ -105,7 +100,7 @@ impl Harms {
                 fate: harmed.map(|it| it.1),
             });
         }
-        self.violations_seen = log.violations().len();
+        self.violations_seen = found.len();
         // A livelock of the simulator is in no log.
         if let Some(livelock) = self
             .violations

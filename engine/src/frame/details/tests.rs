@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use super::{Details, arrival, details};
-use crate::frame::{HistoryReplay, decisions::decisions, event_detail, recent_history};
+use crate::explain::history::{HistoryReplay, recent_history};
+use crate::frame::{decisions::decisions, event_detail};
 use crate::ids::Op;
 use crate::run::{MomentFilter, Simulation};
 use crate::scenario::decode;

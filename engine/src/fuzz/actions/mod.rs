@@ -53,10 +53,6 @@ pub enum Strategy {
 }
 
 impl Strategy {
-    /// The first two strategies. The array's length is part of the released API.
-    #[deprecated = "use `Strategy::all`"]
-    pub const ALL: [Self; 2] = [Self::Random, Self::ViewChange];
-
     pub fn all() -> impl Iterator<Item = Self> {
         [Self::Random, Self::ViewChange, Self::Recovery].into_iter()
     }
@@ -93,7 +89,7 @@ impl Strategy {
 pub(super) enum Source {
     /// The run has only the random faults of its settings.
     None,
-    Released(Strategy),
+    Strategy(Strategy),
     Staged(Staged),
     General,
 }
@@ -147,14 +143,14 @@ impl ActionFuzzer {
         };
         let generator = match source {
             Source::None => Generator::None,
-            Source::Released(Strategy::Random) => {
+            Source::Strategy(Strategy::Random) => {
                 Generator::Random(RandomActions::new(run, ticks, &mut sampler))
             }
-            Source::Released(Strategy::ViewChange) => {
+            Source::Strategy(Strategy::ViewChange) => {
                 let mix = view_change::draw_mix(&mut sampler);
                 adversary(Rounds::Repeated(mix), &mut sampler)
             }
-            Source::Released(Strategy::Recovery) => {
+            Source::Strategy(Strategy::Recovery) => {
                 let mix = recovery::draw_mix(run.seed, &mut sampler);
                 adversary(Rounds::Repeated(mix), &mut sampler)
             }

@@ -2,7 +2,8 @@
 
 use super::arguments::draw_action;
 use super::{Sampler, Strategy};
-use crate::frame::{FaultKind, GroupPhase, active_faults, diagnose};
+use crate::diagnosis::faults::{FaultKind, active_faults};
+use crate::diagnosis::{GroupPhase, diagnose};
 use crate::fuzz::compare::{Experiment, Results};
 use crate::fuzz::rotation::SweepStrategy;
 use crate::ids::GROUP_PARTITION_0;

@@ -197,8 +197,6 @@ decisions! {
     E::RuleBroken { .. },
     E::RequestDropped { reason: RequestDropped::NumberMissing, .. },
     E::Acked { backing: AckDurability::Writing | AckDurability::Gap | AckDurability::OtherLog, .. },
-    // Only earlier releases emit these.
-    E::RequestDropped { reason: RequestDropped::SessionAhead | RequestDropped::PipelineHalved { .. }, .. },
     // These timers emit the event of their effect instead.
     E::TimerFired {
         timer: Timer::HeartbeatWait | Timer::ViewChangeWait | Timer::StartViewChangeResend

@@ -6,7 +6,7 @@ use crate::scenario::parse_acts;
 #[test]
 fn each_story_fails_with_its_mutation_and_passes_without() {
     for mutant in MUTANTS {
-        let trial = mutant.try_story();
+        let trial = mutant.try_story(Default::default());
         assert!(trial.passed, "{mutant:?}: {trial:#?}");
     }
 }
@@ -38,7 +38,7 @@ fn disabling_one_of_two_redundant_rules_is_harmless() {
             let run = mutant.story_run([alone].into_iter().collect());
             let mut sim = start_simulation(run, Monitor::default());
             sim.advance_ticks(STORY_TICKS);
-            sim.settle();
+            sim.quiesce();
             let mut violations = sim.violations();
             // M62 keeps the duplicate from executing, but the client is then wrongly evicted.
             if alone == Mutation::AcceptRequestsEarly {
@@ -79,7 +79,7 @@ fn assert_no_engine_fault(stride: usize) {
             run.mutations = mutations;
             let mut sim = start_simulation(run, Monitor::default());
             sim.advance_ticks(1_500);
-            sim.settle();
+            sim.quiesce();
             assert!(!sim.has_failed(), "{mutations:?}, seed {seed}");
         }
     }

@@ -27,7 +27,7 @@ fn failure_probability_jumps_at_the_network_partition() {
     let run = decode("v=1&story=a9&mutations=M02").unwrap();
     let question = OutcomeQuery::parse("violation", &run, None).unwrap();
     let known = sample_until_done(&run, &question, Tick(1_600));
-    let jumps = jumps(&run, &known).unwrap();
+    let jumps = jumps(&run, &known, Default::default()).unwrap();
     let Jump {
         before,
         after,

@@ -51,7 +51,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
         ticks: 1_500,
         packets: 5_000,
         configure: |seed| Strategy::Random.initial_run(seed),
-        source: Source::Released(Strategy::Random),
+        source: Source::Strategy(Strategy::Random),
     },
     SweepStrategy {
         name: "view-change",
@@ -59,7 +59,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
         ticks: 1_000,
         packets: 4_000,
         configure: |seed| Strategy::ViewChange.initial_run(seed),
-        source: Source::Released(Strategy::ViewChange),
+        source: Source::Strategy(Strategy::ViewChange),
     },
     SweepStrategy {
         name: "recovery",
@@ -67,7 +67,7 @@ pub static STRATEGIES: [SweepStrategy; 9] = [
         ticks: 600,
         packets: 4_000,
         configure: |seed| Strategy::Recovery.initial_run(seed),
-        source: Source::Released(Strategy::Recovery),
+        source: Source::Strategy(Strategy::Recovery),
     },
     SweepStrategy {
         name: "power-cut",

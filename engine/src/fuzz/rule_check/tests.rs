@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::command::{Flag, RunFlags, real};
-use crate::frame::{diagnosed_frame, view_change_table, violations};
+use crate::frame::{frame, view_change_table, violations};
 use crate::fuzz::compare::with_seed;
 use crate::fuzz::rotation::SweepStrategy;
 use crate::fuzz::{Limit, Reaches, ShrinkInput, shrink};
@@ -189,7 +189,7 @@ fn soak_random_rules_end_in_a_pass_or_a_stated_failure() {
         let mut sim = Simulation::new(stormy, Recorder::new(Recording::Everything, 1_000)).unwrap();
         sim.advance_ticks(1_000);
         assert!(!sim.has_failed(), "{}", sim.link());
-        assert_eq!(diagnosed_frame(&sim).frame.tick, Tick(1_000));
+        assert_eq!(frame(&sim).tick, Tick(1_000));
     }
     assert!(outcomes.len() >= 6, "{outcomes:?}");
 }
@@ -404,7 +404,7 @@ fn a_written_rule_replaces_its_planted_bug() {
 fn the_commit_rule_decides_retransmission_abdication_and_the_count() {
     let url =
         "v=1&load=0&rule-commit=acks.eq.replicas&do=0.warm.1_a0.filter.0to2.Prepare_a0.write.c0";
-    let frame = serde_json::to_value(diagnosed_frame(&simulate(url, 200))).unwrap();
+    let frame = serde_json::to_value(frame(&simulate(url, 200))).unwrap();
     assert_eq!(frame["decisions"][0]["compared"]["need"], 3);
     assert_eq!(frame["decisions"][0]["rule"], "acks == replicas");
     assert_eq!(frame["written_rules"][0]["key"], "rule-commit");

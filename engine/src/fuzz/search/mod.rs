@@ -77,16 +77,6 @@ impl Search {
         challenge: &Challenge,
         setup: &Run,
         stop: Stop<'_>,
-    ) -> Result<Self, InputError> {
-        Self::for_challenge_monitored(challenge, setup, stop, Monitor::default())
-    }
-
-    /// Like [`Self::for_challenge`], and reports every tick to a watchdog. Unstable.
-    #[doc(hidden)]
-    pub fn for_challenge_monitored(
-        challenge: &Challenge,
-        setup: &Run,
-        stop: Stop<'_>,
         monitor: Monitor,
     ) -> Result<Self, InputError> {
         let setup = Run {

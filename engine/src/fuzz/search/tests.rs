@@ -272,7 +272,12 @@ fn assert_no_better_score(attempts: u64) {
         let (_, text) = CHALLENGES.iter().find(|it| it.0 == id).unwrap();
         let budget = format!("Budget: {} actions\n\nGoal:", best - 1);
         let story = ParsedStory::read(&text.replace("Goal:", &budget)).unwrap();
-        let search = Search::for_challenge(&story.challenge().unwrap(), &story.run, &|| false);
+        let search = Search::for_challenge(
+            &story.challenge().unwrap(),
+            &story.run,
+            &|| false,
+            Default::default(),
+        );
         assert_eq!(explore(&search.unwrap(), attempts, 1), None, "{id}");
     }
 }
@@ -281,7 +286,8 @@ fn assert_solved(challenges: &[(&str, &str)]) {
     for (id, text) in challenges {
         let story = ParsedStory::read(text).unwrap();
         let challenge = story.challenge().unwrap();
-        let search = Search::for_challenge(&challenge, &story.run, &|| false).unwrap();
+        let search =
+            Search::for_challenge(&challenge, &story.run, &|| false, Default::default()).unwrap();
         let found = find(&search);
         let judge = Judge::new(challenge, &story.run, &decode(&found.link).unwrap());
         let ruling = judge.unwrap().finish();

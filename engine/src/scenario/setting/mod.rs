@@ -70,10 +70,6 @@ enum Flag {
 }
 
 impl Setting {
-    /// The settings up to `superblock-rot`. The array's length is part of the released API.
-    #[deprecated = "use `Setting::all`"]
-    pub const ALL: [Self; 67] = *Self::EVERY.first_chunk().expect("no setting is removed");
-
     /// Iterates over [`Self::EVERY`].
     pub fn all() -> impl Iterator<Item = Self> + Clone {
         Self::EVERY.iter().copied()

@@ -16,13 +16,6 @@ use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, Message, Operation, Reply, Request};
 use crate::vsr::mutation::{Mutation, Mutations};
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{
-    Connection as Lane, ConnectionEffect as LaneEffect, ConnectionState as LaneState,
-    SubmitError as NotSubmitted,
-};
-
 /// Default time that a client waits for a reply before it retries.
 pub const REQUEST_TIMEOUT_TICKS: u32 = 200;
 

@@ -2,16 +2,14 @@
 //! is found by searching for its waker, so tasks need no instrumentation.
 
 use super::Cluster;
-use crate::ids::{ReplicaId, TICK_MICROS, Tick};
+use crate::ids::{GroupId, Op, ReplicaId, TICK_MICROS, Tick};
 use crate::journal::{self, Block};
 use crate::shard::{METADATA_SHARD, TaskKind, owner};
 use crate::sim::disk::Operation;
 use crate::sim::probe::task_name;
 use crate::sim::runtime::executor::{LiveTask, TaskId};
 use crate::trace::group_label;
-use crate::trace::schedule::{
-    DiskWait, ScheduleEffect, TaskFacts, TaskKey, TaskVerb, TaskView, TaskWait,
-};
+use crate::trace::schedule::{DiskWait, ScheduleEffect, TaskKey, TaskVerb, TaskView, TaskWait};
 
 pub(crate) fn task_key(id: TaskId) -> TaskKey {
     (id.slot, id.generation)
@@ -45,8 +43,9 @@ impl BlockName {
     }
 }
 
-fn task_facts(kind: TaskKind, wait: Option<TaskWait>) -> TaskFacts {
-    let (kind, group, op, object) = match kind {
+/// What a task does, and the group, op and other object that it works on.
+fn task_parts(kind: TaskKind) -> (TaskVerb, Option<GroupId>, Option<Op>, Option<&'static str>) {
+    match kind {
         TaskKind::Unnamed => (TaskVerb::Task, None, None, None),
         TaskKind::Pump(_) => (TaskVerb::Pump, None, None, None),
         TaskKind::Boot(_) => (TaskVerb::Boot, None, None, None),
@@ -56,23 +55,17 @@ fn task_facts(kind: TaskKind, wait: Option<TaskWait>) -> TaskFacts {
         TaskKind::Snapshot(group) => (TaskVerb::Write, Some(group), None, Some("snapshot")),
         TaskKind::Superblock(group) => (TaskVerb::Write, Some(group), None, Some("superblock")),
         TaskKind::Repair(group) => (TaskVerb::Serve, Some(group), None, Some("repair")),
-    };
-    TaskFacts {
-        kind,
-        group: group.map(group_label),
-        op,
-        object,
-        wait,
     }
 }
 
 impl Cluster {
-    pub(crate) fn task_views(&self) -> Vec<(TaskView, TaskFacts)> {
+    pub(crate) fn task_views(&self) -> Vec<TaskView> {
         let ready = self.world.executor.ready_set();
         let view = |task: &LiveTask| {
             let replica = ReplicaId(u8::try_from(task.owner).unwrap_or(u8::MAX));
             let wait = (!ready.contains(&task.id)).then(|| self.find_wait(replica, task));
-            let view = TaskView {
+            let (kind, group, op, object) = task_parts(task.kind);
+            TaskView {
                 id: task_key(task.id),
                 replica,
                 shard: match task.kind {
@@ -86,8 +79,12 @@ impl Cluster {
                 },
                 name: task_name(task.kind),
                 waits_for: wait.map(|wait| wait.text(replica)),
-            };
-            (view, task_facts(task.kind, wait))
+                wait,
+                kind,
+                group: group.map(group_label),
+                op,
+                object,
+            }
         };
         self.world.executor.live_tasks().iter().map(view).collect()
     }
@@ -143,7 +140,7 @@ impl Cluster {
 
     /// Lists the tasks and unsynced writes that a replica would lose if it crashed now.
     pub(super) fn crash_effect(&self, replica: ReplicaId) -> ScheduleEffect {
-        let mut dropped = Vec::from_iter(self.task_views().into_iter().map(|(view, _)| view));
+        let mut dropped = self.task_views();
         dropped.retain(|task| task.replica == replica);
         let disk = self.disk(replica).state.borrow();
         let cached = disk

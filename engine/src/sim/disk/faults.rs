@@ -7,10 +7,6 @@ use crate::scenario::fault::{FaultKind, FaultSet};
 use crate::sim::disk::sparse::SparseArray;
 use crate::sim::disk::{Block, Disk, Operation, State, Stored, SyncState, saturating_u32};
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{CrashLoss as Outage, DiskFaultRates as DiskDice, ProposedFault as Whim};
-
 /// Probabilities of random disk faults, in ppm. A zero rate does not use the PRNG.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DiskFaultRates {

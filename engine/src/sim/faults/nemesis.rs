@@ -7,10 +7,6 @@ use serde::Serialize;
 use crate::ids::ReplicaId;
 use crate::prng::{Purpose, Rng, TickTrials};
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::CrashRates as Chances;
-
 /// Settings for random crashes and restarts. Probabilities are in ppm per tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct NemesisOptions {

@@ -7,10 +7,6 @@ use crate::sim::network::sets::ScopedKinds;
 use crate::trace::PacketOutcome;
 use crate::vsr::kind::KindSet;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::BLOCKED_MAX as WAITING_MAX;
-
 /// The end tick of a clog that lasts until it is healed.
 pub const FOR_EVER: u64 = u64::MAX;
 

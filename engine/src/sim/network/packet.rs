@@ -4,10 +4,6 @@ use crate::ids::{GroupId, Op, Process};
 use crate::trace::PacketOutcome;
 use crate::vsr::message::MessageKind;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::PacketState as Place;
-
 /// The parts of a message that the network inspects. Cloning must be cheap.
 pub trait Payload: Clone {
     /// The message type, for filters and holds.

@@ -12,10 +12,6 @@ use crate::sim::network::{Network, link_index};
 use crate::trace::PacketOutcome;
 use crate::vsr::kind::KindSet;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::NetworkActionError as NetworkRefusal;
-
 /// Why a network action was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum NetworkActionError {

@@ -6,7 +6,6 @@ use crate::oracle::{Invariant, SearchResult, Violation};
 use crate::scenario::Verb;
 use crate::shard::bus::Admission;
 use crate::trace::EventKind;
-use crate::vsr::ReplicaSet;
 use crate::workload::{AuditInvariant, Auditors, Histories};
 
 impl Record {
@@ -43,12 +42,13 @@ impl Record {
     pub(super) fn report_audit_findings(&mut self) {
         for (group, finding) in self.auditors.take_findings() {
             self.oracles.report(Violation {
-                property: to_invariant(finding.property),
-                tick: self.tick,
-                group,
                 op: (finding.op > Op(0)).then_some(finding.op),
-                replicas: ReplicaSet::NONE,
-                text: finding.text,
+                ..Violation::new(
+                    to_invariant(finding.property),
+                    self.tick,
+                    group,
+                    finding.text,
+                )
             });
         }
     }
@@ -78,14 +78,12 @@ impl Record {
                 }
             }
             if let Some(text) = finding.text {
-                self.oracles.report_failed_search(Violation {
-                    property: Invariant::Linearizability,
-                    tick: self.tick,
-                    group: finding.group,
-                    op: None,
-                    replicas: ReplicaSet::NONE,
+                self.oracles.report_failed_search(Violation::new(
+                    Invariant::Linearizability,
+                    self.tick,
+                    finding.group,
                     text,
-                });
+                ));
             }
         }
         self.record_violations();

@@ -31,10 +31,6 @@ use crate::vsr::message::{Frame, MessageKind};
 use crate::vsr::mutation::Mutation;
 use crate::workload::{Auditors, Histories};
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::GroupCounters as Tally;
-
 /// The sink for a run's events. It owns the counters, the run hash, the checkers and the event log.
 pub struct Record {
     recorder: Recorder,
@@ -59,8 +55,6 @@ pub struct Record {
     pub view_moved: Option<Tick>,
     /// For each entry of [`Mutation::EVERY`], the number of decisions that the mutation changed.
     pub(crate) hits: [u64; Mutation::EVERY.len()],
-    /// The same counts up to M73. The array's length is part of the released API.
-    pub mutation_hits: [u64; 68],
     /// Replicas to halt, after a failed assertion or a boot with the wrong cluster configuration.
     halted: Vec<ReplicaId>,
     /// Replicas whose process must exit after a failed fsync.
@@ -105,7 +99,6 @@ impl Record {
             dice_restarts: 0,
             view_moved: None,
             hits: [0; Mutation::EVERY.len()],
-            mutation_hits: [0; _],
             halted: Vec::new(),
             stopped: Vec::new(),
             tracker: RequestTracker::default(),

@@ -6,7 +6,6 @@ use crate::machine::Genesis;
 use crate::oracle::{Bounds, ClusterConfig, Invariant, Violation};
 use crate::run::Simulation;
 use crate::trace::{EventClass, Recording};
-use crate::vsr::ReplicaSet;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::quorum::Quorums;
 use crate::workload::AuditorOptions;
@@ -81,14 +80,12 @@ fn violation_affects_neither_causal_links_nor_the_run_hash() {
 #[test]
 fn violation_found_outside_an_event_is_recorded_once_at_end_of_tick() {
     let mut record = record();
-    record.oracles.report(Violation {
-        property: Invariant::Convergence,
-        tick: Tick(0),
-        group: GROUP_PARTITION_0,
-        op: None,
-        replicas: ReplicaSet::NONE,
-        text: "it did not converge".to_owned(),
-    });
+    record.oracles.report(Violation::new(
+        Invariant::Convergence,
+        Tick(0),
+        GROUP_PARTITION_0,
+        "it did not converge".to_owned(),
+    ));
     assert_eq!(record.recorder().next_number(), 0);
     record.record_violations();
     record.record_violations();
@@ -122,13 +119,8 @@ fn skipping_the_events_of_packets_changes_no_check_counter_or_number() {
 
 #[test]
 fn only_the_search_says_that_no_order_explains_the_replies() {
-    let violation = |property, text: &str| Violation {
-        property,
-        tick: Tick(1),
-        group: GROUP_PARTITION_0,
-        op: None,
-        replicas: ReplicaSet::NONE,
-        text: text.to_owned(),
+    let violation = |property, text: &str| {
+        Violation::new(property, Tick(1), GROUP_PARTITION_0, text.to_owned())
     };
     let oracles = &mut record().oracles;
     oracles.report(violation(
@@ -137,7 +129,7 @@ fn only_the_search_says_that_no_order_explains_the_replies() {
     ));
     oracles.report(violation(Invariant::EqualState, "R1 has 2 of 3 messages"));
     oracles.report_failed_search(violation(Invariant::Linearizability, "3 operations"));
-    let summaries = oracles.summaries();
+    let summaries = Vec::from_iter(oracles.violations().iter().map(|it| &it.summary));
     assert!(
         summaries[0].starts_with("R0 admitted request #1 of C0"),
         "{summaries:?}"

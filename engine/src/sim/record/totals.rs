@@ -255,9 +255,6 @@ impl Record {
             ProtocolEvent::Mutated { mutation } => {
                 self.counters.mutated += 1;
                 self.hits[mutation.index()] += 1;
-                if let Some(hits) = self.mutation_hits.get_mut(mutation.index()) {
-                    *hits += 1;
-                }
             }
             _ => {}
         }

@@ -11,10 +11,6 @@ use std::task::{Context, Poll, Waker};
 use crate::scenario::Skew;
 use crate::sim::runtime::oneshot::store_waker;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::FiredTimer as Fired;
-
 /// The wall-clock time at which every run starts: 2026-01-01T00:00:00Z, in Unix microseconds.
 pub const EPOCH_REALTIME_MICROS: u64 = 1_767_225_600_000_000;
 

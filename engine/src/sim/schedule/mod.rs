@@ -9,9 +9,7 @@ use crate::sim::cluster::node::Node;
 use crate::sim::cluster::tasks::task_key;
 use crate::sim::runtime::executor::{Livelock, POLLS_PER_ROUND_MAX, PollOutcome};
 use crate::sim::simulator::{Phase, Simulator};
-use crate::trace::schedule::{
-    ScheduleEntry, TaskFacts, TaskPoll, TaskView, TickPhase, TickSchedule, TracedTick,
-};
+use crate::trace::schedule::{ScheduleEntry, TaskPoll, TaskView, TickPhase, TickSchedule};
 
 /// The most consecutive polls that are traced individually. The rest become one [`ScheduleEntry`],
 /// because a spinning task is polled 100,000 times.
@@ -21,13 +19,13 @@ struct Tracer<'a> {
     simulator: &'a mut Simulator,
     polls_before: u64,
     /// The tasks as of the last captured [`ScheduleEntry`].
-    tasks: Vec<(TaskView, TaskFacts)>,
-    moments: Vec<(ScheduleEntry, Vec<TaskFacts>)>,
+    tasks: Vec<TaskView>,
+    moments: Vec<ScheduleEntry>,
 }
 
 impl Simulator {
     /// Runs to the end of the tick, like [`Simulator::advance`], and returns what the executor did.
-    pub(crate) fn trace_tick(&mut self) -> Result<TracedTick, Livelock> {
+    pub(crate) fn trace_tick(&mut self) -> Result<TickSchedule, Livelock> {
         let polls_before = self.cluster.world.executor.polls();
         self.cluster.world.probe.is_on.set(true);
         let tracer = Tracer {
@@ -38,29 +36,24 @@ impl Simulator {
         };
         let moments = tracer.run();
         self.cluster.world.probe.is_on.set(false);
-        let (moments, task_facts) = moments?.into_iter().unzip();
         let mut seeds = self.cluster.seeds;
         let swarm = ("swarm", Checksum(seeds.swarm));
         let streams =
             Stream::ALL.map(|stream| (stream.name(), Checksum(*seeds.stream_mut(stream))));
-        let schedule = TickSchedule {
+        Ok(TickSchedule {
             tick: self.cluster.tick,
             shards: self.cluster.run.shards.count,
             budget: POLLS_PER_ROUND_MAX,
             polls_before,
             polls: self.cluster.world.executor.polls() - polls_before,
             seeds: streams.into_iter().chain([swarm]).collect(),
-            moments,
-        };
-        Ok(TracedTick {
-            schedule,
-            task_facts,
+            moments: moments?,
         })
     }
 }
 
 impl Tracer<'_> {
-    fn run(mut self) -> Result<Vec<(ScheduleEntry, Vec<TaskFacts>)>, Livelock> {
+    fn run(mut self) -> Result<Vec<ScheduleEntry>, Livelock> {
         self.capture(TickPhase::Start, None, 0);
         self.finish_phase(Phase::BetweenTicks)?;
         self.finish_phase(Phase::InjectFaults)?;
@@ -112,7 +105,7 @@ impl Tracer<'_> {
         let Ok(PollOutcome::Polled { task, .. }) = simulator.poll_task() else {
             return None;
         };
-        let (task, _) = self.tasks.iter().find(|(it, _)| it.id == task_key(task))?;
+        let task = self.tasks.iter().find(|it| it.id == task_key(task))?;
         Some(TaskPoll {
             number: self.polls(),
             task: task.clone(),
@@ -126,12 +119,11 @@ impl Tracer<'_> {
         let world = &simulator.cluster.world;
         let before = std::mem::replace(&mut self.tasks, simulator.cluster.task_views());
         let changed = self.tasks.iter().filter(|task| !before.contains(task));
-        let (changed, facts) = changed.cloned().unzip();
-        let ids = before.iter().map(|(task, _)| task.id);
-        let ended = ids.filter(|&id| self.tasks.iter().all(|(task, _)| task.id != id));
+        let ids = before.iter().map(|task| task.id);
+        let ended = ids.filter(|&id| self.tasks.iter().all(|task| task.id != id));
         let next_event = world.record.borrow().recorder().next_number();
         let last = self.moments.last();
-        let first_event = last.map_or(next_event, |(last, _)| last.events.end);
+        let first_event = last.map_or(next_event, |last| last.events.end);
         let entry = ScheduleEntry {
             phase,
             poll,
@@ -148,11 +140,11 @@ impl Tracer<'_> {
                 _ => world.executor.polls_of_round(),
             },
             hash: Checksum(world.executor.schedule_hash()),
-            changed,
+            changed: changed.cloned().collect(),
             ended: ended.collect(),
             inboxes: simulator.cluster.nodes.iter().map(inbox_depths).collect(),
         };
-        self.moments.push((entry, facts));
+        self.moments.push(entry);
     }
 }
 

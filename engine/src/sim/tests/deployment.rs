@@ -1,6 +1,6 @@
 //! Configured quorums, regions and retries to all replicas, from the URL to their effects.
 
-use crate::frame::diagnosed_frame;
+use crate::frame::frame;
 use crate::fuzz::{FuzzOptions, FuzzRun};
 use crate::ids::ReplicaId;
 use crate::oracle::Invariant;
@@ -85,7 +85,7 @@ fn settings_survive_urls_and_changes_of_rules() {
         "v=1&replication-quorum=3&act=5.mutate.M03_6.mutate.M03.off",
         9,
     );
-    assert_eq!(diagnosed_frame(&sim).frame.quorums.replication, 3);
+    assert_eq!(frame(&sim).quorums.replication, 3);
 }
 
 #[test]
@@ -142,7 +142,7 @@ fn quorums_that_miss_each_other_lose_an_acknowledged_write() {
         violated[..2],
         [Invariant::MonotonicCommits, Invariant::Durability]
     );
-    let summary = &diagnosed_frame(&sim).frame.violations[0].words;
+    let summary = &frame(&sim).violations[0].words;
     assert!(summary.contains("Unsafe quorums"), "{summary}");
     assert_converges(&mut simulate(&url(3), 1_500));
 }
@@ -223,11 +223,11 @@ fn two_regions_do_not_survive_the_loss_of_the_larger_but_three_do() {
         );
         assert!(sim.apply_text("fail-region.a").is_err());
 
-        let faults = diagnosed_frame(&sim).active_faults;
+        let faults = frame(&sim).active_faults;
         assert_eq!(faults.len(), 1);
         assert_eq!(faults[0].label, format!("Region A down ({label})"));
         act_and_run(&mut sim, &faults[0].undo[0], 1);
-        assert!(sim.is_up(ReplicaId(0)) && diagnosed_frame(&sim).active_faults.is_empty());
+        assert!(sim.is_up(ReplicaId(0)) && frame(&sim).active_faults.is_empty());
         assert_converges(&mut sim);
     }
 }

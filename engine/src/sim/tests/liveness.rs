@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::mem::discriminant;
 
-use crate::frame::diagnose;
+use crate::diagnosis::diagnose;
 use crate::ids::GROUP_PARTITION_0;
 use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};

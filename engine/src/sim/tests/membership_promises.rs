@@ -1,6 +1,6 @@
 //! Schedules that attack the promises of `docs/membership.md`, each on ten seeds.
 
-use crate::frame::account;
+use crate::explain::account::account;
 use crate::ids::ReplicaId;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::Setting;

@@ -419,16 +419,9 @@ pub(crate) fn drop_reason(reason: &RequestDropped) -> String {
         RequestDropped::Sealed { op } => {
             format!("op {op} is a handover, so only the next configuration can serve it")
         }
-        RequestDropped::SessionAhead => {
-            "the op that opened its session has not been executed yet".to_string()
-        }
         RequestDropped::NumberMissing => {
             "a request with a lower number has never been executed".to_string()
         }
-        RequestDropped::PipelineHalved { waiting, peer } => format!(
-            "{} for a quorum, and the pipeline is halved during state transfer to R{peer}",
-            ops_waiting(*waiting)
-        ),
     }
 }
 

@@ -4,10 +4,6 @@ use crate::ids::{Op, ReplicaId, ShardId};
 use crate::vsr::config::ReplicaConfig;
 use crate::vsr::kind::MessageKind;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{Allocation as Newcomer, HostEvent as HostNote};
-
 /// An event of the shard layer: a group was created or deleted, a message could not be routed, or a
 /// disk operation failed. `from` is `None` for a message from a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,12 +5,3 @@ pub mod mark;
 pub mod protocol;
 pub mod reason;
 pub mod snapshot;
-
-#[doc(hidden)]
-pub use snapshot as state_note;
-
-#[doc(hidden)]
-pub use protocol as note;
-
-#[doc(hidden)]
-pub use host as host_note;

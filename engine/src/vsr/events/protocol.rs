@@ -17,10 +17,6 @@ use crate::vsr::message::{Rejection, Vote};
 use crate::vsr::mutation::Mutation;
 use crate::vsr::timeout::Timer;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{AckDurability as Backing, ProtocolEvent as Note, SnapshotEvent as StateNote};
-
 /// A replica's decision, with the values that it was based on. The shard adds replica and group.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ProtocolEvent {

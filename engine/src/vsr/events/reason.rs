@@ -7,10 +7,6 @@ use crate::vsr::kind::MessageKind;
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::status::Status;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::AckDurability as Backing;
-
 /// How durable an op was on a replica when that replica acked it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
@@ -115,16 +111,8 @@ pub enum RequestDropped {
     JournalFull { slots: u32 },
     /// The same request is already prepared at `op` and is waiting for a quorum.
     InFlight { op: Op },
-    /// The primary has not yet executed the registration of the request's session. No longer emitted.
-    SessionAhead,
     /// The request number skips ahead. Such a request is dropped only with a rule disabled.
     NumberMissing,
-    /// The pipeline is halved, so that `peer` can catch up by state transfer, and it is full. No longer emitted.
-    PipelineHalved {
-        /// The number of prepares that are waiting for a quorum.
-        waiting: u32,
-        peer: ReplicaId,
-    },
     /// The log ends with a handover, so the next configuration must serve the request.
     Sealed { op: Op },
 }

@@ -3,10 +3,6 @@
 use crate::ids::{Checksum, Op, ReplicaId};
 use crate::vsr::events::reason::{TransferCause, TransferEnd};
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::SnapshotEvent as StateNote;
-
 /// A checkpoint or state transfer event. `op` is the snapshot's op, unless stated otherwise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SnapshotEvent {

@@ -9,10 +9,6 @@ use crate::ids::{Checksum, GroupId, Op};
 use crate::vsr::entry::Header;
 use crate::vsr::superblock::Checkpoint;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::SnapshotManifest as StateTarget;
-
 /// A group's serialized state after executing one op.
 #[derive(Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "encoding", derive(serde::Serialize, serde::Deserialize))]

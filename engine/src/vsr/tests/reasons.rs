@@ -85,9 +85,6 @@ fn drop_reason_name(reason: RequestDropped) -> &'static str {
         RequestDropped::PipelineFull { .. } => DROPPED[1],
         RequestDropped::JournalFull { .. } => DROPPED[2],
         RequestDropped::InFlight { .. } => DROPPED[3],
-        RequestDropped::SessionAhead | RequestDropped::PipelineHalved { .. } => {
-            "only in earlier releases"
-        }
         RequestDropped::Sealed { .. } => "tested in membership/",
         RequestDropped::NumberMissing => "only with a mutation",
     }

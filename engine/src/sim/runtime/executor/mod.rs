@@ -18,10 +18,6 @@ use crate::prng::{Draw, Purpose};
 use crate::shard::TaskKind;
 pub(in crate::sim) use inspect::LiveTask;
 
-// Names of earlier releases.
-#[doc(hidden)]
-pub use self::{PollOutcome as Turn, TaskPicker as ChoiceSource};
-
 /// The poll budget of one round, which runs tasks until none is ready. Exceeding it is a livelock.
 pub const POLLS_PER_ROUND_MAX: u32 = 100_000;
 

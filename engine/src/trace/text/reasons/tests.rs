@@ -92,7 +92,6 @@ fn describes_ignored_messages_and_rejected_requests() {
         RequestDropped::PipelineFull { waiting: 1 },
         RequestDropped::JournalFull { slots: 32 },
         RequestDropped::InFlight { op: Op(7) },
-        RequestDropped::SessionAhead,
         RequestDropped::NumberMissing,
     ];
     let (client, request) = (ClientId(0), RequestNumber(3));
