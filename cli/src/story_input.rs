@@ -132,7 +132,7 @@ fn from_url(url: &str) -> Result<StagedStory, InputError> {
         let mutations = story.run.mutations;
         story.run.seed = run.seed;
         story.run.values = run.values;
-        story.run.set_mutations(mutations);
+        story.run.mutations = mutations;
     }
     Ok((story, staging))
 }

@@ -187,7 +187,7 @@ fn without_rules(story: &ParsedStory) -> Run {
     // The story's settings may already disable some rules.
     let disabled = run.mutations.iter().chain(story.rules.iter().copied());
     let disabled = disabled.collect();
-    run.set_mutations(disabled);
+    run.mutations = disabled;
     run
 }
 

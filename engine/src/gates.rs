@@ -127,7 +127,7 @@ impl Gates {
 
 /// Whether some client may send the background load. The user's own client never does.
 pub(crate) fn has_load_client(run: &Run) -> bool {
-    run.cluster.clients > 1 || run.deployment().own_client().is_none()
+    run.cluster.clients > 1 || run.workload.own_client().is_none()
 }
 
 /// Describes a random fault that was enabled but never occurred.

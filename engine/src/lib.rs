@@ -101,7 +101,6 @@
 //! Most programs need only the types at the crate root. The modules are the layers beneath them.
 
 mod collections;
-pub mod deployment;
 pub mod diagnosis;
 pub mod digest;
 pub mod error;
@@ -110,6 +109,7 @@ pub mod frame;
 pub mod ids;
 pub mod prng;
 pub mod process_set;
+pub mod regions;
 
 #[doc(hidden)]
 pub mod bindings;
@@ -132,10 +132,10 @@ pub mod workload;
 
 #[doc(inline)]
 pub use crate::{
-    deployment::Region,
     error::InputError,
     ids::{ClientId, GroupId, Op, ReplicaId, Tick, View},
     oracle::{Invariant, Violation},
+    regions::Region,
     run::{ActionError, Builder, ReplicaState, Simulation, Verdict, VerdictKind},
     scenario::{Action, Links, Profile, Run, Setting, Verb},
     sim::{StallCounts, record::Totals},

@@ -11,6 +11,7 @@ use crate::vsr::Replica;
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
+pub(crate) use crate::vsr::planted::PlantedBug;
 
 fn recorder() -> Recorder {
     Recorder::new(Recording::Everything, 1 << 20)
@@ -31,27 +32,10 @@ pub(crate) fn simulation_from_run(run: Run) -> Simulation {
     Simulation::new(run, recorder()).unwrap()
 }
 
-/// A bug that only tests can enable. Unlike a mutation, it is unknown to the checkers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum PlantedBug {
-    /// The merge counts an older log as abstaining on an op whose checksum it does not know.
-    OlderLogAbstains,
-    /// No peer reports that an op is only in its checkpoint, so a lagging replica never asks for that.
-    HidesCheckpoint,
-    /// A restarted replica frees only the topic partitions that it opens again.
-    ForgetsStoredGroups,
-    /// A wiped replica keeps the log of an offer that was addressed to an earlier incarnation.
-    KeepsStaleOffer,
-    /// No backup votes against a primary that serves nobody. Unlike with M37, primaries still abdicate.
-    IgnoresRetries,
-    /// Backups take a repeated registration for service.
-    RepeatsAreService,
-}
-
 /// Like [`simulate`], with a bug in every replica.
 pub(crate) fn simulate_with_bug(url: &str, bug: PlantedBug, ticks: u32) -> Simulation {
     let mut run = decode(url).unwrap();
-    run.mutations.planted = Some(bug);
+    run.planted.bug = Some(bug);
     let mut sim = simulation_from_run(run);
     sim.advance_ticks(ticks);
     sim

@@ -55,7 +55,7 @@ impl<'a> Survey<'a> {
             return Ok(View(0));
         }
         let (view, count) = (self.view(GROUP_METADATA), self.run.cluster.replicas);
-        let deployment = self.run.deployment();
+        let deployment = self.run.deployment;
         let next = deployment.next_configuration(view, wanted, count);
         next.map_err(Error::msg)
     }

@@ -56,7 +56,7 @@ fn key(pair: &str) -> &str {
 fn changes(run: &Run) -> String {
     let mut own = Run::default();
     own.cluster.partitions = run.cluster.partitions;
-    own.set_mutations(run.mutations);
+    own.mutations = run.mutations;
     own.cluster.replicas = run.cluster.replicas;
     for setting in replica_settings() {
         setting.write(setting.read(run), &mut own);

@@ -188,12 +188,12 @@ impl Homework {
     }
 
     fn written_fix(&self, attempt: &Run) -> Option<Fix> {
-        let expression = *attempt.mutations.written.get(self.rule?)?;
+        let expression = *attempt.written.get(self.rule?)?;
         let mut fixed = self.setup.clone();
-        fixed.set_mutations(Mutations::default());
-        fixed.mutations.written.set(expression);
+        fixed.mutations = Mutations::default();
+        fixed.written.set(expression);
         let mut rules = Box::<Run>::default();
-        rules.mutations.written.set(expression);
+        rules.written.set(expression);
         self.has_settings(attempt, &fixed).then(|| Fix::Written {
             text: expression.text(),
             rules,

@@ -52,7 +52,7 @@ pub fn fit(run: &mut Run) -> Result<Tick, String> {
 /// # Errors
 /// Names the first setting whose value only the simulator supports.
 pub fn check_settings(run: &Run) -> Result<(), String> {
-    if let Some(written) = run.mutations.written.iter().next() {
+    if let Some(written) = run.written.iter().next() {
         return Err(format!(
             "{}: only the simulator supports a written rule",
             written.rule.key()

@@ -167,10 +167,10 @@ impl RunFlags {
             }
         }
         if let Some(text) = self.value(Flag::Mutations) {
-            run.set_mutations(parse_mutations(text)?);
+            run.mutations = parse_mutations(text)?;
         }
         for &rule in self.written_rules()?.iter() {
-            run.mutations.written.set(rule);
+            run.written.set(rule);
         }
         if may_grow && !self.has(Flag::Replicas) {
             run.grow_to_fit_quorums();

@@ -132,7 +132,7 @@ pub(crate) fn membership_frame(simulator: &Simulator, group: GroupId) -> Members
         wanted,
         roles: (0..count).map(ReplicaId).map(role).collect(),
         handovers,
-        quorums_by_size: (1..=count).map(|it| run.deployment().quorums(it)).collect(),
+        quorums_by_size: (1..=count).map(|it| run.deployment.quorums(it)).collect(),
         text: pending_change(simulator, group)
             .or_else(|| refused_step_down(simulator, group))
             .or_else(after_handover),

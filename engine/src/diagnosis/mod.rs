@@ -178,7 +178,6 @@ pub(crate) fn diagnose_with(
     if is_first_awaited || blocker.is_none() && first_commit.is_some() {
         phase = GroupPhase::FirstCommit;
     }
-    let disabled = &simulator.current_settings().mutations;
     let mut text = match (blocker, first_commit) {
         (Some(blocker), _) if is_first_awaited => it.fill(STARTED) + &blocker.text(),
         (Some(blocker), _) => blocker.text(),
@@ -238,8 +237,8 @@ pub(crate) fn diagnose_with(
         && (record.oracles.suspensions().iter())
             .any(|it| it.invariant == Invariant::Availability && it.is_current);
     let (sizes, count) = (simulator.voters(group).quorums, members.all.len());
-    let is_stricter =
-        disabled.written.has(RuleName::Commit) && members.quorums.replication > sizes.replication;
+    let is_stricter = simulator.current_settings().written.has(RuleName::Commit)
+        && members.quorums.replication > sizes.replication;
     let is_safe = sizes.intersect(count)
         && sizes.view_change == members.quorums.view_change
         && (sizes.replication == members.quorums.replication || is_stricter);

@@ -223,7 +223,7 @@ fn is_outdated_refusal(note: &ProtocolEvent, replica: &Replica) -> bool {
 }
 
 fn written_text(sim: &Simulation, rule: Option<RuleName>) -> Option<String> {
-    sim.run().mutations.written.text(rule?)
+    sim.run().written.text(rule?)
 }
 
 fn refused_message(note: &ProtocolEvent) -> Option<(ReplicaId, &'static str)> {

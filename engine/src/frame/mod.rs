@@ -278,7 +278,7 @@ pub fn frame(sim: &Simulation) -> Frame {
         lags: lags.collect(),
         decisions: decisions::decisions(sim),
         goals: sim.goal_log.reached_in(selected),
-        own_client: sim.run().deployment().own_client(),
+        own_client: sim.run().workload.own_client(),
         views: replicas
             .iter()
             .map(|it| ViewParts::of(it.view, count))
@@ -295,7 +295,7 @@ pub fn frame(sim: &Simulation) -> Frame {
         payloads: payloads::payloads(simulator, selected),
         truncated: tables::truncated_entries(sim),
         regions: settings::region_frames(sim.run()),
-        retries_to_all: values.deployment().retries_to_all,
+        retries_to_all: values.workload.retries_to_all,
         membership: membership::membership_frame(simulator, selected),
         effective_quorums: simulator.effective_quorums(selected),
         suspensions: sim.suspensions(),

@@ -355,7 +355,7 @@ fn damage(sim: &Simulation) -> Option<(String, Marks)> {
             causes.push(format!("disabling rule {}", mutation.name()));
         }
     }
-    for written in sim.run().mutations.written.iter() {
+    for written in sim.run().written.iter() {
         causes.push(format!("the written {} rule", written.rule.name()));
     }
     let marks = Marks::of_nodes(ignoring.iter().collect());

@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use crate::deployment::Region;
 use crate::ids::{ClientId, Process, ReplicaId};
+use crate::regions::Region;
 use crate::scenario::network::NetworkOptions;
 use crate::scenario::{ClockFaults, DiskFaults, Plane, Profile, Run};
 use crate::vsr::io::Durability;
@@ -50,7 +50,7 @@ pub struct RegionFrame {
 }
 
 pub(super) fn region_frames(run: &Run) -> Vec<RegionFrame> {
-    let deployment = run.deployment();
+    let regions = run.regions;
     let mut frames = Vec::new();
     for region in Region::ALL {
         let clients = (0..run.cluster.clients).map(ClientId);
@@ -58,9 +58,9 @@ pub(super) fn region_frames(run: &Run) -> Vec<RegionFrame> {
             name: region.name(),
             replicas: run.replicas_in(region).iter().collect(),
             clients: clients
-                .filter(|&it| deployment.region_of(Process::Client(it)) == region)
+                .filter(|&it| regions.region_of(Process::Client(it)) == region)
                 .collect(),
-            latency_ticks: Region::ALL.map(|to| deployment.region_latency.between(region, to)),
+            latency_ticks: Region::ALL.map(|to| regions.latency.between(region, to)),
         };
         if !frame.replicas.is_empty() || !frame.clients.is_empty() {
             frames.push(frame);

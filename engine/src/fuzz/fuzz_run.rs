@@ -4,13 +4,12 @@
 use super::actions::{ActionFuzzer, Pacing, Source, Strategy};
 use super::coverage::ProtocolCoverage;
 use super::rotation::Plan;
-use crate::deployment::Deployment;
 use crate::error::InputError;
 use crate::gates::{Gates, has_load_client};
 use crate::ids::ClientId;
 use crate::run::Simulation;
 use crate::run::monitor::Monitor;
-use crate::scenario::{Action, Run, Verb};
+use crate::scenario::{Action, Run, Setting, Verb};
 use crate::trace::Recorder;
 
 /// Ticks per slice, which take a few milliseconds of real time.
@@ -145,10 +144,13 @@ impl FuzzRun {
     /// longer latency, they can prevent every commit. The quiesce phase must then commit a write.
     fn write_if_starved(&mut self) {
         let run = self.simulation.run();
-        if run.deployment() != Deployment::DEFAULT
-            && run.workload.load_per_million > 0
+        let is_changed = |it: Setting| it.read(run) != it.read(&Run::default());
+        if run.workload.load_per_million > 0
             && has_load_client(run)
             && self.simulation.totals().replies == 0
+            && Setting::all()
+                .filter(|it| it.is_deployment())
+                .any(is_changed)
         {
             self.simulation
                 .schedule_action(Action::of(Verb::Enqueue(ClientId(0))));

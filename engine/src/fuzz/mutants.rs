@@ -460,7 +460,7 @@ impl Mutant {
     pub fn story_run(&self, mutations: Mutations) -> Run {
         let run = StoryScript::find(self.story).map(StoryScript::run);
         let mut run = run.expect("a story of the table is built in");
-        run.set_mutations(mutations);
+        run.mutations = mutations;
         run
     }
 
@@ -506,7 +506,7 @@ impl Mutant {
                 ..Run::default()
             };
             run.set_profile(Profile::Swarm);
-            run.set_mutations(mutations);
+            run.mutations = mutations;
             run
         };
         let found = first_violation(run(self.mutations()), monitor)?;

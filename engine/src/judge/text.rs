@@ -64,9 +64,7 @@ pub(super) fn setup_difference(setup: &Run, attempt: &Run) -> Option<String> {
         "seed"
     } else if attempt.cluster != setup.cluster {
         "cluster size"
-    } else if !attempt.mutations.iter().eq(setup.mutations.iter())
-        || attempt.mutations.written != setup.mutations.written
-    {
+    } else if attempt.mutations != setup.mutations || attempt.written != setup.written {
         "protocol rules"
     } else if attempt.faults.profile != setup.faults.profile {
         "fault profile"

@@ -2,8 +2,8 @@
 
 use super::surveys::Surveys;
 use super::view::{ClusterConfig, MemberView};
-use crate::deployment::Deployment;
 use crate::ids::{Checksum, Op, View};
+use crate::vsr::Deployment;
 use crate::vsr::ReplicaSet;
 use crate::vsr::quorum::Quorums;
 

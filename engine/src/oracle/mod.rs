@@ -49,17 +49,17 @@ pub use violation::{Violation, ViolationLog};
 
 use serde::Serialize;
 
-use crate::deployment::Deployment;
 use crate::ids::{
     Checksum, ClientId, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick,
     View,
 };
 use crate::scenario::{Effect, Verb};
 use crate::trace::{Event, EventKind, PacketOutcome};
+use crate::vsr::Deployment;
+use crate::vsr::Rules;
 use crate::vsr::events::host::HostEvent;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::message::{Frame, Message};
-use crate::vsr::mutation::Mutations;
 use crate::vsr::step::ReplicaStep;
 use crate::vsr::timeout::Timer;
 use crate::vsr::{ReplicaConfig, ReplicaSet};
@@ -136,7 +136,7 @@ pub struct Oracles {
 impl Oracles {
     #[must_use]
     pub fn new(config: ClusterConfig) -> Self {
-        Self::with_sizes(config, Sizes::new(&config, Deployment::DEFAULT))
+        Self::with_sizes(config, Sizes::new(&config, Deployment::default()))
     }
 
     fn with_sizes(config: ClusterConfig, sizes: Sizes) -> Self {
@@ -168,14 +168,14 @@ impl Oracles {
         }
     }
 
-    /// Sets the rules that are disabled from the start, so that violations can name them, and the deployment that they carry. Call it first.
+    /// Sets the deployment, and the disabled and written rules that violations name. Call it first.
     #[must_use]
-    pub fn with_mutations(mut self, mutations: Mutations) -> Self {
-        self = Self::with_sizes(self.config, Sizes::new(&self.config, mutations.deployment));
-        for mutation in mutations.iter() {
+    pub fn with_rules(mut self, rules: &Rules) -> Self {
+        self = Self::with_sizes(self.config, Sizes::new(&self.config, rules.deployment));
+        for mutation in rules.mutations.iter() {
             self.causes.set_disabled(mutation, true);
         }
-        for rule in mutations.written.iter() {
+        for rule in rules.written.iter() {
             self.causes.add_written_rule(rule.rule.name(), &rule.text());
         }
         self

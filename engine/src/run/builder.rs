@@ -148,11 +148,9 @@ impl Builder {
     /// Applies the options in the same order as URL decoding, so that both give the same run.
     fn into_run(self) -> Result<Run, InputError> {
         let mut run = self.run;
-        let mutations = run.mutations;
         if let Some(profile) = self.profile {
             run.set_profile(profile);
         }
-        run.mutations = mutations;
         for (name, expression) in &self.written_rules {
             run.write_rule(name, expression)?;
         }

@@ -116,6 +116,7 @@ impl Simulation {
         if let Some(attempt) = change.and_then(|it| it.attempt.as_ref()) {
             moment.others = attempt.counted();
             let need = attempt
+                .rules
                 .mutations
                 .weaken(attempt.quorums, attempt.replica_count)
                 .view_change;

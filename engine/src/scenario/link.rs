@@ -136,7 +136,7 @@ pub fn encode(run: &Run) -> String {
     if !run.mutations.is_empty() {
         pair("mutations", &write_mutations(run.mutations));
     }
-    for rule in run.mutations.written.iter() {
+    for rule in run.written.iter() {
         pair(rule.rule.key(), &rule.url_value());
     }
     match run.story.name() {
@@ -286,14 +286,12 @@ fn read_run(pairs: &Pairs<'_>) -> Result<Run, InputError> {
         run.grow_to_fit_quorums();
     }
     run.reconcile();
-    run.set_mutations(
-        pairs
-            .read("mutations", parse_mutations)?
-            .unwrap_or_default(),
-    );
+    run.mutations = pairs
+        .read("mutations", parse_mutations)?
+        .unwrap_or_default();
     for rule in RuleName::ALL {
         if let Some(text) = pairs.get(rule.key()) {
-            run.mutations.written.set(rule.read_url_value(text)?);
+            run.written.set(rule.read_url_value(text)?);
         }
     }
     if let Some(text) = pairs.get("act") {

@@ -4,8 +4,8 @@ use super::duration::parse_duration;
 use super::problem::{Problem, parse_u32};
 use super::script::verb::{Action, Verb};
 use super::values::Values;
-use crate::deployment::{Latencies, Placement, Region};
 use crate::ids::{Process, ReplicaId};
+use crate::regions::{Latencies, Placement, Region};
 use crate::vsr::ReplicaSet;
 
 pub(super) fn parse_region(text: &str) -> Result<Region, Problem> {
@@ -64,7 +64,7 @@ impl Values {
     pub(crate) fn replicas_in(&self, region: Region) -> ReplicaSet {
         let replicas = (0..self.cluster.replicas).map(ReplicaId);
         replicas
-            .filter(|&it| self.deployment().region_of(Process::Replica(it)) == region)
+            .filter(|&it| self.regions.region_of(Process::Replica(it)) == region)
             .collect()
     }
 
@@ -72,7 +72,7 @@ impl Values {
     pub(crate) fn check_region(&self, action: Action) -> Result<(), Problem> {
         match action.verb {
             Verb::FailRegion(region, _) if self.replicas_in(region).is_empty() => {
-                let placement = placement_text(self.deployment().replica_regions.0);
+                let placement = placement_text(self.regions.replicas.0);
                 Err(Problem::new(
                     format!("region {region}"),
                     format!("a region that has replicas with regions={placement}"),

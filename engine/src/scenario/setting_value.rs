@@ -2,7 +2,7 @@
 
 use super::network::{PartitionMode, PartitionSymmetry};
 use super::plane::Plane;
-use crate::deployment::{Latencies, Placement};
+use crate::regions::{Latencies, Placement};
 use crate::vsr::io::Durability;
 
 /// A type of setting value that can be represented as a `u32`.

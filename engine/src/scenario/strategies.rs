@@ -204,7 +204,7 @@ fn verb() -> impl Strategy<Value = Verb> {
         replica().prop_map(Verb::PartialWriteback),
         (replica(), any::<bool>()).prop_map(|(at, on)| Verb::Hang(at, on)),
         replica().prop_map(Verb::Disarm),
-        any::<bool>().prop_map(|on| Verb::FailRegion(crate::deployment::Region::A, on)),
+        any::<bool>().prop_map(|on| Verb::FailRegion(crate::regions::Region::A, on)),
         replica().prop_map(Verb::Wipe),
         replica().prop_map(Verb::FailSync),
         replica().prop_map(Verb::FailRead),
@@ -320,12 +320,10 @@ pub(super) fn run() -> impl Strategy<Value = Run> {
                 position,
                 mutations,
             )| {
-                run.set_mutations(
-                    mutations
-                        .into_iter()
-                        .map(|at| Mutation::EVERY[at])
-                        .collect(),
-                );
+                run.mutations = mutations
+                    .into_iter()
+                    .map(|at| Mutation::EVERY[at])
+                    .collect();
                 run.seed = seed;
                 run.epoch = epoch;
                 run.cluster = Cluster {

@@ -4,13 +4,16 @@ use serde::Serialize;
 
 use super::faults::Faults;
 use super::plane::Plane;
-use crate::deployment::Deployment;
-use crate::ids::View;
+use crate::ids::{ClientId, View};
 use crate::machine::{RETENTION_DEFAULT, Retention};
+use crate::regions::Regions;
 use crate::vsr::io::Durability;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::mutation::Mutations;
+use crate::vsr::planted::Planted;
 use crate::vsr::quorum::Quorums;
+use crate::vsr::written::WrittenRules;
+use crate::vsr::{Deployment, Rules};
 
 /// All the settings of a run. Its seed and scripts are not included.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,16 +24,27 @@ pub struct Values {
     pub faults: Faults,
     /// Timers and limits of the protocol.
     pub knobs: Knobs,
-    /// The disabled protocol rules. Assigning to it also resets the [deployment](Self::deployment)
-    /// and the written rules, which [`Self::set_mutations`] keeps.
+    /// The first members and the quorum sizes.
+    pub deployment: Deployment,
+    pub regions: Regions,
+    /// The disabled protocol rules.
     pub mutations: Mutations,
+    /// The expressions that decide in place of built-in rules.
+    pub(crate) written: WrittenRules,
+    pub(crate) planted: Planted,
 }
 
 impl Values {
-    /// Returns the settings for quorum sizes, regions and client retries.
+    /// Returns the settings that each replica is started with.
     #[must_use]
-    pub fn deployment(&self) -> Deployment {
-        self.mutations.deployment
+    pub fn replica_rules(&self) -> Rules {
+        Rules {
+            knobs: self.knobs.clone(),
+            deployment: self.deployment,
+            mutations: self.mutations,
+            written: self.written,
+            planted: self.planted,
+        }
     }
 
     /// Returns how many messages a topic partition holds, and what happens to further writes.
@@ -38,19 +52,19 @@ impl Values {
     pub fn retention(&self) -> Retention {
         Retention {
             messages: self.workload.retention,
-            refuses_when_full: self.deployment().refuses_when_full,
+            refuses_when_full: self.workload.refuses_when_full,
         }
     }
 
-    /// Replaces the disabled rules, and nothing else.
+    /// Replaces the disabled rules.
     pub fn set_mutations(&mut self, mutations: Mutations) {
-        self.mutations = self.mutations.replaced_by(mutations);
+        self.mutations = mutations;
     }
 
     /// Returns the view in which the cluster starts, which names its first members.
     #[must_use]
     pub fn first_view(&self) -> View {
-        self.deployment().first_view(self.cluster.replicas)
+        self.deployment.first_view(self.cluster.replicas)
     }
 
     /// The number of members that the cluster starts with.
@@ -61,12 +75,13 @@ impl Values {
     /// Returns the configured quorum sizes of the first members, regardless of disabled rules.
     #[must_use]
     pub fn quorums(&self) -> Quorums {
-        self.deployment().quorums(self.member_count())
+        self.deployment.quorums(self.member_count())
     }
 
     /// Returns the quorum sizes that replicas use, which disabled rules can shrink.
     pub(crate) fn effective_quorums(&self) -> Quorums {
-        self.mutations.weaken(self.quorums(), self.member_count())
+        self.quorums()
+            .effective(self.member_count(), self.mutations, &self.written)
     }
 
     /// Whether a view change quorum can miss a replication quorum, and so lose committed ops.
@@ -95,7 +110,7 @@ impl Values {
 
     /// Adds replicas until the configured quorums and members fit. It is for a cluster size that was drawn at random.
     pub(crate) fn grow_to_fit_quorums(&mut self) {
-        let deployment = self.deployment();
+        let deployment = self.deployment;
         let largest = deployment
             .replication_quorum
             .max(deployment.view_change_quorum);
@@ -117,7 +132,11 @@ impl Default for Values {
             workload: Workload::default(),
             faults: Faults::none(),
             knobs: Knobs::default(),
+            deployment: Deployment::default(),
+            regions: Regions::default(),
             mutations: Mutations::NONE,
+            written: WrittenRules::NONE,
+            planted: Planted::default(),
         }
     }
 }
@@ -157,6 +176,19 @@ pub struct Workload {
     pub serial: bool,
     /// The number of messages per write, or 0 to pick 1 to 4 at random.
     pub batch: u32,
+    /// Whether a client resends a timed-out request to every replica, instead of the next one.
+    pub retries_to_all: bool,
+    /// Whether C0 sends only the requests that actions give it.
+    pub has_own_client: bool,
+    /// Whether a full topic partition refuses writes, instead of discarding its oldest messages.
+    pub refuses_when_full: bool,
+}
+
+impl Workload {
+    /// The client that is exempt from background load and random logins.
+    pub(crate) fn own_client(&self) -> Option<ClientId> {
+        self.has_own_client.then_some(ClientId(0))
+    }
 }
 
 impl Default for Workload {
@@ -172,6 +204,9 @@ impl Default for Workload {
             retention: RETENTION_DEFAULT,
             serial: false,
             batch: 0,
+            retries_to_all: false,
+            has_own_client: false,
+            refuses_when_full: false,
         }
     }
 }

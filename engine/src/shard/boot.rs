@@ -19,12 +19,13 @@ use crate::shard::host::Host;
 use crate::shard::mesh::Mesh;
 use crate::shard::observed::{Observation, Observed, recovered_slots};
 use crate::shard::storage;
+use crate::vsr::Rules;
 use crate::vsr::events::host::{Allocation, HostEvent};
 use crate::vsr::events::mark::Marks;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Checkpoint, Durability, Superblock};
 use crate::vsr::message::Prepare;
-use crate::vsr::mutation::{Mutation, Rules};
+use crate::vsr::mutation::Mutation;
 use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::{Context, DamagedSlot, Recovered, Replica, ReplicaConfig};
 
@@ -40,8 +41,8 @@ pub struct Boot<B: MessageBus> {
     pub life: Incarnation,
     /// The initial state of the metadata group.
     pub genesis: Genesis,
-    /// The number of messages that a topic partition retains.
-    pub retention: u32,
+    /// How many messages a topic partition holds, and what happens to further writes.
+    pub retention: Retention,
     /// The mailboxes of the replica's shards.
     pub mesh: Rc<Mesh>,
     /// The registry to which groups are added once they are open.
@@ -266,11 +267,7 @@ fn make_group<B: MessageBus>(
     config: ReplicaConfig,
     start: impl FnOnce(Rng, &mut Context<'_>) -> Replica,
 ) -> Group {
-    let retention = Retention {
-        messages: boot.retention,
-        refuses_when_full: boot.rules.borrow().mutations.deployment.refuses_when_full,
-    };
-    let mut machine = Machine::new(config.group, &boot.genesis, retention);
+    let mut machine = Machine::new(config.group, &boot.genesis, boot.retention);
     let mut effects = Vec::new();
     let mut context = Context {
         now_ticks: bus.ticks(),

@@ -545,8 +545,8 @@ impl<B: MessageBus> GroupHandle<B> {
             (group.replica.view(), group.replica.knobs().journal_slots)
         };
         #[cfg(test)]
-        let checkpoint = match self.group.borrow().replica.mutations().planted {
-            Some(crate::testing::PlantedBug::HidesCheckpoint) => Op(0),
+        let checkpoint = match self.group.borrow().replica.planted.bug {
+            Some(crate::vsr::planted::PlantedBug::HidesCheckpoint) => Op(0),
             _ => checkpoint,
         };
         let (bus, mailbox, group) = (self.bus.clone(), Rc::clone(&self.mailbox), self.id);

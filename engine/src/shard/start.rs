@@ -31,8 +31,8 @@ pub async fn boot_and_run<B: MessageBus>(bus: B, boot: Rc<Boot<B>>) {
     let found = groups_on_disk(&bus);
     let stored = &found[..];
     #[cfg(test)]
-    let stored = match boot.rules.borrow().mutations.planted {
-        Some(crate::testing::PlantedBug::ForgetsStoredGroups) => &[],
+    let stored = match boot.rules.borrow().planted.bug {
+        Some(crate::vsr::planted::PlantedBug::ForgetsStoredGroups) => &[],
         _ => stored,
     };
     boot.host.record_found_on_disk(stored);

@@ -66,7 +66,7 @@ impl ClientPool {
         let new_client = |id| {
             let mut client =
                 Client::new(ClientId(id), run.cluster.replicas, run.workload.retry_ticks);
-            client.set_retries_to_all(run.deployment().retries_to_all);
+            client.set_retries_to_all(run.workload.retries_to_all);
             client.open(GROUP_PARTITION_0);
             if !run.workload.shell {
                 return client;
@@ -77,7 +77,7 @@ impl ClientPool {
         Self {
             all: (0..run.cluster.clients).map(new_client).collect(),
             generator: Generator::new(seed, load_of(run))
-                .with_exempt_client(run.deployment().own_client()),
+                .with_exempt_client(run.workload.own_client()),
             warm_up: None,
             outbox: Vec::new(),
             effects: Vec::new(),
@@ -88,7 +88,7 @@ impl ClientPool {
         self.generator.set_load(load_of(run));
         for client in &mut self.all {
             client.set_request_timeout_ticks(run.workload.retry_ticks);
-            client.set_retries_to_all(run.deployment().retries_to_all);
+            client.set_retries_to_all(run.workload.retries_to_all);
         }
     }
 

@@ -120,7 +120,9 @@ impl Simulator {
         let run = &self.cluster.run;
         match run.mutations.contains(Mutation::KeepQuorumSizes) {
             true => run.effective_quorums(),
-            false => run.mutations.weaken(voters.quorums, voters.members.len()),
+            false => voters
+                .quorums
+                .effective(voters.members.len(), run.mutations, &run.written),
         }
     }
 
@@ -282,7 +284,7 @@ impl Simulator {
         let disabled = self.cluster.run.mutations;
         let left = only.map_or_else(Default::default, |rule| disabled.with(rule, false));
         if left != disabled {
-            self.cluster.run.set_mutations(left);
+            self.cluster.run.mutations = left;
             super::settings::apply(&mut self.cluster, &mut self.clients);
         }
     }

@@ -25,12 +25,12 @@ pub(super) fn apply(cluster: &mut Cluster, clients: &mut ClientPool) {
     cluster.network.set_options(cluster.run.faults.network);
     cluster
         .network
-        .set_region_delays(cluster.run.deployment().region_delays);
+        .set_region_delays(cluster.run.regions.delays);
     apply_disk_fault_rates(cluster);
     clients.apply_settings(&cluster.run);
     for replica in cluster.replica_ids() {
         if let Some(boot) = &cluster.node(replica).boot {
-            *boot.rules.borrow_mut() = cluster.rules();
+            *boot.rules.borrow_mut() = cluster.run.replica_rules();
         }
         for hosted in cluster.node(replica).host.all() {
             let replica = &mut hosted.group().borrow_mut().replica;

@@ -34,15 +34,14 @@ pub fn mesh(run: &Run) -> Rc<Mesh> {
 #[must_use]
 pub fn network<P: Payload>(run: &Run) -> Network<P> {
     let (seed, size) = (Seeds::derive(run.seed).network, run.cluster);
-    Network::new(seed, size.replicas, size.clients, run.faults.network)
-        .with_regions(run.deployment())
+    Network::new(seed, size.replicas, size.clients, run.faults.network).with_regions(run.regions)
 }
 
 /// Applies changed settings to a network.
 pub fn configure_network<P: Payload>(network: &mut Network<P>, run: &Run) {
     let options = run.faults.network;
     network.set_options(options);
-    network.set_region_delays(run.deployment().region_delays);
+    network.set_region_delays(run.regions.delays);
     if options.hold_per_million == 0 && options.hold_all_per_million == 0 {
         network.end_holds();
     }
@@ -76,7 +75,7 @@ pub fn configure_clients(clients: &mut [Client], generator: &mut Generator, run:
     generator.set_load(load_of(run));
     for client in clients {
         client.set_request_timeout_ticks(run.workload.retry_ticks);
-        client.set_retries_to_all(run.deployment().retries_to_all);
+        client.set_retries_to_all(run.workload.retries_to_all);
     }
 }
 
@@ -105,7 +104,7 @@ pub fn next_due(connection: &Connection) -> Tick {
 #[must_use]
 pub fn core_size(run: &Run, view: View) -> u8 {
     let size = view.members(run.cluster.replicas).len();
-    run.deployment().quorums(size).for_core(size)
+    run.deployment.quorums(size).for_core(size)
 }
 
 /// The machines that keep a primary from preparing a handover.

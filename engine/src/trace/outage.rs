@@ -57,15 +57,14 @@ impl Wait {
 
 /// The latency and jitter between the farthest regions in use.
 pub(crate) fn farthest_ticks(values: &Values) -> u32 {
-    let deployment = values.deployment();
+    let regions = values.regions;
     let clients = (0..values.cluster.clients).map(|it| Process::Client(ClientId(it)));
     let replicas = (0..values.cluster.replicas).map(|it| Process::Replica(ReplicaId(it)));
     let mut between_regions = 0;
     for from in clients.chain(replicas.clone()) {
         for to in replicas.clone() {
-            if deployment.region_of(from) != deployment.region_of(to) {
-                let ticks =
-                    deployment.latency_ticks(from, to) + deployment.region_delays.jitter_ticks;
+            if regions.region_of(from) != regions.region_of(to) {
+                let ticks = regions.latency_ticks(from, to) + regions.delays.jitter_ticks;
                 between_regions = between_regions.max(u32::from(ticks));
             }
         }
@@ -76,10 +75,10 @@ pub(crate) fn farthest_ticks(values: &Values) -> u32 {
 /// The longest wait that is no outage: what a request can take without any fault, rounded up to whole
 /// seconds. That is one second with the default settings.
 pub(crate) fn threshold_ticks(values: &Values) -> u32 {
-    let (deployment, between_regions) = (values.deployment(), farthest_ticks(values));
+    let (regions, between_regions) = (values.regions, farthest_ticks(values));
     let mut slowest =
         MEANS_MAX * values.faults.network.delay_mean_ticks + HOPS_MAX * between_regions;
-    let delays = deployment.region_delays;
+    let delays = regions.delays;
     if between_regions > 0 && delays.spike_per_million > 0 {
         slowest += HOPS * u32::from(delays.spike_ticks_max);
     }

@@ -9,9 +9,9 @@ use super::event::{Event, EventKind, NO_CAUSE, PacketOutcome};
 use super::milestones::Milestones;
 use super::series::TimeSeries;
 use super::text::{Context, Row, describe_with};
-use crate::deployment::Deployment;
 use crate::ids::Tick;
 use crate::scenario::Verb;
+use crate::vsr::Deployment;
 use crate::vsr::kind::MessageType;
 use crate::vsr::message::Frame;
 
@@ -56,7 +56,7 @@ impl Recorder {
             filter: None,
             events: VecDeque::new(),
             cluster_sizes: ClusterSizeOverrides::default(),
-            deployment: Deployment::DEFAULT,
+            deployment: Deployment::default(),
             series: TimeSeries::default(),
             milestones: Milestones::default(),
             next: 0,

@@ -1,6 +1,11 @@
-//! A replica's cluster configuration.
+//! What a replica is started with: its cluster configuration and its rules.
 
 use crate::ids::{GroupId, ReplicaId};
+use crate::vsr::deployment::Deployment;
+use crate::vsr::knobs::Knobs;
+use crate::vsr::mutation::Mutations;
+use crate::vsr::planted::Planted;
+use crate::vsr::written::WrittenRules;
 
 /// A replica's id, cluster size and group. The disk and every incoming message must match them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -8,4 +13,26 @@ pub struct ReplicaConfig {
     pub replica: ReplicaId,
     pub replica_count: u8,
     pub group: GroupId,
+}
+
+/// A replica's protocol settings. Only `knobs` and `mutations` can change while it runs.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Rules {
+    pub knobs: Knobs,
+    pub deployment: Deployment,
+    /// The disabled rules.
+    pub mutations: Mutations,
+    /// The expressions that decide in place of built-in rules.
+    pub written: WrittenRules,
+    pub planted: Planted,
+}
+
+/// The correct protocol with these timeouts and limits.
+impl From<Knobs> for Rules {
+    fn from(knobs: Knobs) -> Self {
+        Self {
+            knobs,
+            ..Self::default()
+        }
+    }
 }

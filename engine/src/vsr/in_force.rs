@@ -9,7 +9,8 @@ use crate::vsr::message::DoViewChange;
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::quorum::Quorums;
 use crate::vsr::replica::{Context, Replica};
-use crate::vsr::view_change::dvc_merge::{self, Conflict, Merge};
+use crate::vsr::view_change::dvc_merge::{self, Conflict, Merge, MergeRules};
+use crate::vsr::written::RuleName;
 
 impl Replica {
     /// Whether `mutation` is enabled. Records a hit, so call it only where it changes the outcome.
@@ -26,16 +27,15 @@ impl Replica {
         }
     }
 
-    /// Returns the quorum sizes, as changed by any enabled mutations.
+    /// Returns the quorum sizes, as changed by any mutations and a written `commit` rule.
     pub(super) fn effective_quorums(&self) -> Quorums {
-        self.mutations.weaken(self.quorums, self.member_count())
+        self.quorums
+            .effective(self.member_count(), self.mutations, &self.written)
     }
 
     /// The count to show for an op that has `have` acks, if a written rule decides it.
     pub(super) fn written_acks_needed(&self, have: u8) -> Option<u8> {
-        self.mutations
-            .written
-            .acks_needed(have, self.member_count())
+        self.written.acks_needed(have, self.member_count())
     }
 
     /// Whether this many acks commit an op, by the written rule or else the built-in one.
@@ -46,6 +46,14 @@ impl Replica {
         }
     }
 
+    pub(super) fn merge_rules(&self) -> MergeRules {
+        MergeRules {
+            mutations: self.mutations,
+            log_rule: self.written.get(RuleName::Log).copied(),
+            planted: self.planted,
+        }
+    }
+
     /// Merges DoViewChange logs, and emits an event for each mutation that changes the result.
     pub(super) fn merge_logs(
         &self,
@@ -53,9 +61,15 @@ impl Replica {
         own: &DoViewChange,
         ctx: &mut Context<'_>,
     ) -> Result<Merge, Conflict> {
-        let count = self.member_count();
+        let (count, rules) = (self.member_count(), self.merge_rules());
         let merge_with = |mutations: Mutations| {
-            dvc_merge::merge_for(Some(own), senders, count, self.merge_quorums(), mutations)
+            dvc_merge::merge_for(
+                Some(own),
+                senders,
+                count,
+                self.merge_quorums(),
+                &rules.with_mutations(mutations),
+            )
         };
         let merged = merge_with(self.mutations);
         for mutation in self.mutations.iter() {

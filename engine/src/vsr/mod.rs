@@ -34,6 +34,7 @@
 
 pub(crate) mod awaited;
 mod config;
+mod deployment;
 pub mod entry;
 pub mod events;
 mod gate;
@@ -49,6 +50,7 @@ pub mod mutation;
 mod normal;
 pub(crate) mod observed;
 mod phase;
+pub mod planted;
 pub mod quorum;
 mod recovery;
 mod replica;
@@ -69,7 +71,8 @@ pub(crate) mod written;
 #[cfg(test)]
 mod testing;
 
-pub use config::ReplicaConfig;
+pub use config::{ReplicaConfig, Rules};
+pub use deployment::Deployment;
 pub use io::{Effect, Input, StateMachine};
 pub(crate) use membership::{Health, Obstacle, Wish};
 pub use recovery::{DamagedSlot, Recovered};

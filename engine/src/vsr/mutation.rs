@@ -4,10 +4,7 @@
 
 use serde::Serialize;
 
-use crate::deployment::Deployment;
-use crate::vsr::knobs::Knobs;
 use crate::vsr::quorum::Quorums;
-use crate::vsr::written::WrittenRules;
 
 /// Defines [`Mutation`]. Each row has the variant, its number, its permanent code in share URLs,
 /// the rule, the behaviour when the rule is disabled, and the invariants that may fail first.
@@ -430,34 +427,14 @@ const _: () = {
 };
 
 /// A set of mutations, that is, of disabled protocol rules.
-///
-/// It also carries the run's [`Deployment`] and written rules, because the other parts of a run's settings are released
-/// structs that cannot gain a field. Only `Values` and [`Rules`] read it from here. To replace a run's set and keep its deployment, use
-/// [`Values::set_mutations`](crate::scenario::Values::set_mutations).
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Mutations {
     bits: u128,
-    pub(crate) deployment: Deployment,
-    pub(crate) written: WrittenRules,
-    #[cfg(test)]
-    pub(crate) planted: Option<crate::testing::PlantedBug>,
-}
-
-impl Default for Mutations {
-    fn default() -> Self {
-        Self::NONE
-    }
 }
 
 impl Mutations {
     /// The empty set: the correct protocol.
-    pub const NONE: Self = Self {
-        bits: 0,
-        deployment: Deployment::DEFAULT,
-        written: WrittenRules::NONE,
-        #[cfg(test)]
-        planted: None,
-    };
+    pub const NONE: Self = Self { bits: 0 };
 
     /// Whether the mutation is active, so that its rule is disabled.
     #[must_use]
@@ -481,30 +458,14 @@ impl Mutations {
         } else {
             self.bits & !bit
         };
-        Self { bits, ..self }
+        Self { bits }
     }
 
-    /// Returns the mutations of `other`, with the deployment and written rules of `self`.
-    pub(crate) fn replaced_by(self, other: Self) -> Self {
-        Self {
-            bits: other.bits,
-            ..self
-        }
-    }
-
-    /// Returns the quorum sizes for a cluster of this size, with the active mutations applied.
-    #[must_use]
-    pub fn quorums(self, replica_count: u8) -> Quorums {
-        self.weaken(self.deployment.quorums(replica_count), replica_count)
-    }
-
-    /// Applies the mutations that shrink a quorum, and a written `commit` rule.
-    pub(crate) fn weaken(&self, quorums: Quorums, replica_count: u8) -> Quorums {
+    /// Applies the mutations that shrink a quorum.
+    pub(crate) fn weaken(self, quorums: Quorums, replica_count: u8) -> Quorums {
         let half_of_the_others = (replica_count - 1) / 2;
         Quorums {
-            replication: if let Some(acks) = self.written.acks_needed(1, replica_count) {
-                acks
-            } else if self.contains(Mutation::CommitWithoutQuorum) {
+            replication: if self.contains(Mutation::CommitWithoutQuorum) {
                 1
             } else {
                 quorums.replication
@@ -534,23 +495,6 @@ impl FromIterator<Mutation> for Mutations {
         mutations
             .into_iter()
             .fold(Self::NONE, |set, mutation| set.with(mutation, true))
-    }
-}
-
-/// A replica's protocol settings: its timeouts, limits and disabled rules.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Rules {
-    pub knobs: Knobs,
-    pub mutations: Mutations,
-}
-
-/// Uses the given knobs with no rule disabled.
-impl From<Knobs> for Rules {
-    fn from(knobs: Knobs) -> Self {
-        Self {
-            knobs,
-            mutations: Mutations::NONE,
-        }
     }
 }
 

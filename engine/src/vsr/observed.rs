@@ -8,7 +8,7 @@ use crate::vsr::entry::Header;
 use crate::vsr::message::DoViewChange;
 use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::replica::Replica;
-use crate::vsr::view_change::dvc_merge::Merge;
+use crate::vsr::view_change::dvc_merge::{Merge, MergeRules};
 use crate::vsr::written::Asked;
 
 pub(crate) enum Fact {
@@ -24,9 +24,9 @@ pub(crate) struct MergeAttempt {
     pub(crate) view: View,
     /// The number of members.
     pub(crate) replica_count: u8,
-    /// As configured, regardless of `mutations`.
+    /// As configured, regardless of `rules`.
     pub(crate) quorums: crate::vsr::quorum::Quorums,
-    pub(crate) mutations: Mutations,
+    pub(crate) rules: MergeRules,
     pub(crate) received: Vec<Received>,
     pub(crate) result: MergeResult,
     /// The verified headers of the primary's log, once it has installed the new one.
@@ -37,7 +37,7 @@ pub(crate) struct MergeAttempt {
 impl MergeAttempt {
     /// The senders whose logs count towards the quorum.
     pub(crate) fn counted(&self) -> crate::vsr::ReplicaSet {
-        let counts_pre_wipe = self.mutations.contains(Mutation::CountPreWipeVotes);
+        let counts_pre_wipe = self.rules.mutations.contains(Mutation::CountPreWipeVotes);
         let counted = self
             .received
             .iter()
@@ -111,7 +111,7 @@ impl Replica {
             view: self.view,
             replica_count: self.member_count(),
             quorums: self.merge_quorums(),
-            mutations: self.mutations,
+            rules: self.merge_rules(),
             received,
             result,
             has_halted: self.is_halted(),

@@ -2,7 +2,8 @@
 
 use serde::Serialize;
 
-use crate::deployment::Deployment;
+use crate::vsr::mutation::Mutations;
+use crate::vsr::written::WrittenRules;
 
 /// A cluster's quorum sizes. A replication quorum intersects every nack quorum, and unless they are
 /// configured otherwise, every view-change quorum.
@@ -36,6 +37,21 @@ impl Quorums {
     #[must_use]
     pub fn intersect(self, replica_count: u8) -> bool {
         self.replication + self.view_change > replica_count
+    }
+
+    /// The sizes that replicas use, which disabled rules and a written `commit` rule can change.
+    pub(crate) fn effective(
+        self,
+        replica_count: u8,
+        mutations: Mutations,
+        written: &WrittenRules,
+    ) -> Self {
+        let weakened = mutations.weaken(self, replica_count);
+        let written_acks = written.acks_needed(1, replica_count);
+        Self {
+            replication: written_acks.unwrap_or(weakened.replication),
+            ..weakened
+        }
     }
 
     /// The number of replicas that can both change views and commit.
@@ -84,31 +100,6 @@ impl Quorums {
                  view change quorum of {view_change} need not intersect"
             )
         })
-    }
-}
-
-impl Deployment {
-    /// Returns the quorum sizes for a cluster of 1 to 9 replicas. If only one is configured, the
-    /// other is the smallest that intersects it.
-    #[must_use]
-    pub fn quorums(self, replica_count: u8) -> Quorums {
-        let n = replica_count;
-        let intersecting = |size: u8| n - size + 1;
-        // A replica can be booted with a cluster size below the configured quorums.
-        let (replication, view_change) = match (
-            self.replication_quorum.min(n),
-            self.view_change_quorum.min(n),
-        ) {
-            (0, 0) => return Quorums::of(n),
-            (replication, 0) => (replication, intersecting(replication)),
-            (0, view_change) => (intersecting(view_change), view_change),
-            both => both,
-        };
-        Quorums {
-            replication,
-            view_change,
-            nack: intersecting(replication),
-        }
     }
 }
 

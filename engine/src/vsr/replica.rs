@@ -10,7 +10,9 @@ use crate::collections::VecMap;
 use crate::digest::mix;
 use crate::ids::{Checksum, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::prng::Rng;
+use crate::vsr::Rules;
 use crate::vsr::config::ReplicaConfig;
+use crate::vsr::deployment::Deployment;
 use crate::vsr::events::mark::Marks;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::Ignored;
@@ -21,11 +23,12 @@ use crate::vsr::knobs::Knobs;
 use crate::vsr::log::{DroppedEntry, Log};
 use crate::vsr::membership::Membership;
 use crate::vsr::message::{Frame, Message, Prepare};
-use crate::vsr::mutation::{Mutation, Mutations, Rules};
+use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::normal::stable_commit::StableCommit;
 use crate::vsr::normal::unserved::Retries;
 use crate::vsr::observed::Fact;
 use crate::vsr::phase::Phase;
+use crate::vsr::planted::Planted;
 use crate::vsr::quorum::Quorums;
 use crate::vsr::recovery::earlier_acks::EarlierAcks;
 use crate::vsr::recovery::rebuilding::Rebuild;
@@ -39,6 +42,7 @@ use crate::vsr::sync::repair::Repair;
 use crate::vsr::sync::state_server::StateServer;
 use crate::vsr::sync::state_transfer::Transfer;
 use crate::vsr::timeout::{Timer, Timers};
+use crate::vsr::written::WrittenRules;
 
 /// The environment in which a replica handles an input: clocks, state machine and effect buffer.
 pub struct Context<'a> {
@@ -68,7 +72,10 @@ pub struct Replica {
     pub(super) config: ReplicaConfig,
     pub(super) quorums: Quorums,
     pub(super) knobs: Knobs,
+    pub(super) deployment: Deployment,
     pub(super) mutations: Mutations,
+    pub(super) written: WrittenRules,
+    pub(crate) planted: Planted,
     pub(super) incarnation: Incarnation,
     /// Changed only in `transitions`.
     status: Status,
@@ -141,8 +148,14 @@ impl Replica {
         superblock: Superblock,
         jitter: Rng,
     ) -> Self {
-        let Rules { knobs, mutations } = rules;
-        let quorums = mutations.quorums_in(superblock.view, config.replica_count);
+        let Rules {
+            knobs,
+            deployment,
+            mutations,
+            written,
+            planted,
+        } = rules;
+        let quorums = deployment.replica_quorums(superblock.view, config.replica_count, mutations);
         Self {
             config,
             quorums,
@@ -184,10 +197,13 @@ impl Replica {
             marks: Marks::default(),
             facts: None,
             is_halted: false,
-            was_mutated: !mutations.is_empty() || !mutations.written.is_empty(),
+            was_mutated: !mutations.is_empty() || !written.is_empty(),
             durable: Rc::new(superblock),
             knobs,
+            deployment,
             mutations,
+            written,
+            planted,
         }
     }
 
@@ -659,7 +675,7 @@ impl Replica {
 
     /// Replaces the set of disabled protocol rules, starting with the next input.
     pub fn set_mutations(&mut self, mutations: Mutations) {
-        self.mutations = self.mutations.replaced_by(mutations);
+        self.mutations = mutations;
         self.was_mutated |= !mutations.is_empty();
     }
 

@@ -98,11 +98,9 @@ impl Harness {
             }
             Verb::Restart(id) => processes.spawn(id)?,
             Verb::FailRegion(region, fails) => {
-                let deployment = self.run.deployment();
+                let regions = self.run.regions;
                 for id in processes.ids() {
-                    if deployment.region_of(id.into()) == region
-                        && self.processes.is_up(id) == fails
-                    {
+                    if regions.region_of(id.into()) == region && self.processes.is_up(id) == fails {
                         let verb = if fails { Verb::Crash } else { Verb::Restart };
                         self.dispatch(verb(id), group)?;
                     }

@@ -220,9 +220,7 @@ impl Server {
         let view = host.with_group(GROUP_METADATA, |it| it.group().borrow().replica.view());
         let next = |view| {
             let members = wanted.members(count);
-            run.deployment()
-                .next_configuration(view, members, count)
-                .ok()
+            run.deployment.next_configuration(view, members, count).ok()
         };
         let next = view.and_then(next).filter(|&it| it == wanted);
         self.boot.want_configuration(next.unwrap_or(View(0)));

@@ -20,7 +20,7 @@ use engine::scenario::decode;
 use engine::shard::boot::{Boot, start_group};
 use engine::shard::start::{boot_and_run, start_pumps};
 use engine::sim::unstable;
-use engine::vsr::mutation::Rules;
+use engine::vsr::Rules;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
 use tokio::task::spawn_local;
@@ -64,12 +64,12 @@ pub(crate) async fn run(options: Options) -> Result<()> {
     }
     let boot = Rc::new(Boot {
         roster: store.config(GROUP_METADATA),
-        rules: RefCell::new(rules(&run)),
+        rules: RefCell::new(run.replica_rules()),
         // A replica with an empty disk draws its nonce from this seed, so each start needs a new one.
         jitter_seed: Cell::new(random()?),
         life: Incarnation(1),
         genesis: unstable::genesis(&run),
-        retention: run.workload.retention,
+        retention: run.retention(),
         mesh: unstable::mesh(&run),
         host: Rc::default(),
         front: None,
@@ -93,7 +93,7 @@ pub(crate) async fn run(options: Options) -> Result<()> {
     {
         let (slow_factor, run) = parse_update(&line)?;
         bus.0.slow_factor.set(slow_factor);
-        set_rules(&boot, rules(&run));
+        set_rules(&boot, run.replica_rules());
     }
     Ok(serving.await?)
 }
@@ -154,13 +154,6 @@ fn follow_supervisor() -> mpsc::UnboundedReceiver<String> {
         std::process::exit(0);
     });
     lines
-}
-
-fn rules(run: &Run) -> Rules {
-    Rules {
-        knobs: run.knobs.clone(),
-        mutations: run.mutations,
-    }
 }
 
 /// A line from the harness has the factor by which the disk is slowed, and the settings as a URL fragment.

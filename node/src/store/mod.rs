@@ -272,7 +272,7 @@ pub(crate) fn damaged(root: &Path, problem: impl std::fmt::Display) -> anyhow::E
 pub(crate) fn check_replaceable(run: &Run, view: View, replica: ReplicaId) -> Result<()> {
     let members = view.members(run.cluster.replicas);
     ensure!(
-        !members.contains(replica) || run.deployment().quorums(members.len()).view_change > 1,
+        !members.contains(replica) || run.deployment.quorums(members.len()).view_change > 1,
         "a member cannot be rebuilt with a view change quorum of 1: its peers may not know its last view"
     );
     Ok(())

@@ -642,7 +642,7 @@ impl OpHistory {
 
 fn quorums_in(sim: &Simulation, view: View) -> Quorums {
     let run = sim.run();
-    run.deployment().quorums_in(view, run.cluster.replicas)
+    run.deployment.quorums_in(view, run.cluster.replicas)
 }
 
 /// Whether a crash took writes from a disk that had ignored their fsync.

@@ -82,7 +82,7 @@ pub fn sequence(sim: &Simulation, ticks: Ticks, has_heartbeats: bool) -> Sequenc
         retained_from: sim.record().complete_from(),
         replicas: sim.run().cluster.replicas,
         clients: sim.run().cluster.clients,
-        own_client: sim.run().deployment().own_client(),
+        own_client: sim.run().workload.own_client(),
         arrows: arrows::within(sim, &ticks, has_heartbeats),
         waits,
         decisions: decisions::within(sim, &ticks),

@@ -137,7 +137,7 @@ impl Findings<'_> {
             } else {
                 acks_clause(commit)
             };
-            let written = &self.survey.sim.run().mutations.written;
+            let written = &self.survey.sim.run().written;
             // Of several written rules, the one that made this decision may well be right.
             let under = |rule| {
                 if written.has(rule) && written.iter().count() == 1 {

@@ -76,9 +76,8 @@ impl SubjectReplay {
     pub(super) fn new(survey: &Survey, subject: &Subject) -> Self {
         let run = survey.sim.run();
         // Only a run that records everything remembers the logs of a view change.
-        let needs_logs = run.mutations.written.has(RuleName::Log)
-            || subject.harm.is_some()
-            || subject.is_compared;
+        let needs_logs =
+            run.written.has(RuleName::Log) || subject.harm.is_some() || subject.is_compared;
         let recorder = match needs_logs {
             true => Recorder::new(Recording::Everything, usize::MAX),
             false => Recorder::filtered(is_followed),

@@ -268,8 +268,8 @@ impl Findings<'_> {
                 join_with_and(&rules)
             )),
         }
-        for rule in run.mutations.written.iter().map(|it| it.rule) {
-            let text = run.mutations.written.text(rule).unwrap_or_default();
+        for rule in run.written.iter().map(|it| it.rule) {
+            let text = run.written.text(rule).unwrap_or_default();
             setup.push(format!("The {} rule is written as “{text}”.", rule.name()));
         }
         let members = run.first_view().members(run.cluster.replicas).len();

@@ -64,7 +64,7 @@ impl Findings<'_> {
     }
 
     fn tell_choice(&self, choice: &LogChoice) -> Option<Candidate> {
-        let (kind, text) = match self.survey.sim.run().mutations.written.get(RuleName::Log) {
+        let (kind, text) = match self.survey.sim.run().written.get(RuleName::Log) {
             Some(rule) => (SentenceKind::Decision, written_choice(rule, choice)?),
             None => (SentenceKind::Merge, self.reported_logs(choice)?),
         };

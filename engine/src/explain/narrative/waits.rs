@@ -349,7 +349,7 @@ impl Waits {
                 settings.knobs.heartbeat_wait_ticks,
                 settings.workload.retry_ticks,
             ),
-            retries_to_all: settings.deployment().retries_to_all,
+            retries_to_all: settings.workload.retries_to_all,
         }));
     }
 }

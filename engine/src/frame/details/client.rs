@@ -12,7 +12,7 @@ use crate::trace::labels::{count, request};
 
 pub(super) fn describe(sim: &Simulation, client: &Client) -> Details {
     let (id, group) = (client.id(), sim.selected_group());
-    let is_own = sim.run().deployment().own_client() == Some(id);
+    let is_own = sim.run().workload.own_client() == Some(id);
     let moments = latest_moments(sim, &|event| match event.kind {
         EventKind::Requested { client, .. }
         | EventKind::Replied { client, .. }

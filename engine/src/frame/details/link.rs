@@ -70,7 +70,7 @@ fn state(sim: &Simulation, link: &LinkView) -> String {
     let usual = options.delay_mean_ticks.max(options.delay_min_ticks)
         + u32::from(
             sim.current_settings()
-                .deployment()
+                .regions
                 .latency_ticks(link.from, link.to),
         );
     let mut parts = vec![match (link.clogged_until, link.exact_delay_ticks) {

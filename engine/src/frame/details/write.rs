@@ -195,7 +195,7 @@ fn summary(
         }
         _ => {}
     }
-    if sim.run().deployment().own_client() == Some(request.client) {
+    if sim.run().workload.own_client() == Some(request.client) {
         let name = format!("C{}", request.client);
         for words in [&mut moment.title, &mut moment.text]
             .into_iter()

@@ -137,7 +137,7 @@ pub fn event_detail(sim: &Simulation, number: u64) -> Option<EventDetail> {
         EventKind::Noted { note, .. } => RuleName::of_event(note),
         _ => None,
     };
-    let written = decided_by.and_then(|rule| sim.run().mutations.written.get(rule));
+    let written = decided_by.and_then(|rule| sim.run().written.get(rule));
     Some(EventDetail {
         written_rule: written.map(WrittenRule::of),
         causes,

@@ -13,11 +13,11 @@ use crate::sim::record::mechanisms::ViewChange;
 use crate::vsr::entry::Header;
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, Vote};
-use crate::vsr::mutation::{Mutation, Mutations};
+use crate::vsr::mutation::Mutation;
 use crate::vsr::observed::{MergeAttempt, MergeResult, Received};
 use crate::vsr::quorum::Quorums;
 use crate::vsr::view_change::dvc_merge::explain::{Explanation, MergeBasis, OpVerdict, explain};
-use crate::vsr::view_change::dvc_merge::{Merge, merge_for, written_winner};
+use crate::vsr::view_change::dvc_merge::{Merge, MergeRules, merge_for, written_winner};
 use crate::vsr::written::{RuleName, log_values};
 
 /// One view change, as its new primary saw it.
@@ -137,7 +137,7 @@ pub(super) struct VerdictCell {
 struct Inputs<'a> {
     ids: Vec<ReplicaId>,
     logs: Vec<&'a DoViewChange>,
-    mutations: Mutations,
+    rules: MergeRules,
     attempt: &'a MergeAttempt,
 }
 
@@ -178,12 +178,16 @@ fn table_in(sim: &Simulation, group: GroupId, view: View) -> Option<ViewChangeTa
     let change = known.view_changes.iter().find(|it| it.view == view)?;
     let count = simulator.current_settings().cluster.replicas;
     let members = view.members(count);
-    let deployment = simulator.current_settings().deployment();
+    let settings = simulator.current_settings();
     let unattempted = MergeAttempt {
         view,
         replica_count: members.len(),
-        quorums: deployment.quorums(members.len()),
-        mutations: simulator.current_settings().mutations,
+        quorums: settings.deployment.quorums(members.len()),
+        rules: MergeRules {
+            mutations: settings.mutations,
+            log_rule: settings.written.get(RuleName::Log).copied(),
+            planted: settings.planted,
+        },
         received: Vec::new(),
         result: MergeResult::NotTried,
         installed: Vec::new(),
@@ -191,14 +195,14 @@ fn table_in(sim: &Simulation, group: GroupId, view: View) -> Option<ViewChangeTa
     };
     let attempt = change.attempt.as_ref().unwrap_or(&unattempted);
     let primary = view.primary(attempt.replica_count);
-    let actual = Inputs::of(attempt, attempt.mutations, change);
+    let actual = Inputs::of(attempt, attempt.rules, change);
     let (done, is_own_log) = match &attempt.result {
         MergeResult::Merged(merge) => (Some(merge), false),
         MergeResult::OwnLog(merge) => (Some(merge), true),
         MergeResult::NotTried | MergeResult::Conflict => (None, false),
     };
     let is_conflict = matches!(attempt.result, MergeResult::Conflict);
-    let lawful = Inputs::of(attempt, Mutations::NONE, change);
+    let lawful = Inputs::of(attempt, MergeRules::default(), change);
     let by_rule =
         (lawful.merge()).filter(|it| is_conflict || done.is_some_and(|done| differ(done, it)));
     let ops = columns(attempt, [done, by_rule.as_ref()]);
@@ -224,7 +228,7 @@ fn table_in(sim: &Simulation, group: GroupId, view: View) -> Option<ViewChangeTa
         None if is_current(sim, change) => ViewChangeProgress::InProgress,
         None => ViewChangeProgress::Abandoned,
     };
-    let rule = attempt.mutations.written.get(RuleName::Log);
+    let rule = attempt.rules.log_rule.as_ref();
     let mut rows = Vec::new();
     for (id, node) in (0..count).map(ReplicaId).zip(simulator.nodes()) {
         let Some(Received { dvc, .. }) = attempt.received.iter().find(|it| it.from == id) else {
@@ -315,10 +319,11 @@ impl SenderRow {
 }
 
 impl<'a> Inputs<'a> {
-    /// The inputs of `attempt`, had only `mutations` been enabled at the primary and the senders.
-    fn of(attempt: &'a MergeAttempt, mutations: Mutations, change: &'a ViewChange) -> Self {
+    /// The inputs of `attempt`, had the primary and the senders followed `rules`.
+    fn of(attempt: &'a MergeAttempt, rules: MergeRules, change: &'a ViewChange) -> Self {
+        let mutations = rules.mutations;
         let mut inputs = Self {
-            mutations,
+            rules,
             attempt,
             ids: Vec::new(),
             logs: Vec::new(),
@@ -328,7 +333,7 @@ impl<'a> Inputs<'a> {
                 continue;
             }
             let is_undone =
-                |it: Mutation| attempt.mutations.contains(it) && !mutations.contains(it);
+                |it: Mutation| attempt.rules.mutations.contains(it) && !mutations.contains(it);
             let mut reports = change.misreports.iter();
             let report =
                 reports.find(|it| it.sent == received.dvc && it.mutations.iter().any(is_undone));
@@ -342,12 +347,12 @@ impl<'a> Inputs<'a> {
 
     fn merge(&self) -> Option<Merge> {
         let (count, quorums) = (self.attempt.replica_count, self.attempt.quorums);
-        merge_for(None, &self.logs, count, quorums, self.mutations).ok()
+        merge_for(None, &self.logs, count, quorums, &self.rules).ok()
     }
 
     fn quorums(&self) -> Quorums {
         let (count, quorums) = (self.attempt.replica_count, self.attempt.quorums);
-        self.mutations.weaken(quorums, count)
+        self.rules.mutations.weaken(quorums, count)
     }
 
     fn explain(&self, merge: &Merge, own_log: Option<ReplicaId>, ops: &[Op]) -> Explanation {
@@ -356,7 +361,7 @@ impl<'a> Inputs<'a> {
         explain(
             merge,
             &self.logs,
-            self.mutations,
+            &self.rules,
             self.quorums().nack,
             own_log,
             ops,
@@ -372,7 +377,7 @@ impl<'a> Inputs<'a> {
     ) -> MergeFrame {
         let mut logs = self.logs.iter();
         let winner = logs.position(|dvc| Some((dvc.log_view, dvc.head)) == explained.winner);
-        let winner = match self.mutations.written.get(RuleName::Log) {
+        let winner = match &self.rules.log_rule {
             Some(rule) if explained.basis == MergeBasis::WrittenRule => {
                 winner.and(written_winner(rule, &self.logs))
             }
@@ -439,13 +444,15 @@ fn differ(done: &Merge, other: &Merge) -> bool {
 
 /// The mutations that change the merge, alone or together with the others.
 fn culprits(attempt: &MergeAttempt, change: &ViewChange, is_own_log: bool) -> Vec<&'static str> {
-    let (all, none) = (attempt.mutations, Mutations::default());
-    let under = |mutations| Inputs::of(attempt, mutations, change).merge();
+    let (all, none) = (attempt.rules, MergeRules::default());
+    let under = |rules| Inputs::of(attempt, rules, change).merge();
+    let switched =
+        |rules: MergeRules, mutation, on| rules.with_mutations(rules.mutations.with(mutation, on));
     let mut names = Vec::new();
-    for mutation in all.iter() {
+    for mutation in all.mutations.iter() {
         if (is_own_log && mutation == Mutation::SkipLogMerge)
-            || under(all) != under(all.with(mutation, false))
-            || under(none) != under(none.with(mutation, true))
+            || under(all) != under(switched(all, mutation, false))
+            || under(none) != under(switched(none, mutation, true))
         {
             names.push(mutation.name());
         }

@@ -1,10 +1,10 @@
 //! Draws the arguments of any verb by their types. A verb with a new argument type needs one row here.
 
 use super::sampler::Sampler;
-use crate::deployment::Region;
 use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, REPLICAS_MAX, ReplicaId};
 use crate::prng::Stream;
 use crate::process_set::ProcessSet;
+use crate::regions::Region;
 use crate::scenario::{
     ACTION_TICKS_MAX, Action, ArgumentSource, Condition, DRIFT_PPM_MAX, GroupName, Links,
     MessageText, OFFSET_MS_MAX, PacketName, Profile, Setting, Skew, Verb, WalPart,

@@ -24,7 +24,7 @@ pub(super) struct Demand {
 impl Demand {
     pub(super) fn of(sim: &Simulation, waits: &[Wait]) -> Self {
         let (run, record) = (sim.run(), sim.record());
-        let own = run.deployment().own_client();
+        let own = run.workload.own_client();
         let has_requests = |&id: &ClientId| {
             run.workload.load_per_million > 0 && Some(id) != own
                 || waits

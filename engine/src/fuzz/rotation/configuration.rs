@@ -50,7 +50,7 @@ pub static DIMENSIONS: [Dimension; 15] = [
         Setting::Durability.read(run)
     }),
     dimension("regions", &["1", "2", "3"], |run| {
-        let regions = crate::deployment::Region::ALL.into_iter();
+        let regions = crate::regions::Region::ALL.into_iter();
         let used = regions.map(|it| u32::from(!run.replicas_in(it).is_empty()));
         used.sum::<u32>() - 1
     }),

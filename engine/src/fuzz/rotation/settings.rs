@@ -1,9 +1,9 @@
 //! The settings of a run of `sweep --all`. A strategy starts from those that suit its faults. Then
 //! each group of settings is drawn again by chance, independently of the strategy and of the others.
 
-use crate::deployment::{Latencies, Placement, Region};
 use crate::fuzz::actions::{Sampler, Strategy, draw_load};
 use crate::ids::CLIENTS_MAX;
+use crate::regions::{Latencies, Placement, Region};
 use crate::scenario::{MILLION, Plane, Profile, Run, Setting, Values};
 use crate::vsr::io::Durability;
 use crate::vsr::knobs::SLOTS_PER_PIPELINE;

@@ -169,7 +169,7 @@ fn the_general_generator_cuts_the_links_of_clients() {
 fn soak_a_sweep_finds_a_primary_that_serves_nobody_and_stays() {
     let fails = |seed, bug| {
         let mut plan = SweepStrategy::for_seed(seed).plan(seed, None);
-        plan.run.mutations.planted = bug;
+        plan.run.planted.bug = bug;
         let recorder = Recorder::new(Recording::Nothing, 0);
         let mut run = FuzzRun::begin(plan.run.clone(), plan.phases(), recorder).unwrap();
         run.follow(&plan);
@@ -185,7 +185,7 @@ fn soak_a_sweep_finds_a_primary_that_serves_nobody_and_stays() {
 #[test]
 fn the_general_generator_draws_an_own_client_with_and_without_spares() {
     for strategy in [&GENERAL, &MEMBERS] {
-        let has_own = |seed| strategy.plan(seed, None).run.deployment().has_own_client;
+        let has_own = |seed| strategy.plan(seed, None).run.workload.has_own_client;
         assert!((1..=100).any(has_own), "{}", strategy.name);
     }
 }

@@ -59,7 +59,7 @@ pub(super) fn blame(
     group: GroupId,
     violation: Option<&Violation>,
 ) -> Option<Blamed> {
-    let (record, rules) = (sim.record(), &sim.run().mutations.written);
+    let (record, rules) = (sim.record(), &sim.run().written);
     let known = record.mechanisms(group)?;
     let unsafe_at = violation.filter(|it| !it.property.is_liveness());
     let lost = violation

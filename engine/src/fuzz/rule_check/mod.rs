@@ -66,7 +66,7 @@ impl RuleCheck {
     /// # Errors
     /// If it has no written rule, there are too many seeds, or the attack is too long or conflicts with a rule.
     pub fn new(rules: &Run, attack: Option<Run>, seeds: Option<u32>) -> Result<Self, InputError> {
-        let rules = rules.mutations.written;
+        let rules = rules.written;
         if rules.is_empty() {
             return Err(InputError::new(
                 "rules",
@@ -212,7 +212,7 @@ impl RuleCheck {
                 return Ok(());
             }
         };
-        run.mutations.written = self.rules;
+        run.written = self.rules;
         self.progress.steps[self.line].state = RuleStepState::Running;
         self.trial = Some(Trial::new(run, ending, self.monitor)?);
         Ok(())
@@ -260,8 +260,8 @@ fn with_only_rules(mut attack: Run, rules: &WrittenRules) -> Result<Run, InputEr
             format!("at most {ATTACK_TICKS_MAX} (one hour)"),
         ));
     }
-    attack.set_mutations(Mutations::NONE);
-    attack.mutations.written = *rules;
+    attack.mutations = Mutations::NONE;
+    attack.written = *rules;
     attack
         .acts
         .retain(|it| !matches!(it.action.verb, Verb::Mutate(..)));
@@ -281,7 +281,7 @@ fn with_only_rules(mut attack: Run, rules: &WrittenRules) -> Result<Run, InputEr
 /// Some attacks are beyond any rule, such as one that wipes every disk.
 fn defeats_built_in_rules(attack: &Run, monitor: Monitor) -> Result<bool, InputError> {
     let mut run = attack.clone();
-    run.mutations.written = WrittenRules::NONE;
+    run.written = WrittenRules::NONE;
     let mut trial = Trial::new(run, Ending::Quiesce(last_tick(attack)), monitor)?;
     loop {
         if let Some(has_passed) = trial.advance()? {

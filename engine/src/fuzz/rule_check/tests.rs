@@ -178,7 +178,7 @@ fn soak_random_rules_end_in_a_pass_or_a_stated_failure() {
     let mut outcomes = std::collections::BTreeMap::new();
     for seed in 0..2_000 {
         let mut run = Run::default();
-        run.mutations.written.set(Generator::new(seed).rule());
+        run.written.set(Generator::new(seed).rule());
         let found = try_check(&run, None, None).ok().and_then(failure);
         *outcomes
             .entry(found.map_or("passed or refused", |it| it.headline))

@@ -130,7 +130,7 @@ fn compare(found: &RuleFailure, wrong: RuleName) -> &'static str {
     );
     assert_eq!(decision.rule, wrong, "{found:?}");
     let mut built_in = run.clone();
-    built_in.mutations.written = WrittenRules::NONE;
+    built_in.written = WrittenRules::NONE;
     let healthy = replay(&built_in, found.tick);
     assert!(!healthy.verdict().kind.is_failure(), "{found:?}");
 
@@ -174,7 +174,7 @@ fn compare_failures(random_rules: u64) {
     for rule in listed.chain(random) {
         // Two right rules run beside it, and must not be blamed.
         let mut run = decode(&format!("v=1&{RIGHT}")).unwrap();
-        run.mutations.written.set(rule);
+        run.written.set(rule);
         if let Some(found) = try_check(&run, None, Some(0)).ok().and_then(failure) {
             *compared.entry(compare(&found, rule.rule)).or_insert(0) += 1;
         }

@@ -13,9 +13,9 @@ use super::regions::{latencies_text, parse_latencies, parse_placement, placement
 use super::script::targets::{members_text, parse_members};
 use super::suggest;
 use super::values::Values;
-use crate::deployment::Latencies;
 use crate::error::InputError;
 use crate::ids::REPLICAS_MAX;
+use crate::regions::Latencies;
 use crate::vsr::ReplicaSet;
 
 /// The section of the page that shows a setting, in display order.

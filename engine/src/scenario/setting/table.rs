@@ -233,29 +233,29 @@ settings! {
         Disks "Corrupt snapshot" to 20_000: "probability per tick that a snapshot of a crashed replica is corrupted";
     SuperblockRot "superblock-rot" faults.disk.superblock_rot_per_million: Rate [InjectsFaults]
         Disks "Corrupt superblock" to 20_000: "probability per tick that a superblock copy of a crashed replica is corrupted";
-    ReplicationQuorum "replication-quorum" mutations.deployment.replication_quorum: Word(QUORUMS) [FixedAtStart, OfReplicas]
+    ReplicationQuorum "replication-quorum" deployment.replication_quorum: Word(QUORUMS) [FixedAtStart, OfReplicas]
         Deployment "Replication quorum": "acks needed to commit an op" + ": `auto`, or 1 to the number of replicas";
-    ViewChangeQuorum "view-change-quorum" mutations.deployment.view_change_quorum: Word(QUORUMS) [FixedAtStart, OfReplicas]
+    ViewChangeQuorum "view-change-quorum" deployment.view_change_quorum: Word(QUORUMS) [FixedAtStart, OfReplicas]
         Deployment "View change quorum": "votes and logs needed for a view change" + ": `auto`, or 1 to the number of replicas";
-    Regions "regions" mutations.deployment.replica_regions: Placement [FixedAtStart]
+    Regions "regions" regions.replicas: Placement [FixedAtStart]
         Deployment "Regions": "regions of the replicas" + ": `1`, `2` or `3` regions in turn, or a letter for each, such as `aabbc`";
-    ClientRegions "client-regions" mutations.deployment.client_regions: Placement [FixedAtStart]
+    ClientRegions "client-regions" regions.clients: Placement [FixedAtStart]
         Deployment "Client regions": "regions of the clients" + ": `1`, `2` or `3` regions in turn, or a letter for each, such as `bc`";
-    RegionLatency "region-latency" mutations.deployment.region_latency: Latencies [FixedAtStart]
+    RegionLatency "region-latency" regions.latency: Latencies [FixedAtStart]
         Deployment "Region latency": "one-way latency added between regions" + ", in ticks: one value, or three for A-B, A-C and B-C, such as `4-7-10`";
-    RetryTo "retry-to" mutations.deployment.retries_to_all: Word(&["next", "all"])
+    RetryTo "retry-to" workload.retries_to_all: Word(&["next", "all"])
         Deployment "Clients retry on": "replicas to which a client resends a request" + ": `next`, `all`";
-    RegionJitter "region-jitter" mutations.deployment.region_delays.jitter_ticks: Ticks(0, 100)
+    RegionJitter "region-jitter" regions.delays.jitter_ticks: Ticks(0, 100)
         Network "Region jitter" to 20: "maximum random delay of a packet between regions";
-    RegionSpike "region-spike" mutations.deployment.region_delays.spike_per_million: Rate
+    RegionSpike "region-spike" regions.delays.spike_per_million: Rate
         Network "Region spike rate" to 500_000: "probability per second that a region has a latency spike";
-    RegionSpikeMax "region-spike-max" mutations.deployment.region_delays.spike_ticks_max: Ticks(1, 100)
+    RegionSpikeMax "region-spike-max" regions.delays.spike_ticks_max: Ticks(1, 100)
         Network "Region spike delay": "maximum delay that a latency spike adds between regions";
-    Members "members" mutations.deployment.members: Replicas [FixedAtStart, OfReplicas]
+    Members "members" deployment.members: Replicas [FixedAtStart, OfReplicas]
         Deployment "Members": "machines that start as members; the others are spares" + ": `all`, or their ids, such as `012`";
-    OwnClient "own-client" mutations.deployment.has_own_client: Word(NO_YES) [FixedAtStart]
+    OwnClient "own-client" workload.has_own_client: Word(NO_YES) [FixedAtStart]
         Deployment "Your own client": "whether C0 sends only your requests, and no background load";
-    WhenFull "when-full" mutations.deployment.refuses_when_full: Word(&["discard", "refuse"]) [FixedAtStart, OfReplicas]
+    WhenFull "when-full" workload.refuses_when_full: Word(&["discard", "refuse"]) [FixedAtStart, OfReplicas]
         Deployment "When retention is full": "what a full topic partition does with a write that is not typed"
         + ": `discard` its oldest messages, or `refuse` the write";
 }

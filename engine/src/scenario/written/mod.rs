@@ -117,8 +117,7 @@ impl Values {
     /// # Errors
     /// If the name is unknown, or the expression is invalid for it.
     pub fn write_rule(&mut self, name: &str, expression: &str) -> Result<(), InputError> {
-        self.mutations
-            .written
+        self.written
             .set(RuleName::from_text(name)?.read(expression)?);
         Ok(())
     }
@@ -127,21 +126,21 @@ impl Values {
     #[doc(hidden)]
     #[must_use]
     pub fn written_rules(&self) -> Vec<WrittenRule> {
-        self.mutations.written.iter().map(WrittenRule::of).collect()
+        self.written.iter().map(WrittenRule::of).collect()
     }
 
     /// Gives randomly drawn settings the disabled and written rules of `other`. Unstable.
     #[doc(hidden)]
     pub fn adopt_rules(&mut self, other: &Self) {
-        self.set_mutations(other.mutations);
-        for &expression in other.mutations.written.iter() {
+        self.mutations = other.mutations;
+        for &expression in other.written.iter() {
             self.adopt_rule(expression);
         }
     }
 
     /// Puts a rule into randomly drawn settings, whose quorum sizes give way to it.
     pub(crate) fn adopt_rule(&mut self, expression: Expression) {
-        self.mutations.written.set(expression);
+        self.written.set(expression);
         if expression.rule == RuleName::Commit {
             for quorum in QUORUM_SETTINGS {
                 quorum.write(0, self);
@@ -151,7 +150,7 @@ impl Values {
 
     pub(super) fn validate_written_rules(&self) -> Result<(), InputError> {
         match QUORUM_SETTINGS.into_iter().find(|it| it.read(self) != 0) {
-            Some(quorum) if self.mutations.written.has(RuleName::Commit) => Err(InputError::new(
+            Some(quorum) if self.written.has(RuleName::Commit) => Err(InputError::new(
                 RuleName::Commit.key(),
                 format!("combined with {}", quorum.name()),
                 "a written commit rule or configured quorums, not both",

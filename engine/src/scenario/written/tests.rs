@@ -689,7 +689,7 @@ fn a_url_never_loses_its_later_keys() {
 fn a_url_with_a_rule_survives_markdown_and_chat() {
     for seed in 0..100 {
         let mut run = Run::default();
-        run.mutations.written.set(Generator::new(seed).rule());
+        run.written.set(Generator::new(seed).rule());
         let link = encode(&run);
         assert_eq!(decode(&link).as_ref(), Ok(&run));
         let message = format!("See [this](https://example.com/#{link}).");

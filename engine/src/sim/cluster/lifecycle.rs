@@ -7,9 +7,9 @@ use std::rc::Rc;
 
 use super::node::new_mesh;
 use super::{Cluster, secrets_of};
-use crate::deployment::Region;
 use crate::ids::{GROUP_METADATA, GroupId, Incarnation, Op, ReplicaId, Tick};
 use crate::journal::{self, Block, COPIES, Zone};
+use crate::regions::Region;
 use crate::shard::auth::Authenticator;
 use crate::shard::boot::{Boot, start_group};
 use crate::shard::bus::MessageBus;
@@ -22,7 +22,7 @@ use crate::sim::world::SimBus;
 use crate::trace::EventKind;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Durability, Superblock};
-use crate::vsr::mutation::{Mutation, Rules};
+use crate::vsr::mutation::Mutation;
 use crate::vsr::{Replica, ReplicaConfig};
 
 /// The supervisor's delay before it restarts a process that exited. One second is long enough to
@@ -35,13 +35,6 @@ impl Cluster {
             replica,
             replica_count: self.run.cluster.replicas,
             group,
-        }
-    }
-
-    pub(crate) fn rules(&self) -> Rules {
-        Rules {
-            knobs: self.run.knobs.clone(),
-            mutations: self.run.mutations,
         }
     }
 
@@ -91,11 +84,11 @@ impl Cluster {
         let node = self.node(replica);
         let boot = Rc::new(Boot {
             roster: config,
-            rules: RefCell::new(self.rules()),
+            rules: RefCell::new(self.run.replica_rules()),
             jitter_seed: Cell::new(self.seeds.jitter),
             life: incarnation,
             genesis: self.genesis.clone(),
-            retention: self.run.workload.retention,
+            retention: self.run.retention(),
             mesh: Rc::clone(&node.mesh),
             host: Rc::clone(&node.host),
             front: secrets_of(&self.run).map(|secrets| Rc::new(Authenticator::new(secrets))),

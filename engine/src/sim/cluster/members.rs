@@ -24,7 +24,7 @@ impl Voters {
 impl Cluster {
     pub(crate) fn voters_in(&self, view: View) -> Voters {
         let count = self.run.cluster.replicas;
-        let quorums = self.run.deployment().quorums_in(view, count);
+        let quorums = self.run.deployment.quorums_in(view, count);
         Voters {
             view: view.base(),
             members: view.members(count),
@@ -73,7 +73,7 @@ impl Cluster {
         }
         let next =
             self.run
-                .deployment()
+                .deployment
                 .next_configuration(now.view, members, self.run.cluster.replicas);
         next.err()
             .filter(|_| wanted.is_none() || members != now.members)

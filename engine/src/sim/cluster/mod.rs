@@ -109,7 +109,7 @@ impl Cluster {
 
     /// Creates a cluster with empty disks and no running replicas.
     pub(crate) fn new(run: Run, mut recorder: Recorder) -> Self {
-        recorder.set_deployment(run.deployment());
+        recorder.set_deployment(run.deployment);
         let seeds = Seeds::derive(run.seed);
         let (replicas, clients) = (run.cluster.replicas, run.cluster.clients);
         let genesis = genesis_of(&run);
@@ -122,7 +122,7 @@ impl Cluster {
         if run.workload.shell {
             auditors = auditors.with_logins(&Rc::from(ROOT_PASSWORD));
         }
-        let oracles = Oracles::new(oracle_config(&run)).with_mutations(run.mutations);
+        let oracles = Oracles::new(oracle_config(&run)).with_rules(&run.replica_rules());
         let outages = recorder.is_recording().then(|| OutageTracker::new(&run));
         let mut record = Record::new(recorder, oracles, auditors);
         record.outages = outages;
@@ -133,7 +133,7 @@ impl Cluster {
             tick: Tick(0),
             scheduler: TaskPicker::new(seeds.executor),
             network: Network::new(seeds.network, replicas, clients, run.faults.network)
-                .with_regions(run.deployment()),
+                .with_regions(run.regions),
             nodes: (0..replicas).map(|_| Node::new(&world, &run)).collect(),
             groups: formatted_groups(run.cluster.partitions).collect(),
             groups_op: Op(0),

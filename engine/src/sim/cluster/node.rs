@@ -4,8 +4,8 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use crate::collections::VecMap;
-use crate::deployment::Region;
 use crate::ids::{GroupId, Incarnation, Op, Tick, View};
+use crate::regions::Region;
 use crate::scenario::Run;
 use crate::shard::boot::Boot;
 use crate::shard::{Group, Host, MailboxCapacity, Mesh};

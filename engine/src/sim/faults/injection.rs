@@ -9,9 +9,9 @@ use super::kills;
 use super::nemesis::{CrashRates, Decision, NemesisOptions, ReplicaView};
 use super::random_damage::{self, TemporaryFaults};
 use crate::collections::VecMap;
-use crate::deployment::RegionDelays;
 use crate::ids::{ReplicaId, Tick};
 use crate::process_set::ProcessSet;
+use crate::regions::RegionDelays;
 use crate::scenario::network::NetworkOptions;
 use crate::scenario::{
     Action, ClockFaults, DiskFaults, PageCacheFaults, Profile, Run, Skew, TimedAction, Verb,
@@ -246,7 +246,7 @@ impl FaultInjector {
         faults.cluster_crash_per_million = 0;
         faults.cluster_restart_per_million = 0;
         faults.view_change_crash_per_million = 0;
-        cluster.run.mutations.deployment.region_delays = RegionDelays::NONE;
+        cluster.run.regions.delays = RegionDelays::NONE;
     }
 }
 

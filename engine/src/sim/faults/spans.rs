@@ -2,8 +2,8 @@
 //! and after an injection, so it need not know what any verb does.
 
 use super::incidents::{Incidents, Origin};
-use crate::deployment::Region;
 use crate::ids::{GroupId, Process, ReplicaId, Tick};
+use crate::regions::Region;
 pub use crate::scenario::fault::FaultKind;
 use crate::scenario::fault::Impact;
 use crate::scenario::{Action, Links, Verb};

@@ -12,11 +12,11 @@ mod regions;
 pub mod sets;
 pub mod verbs;
 
-use crate::deployment::{Region, RegionDelays};
 use crate::digest::mix;
 use crate::ids::{ClientId, GroupId, Process, ReplicaId};
 use crate::prng::{Chance, Draw, Purpose, Rng};
 use crate::process_set::{PROCESSES_MAX, ProcessSet};
+use crate::regions::{Region, RegionDelays};
 use crate::scenario::network::{NetworkOptions, PartitionMode};
 use crate::scenario::{Links, Verb};
 use crate::sim::network::link::Link;

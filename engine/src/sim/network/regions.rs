@@ -1,23 +1,23 @@
 //! What regions add to a packet's delay: a fixed latency, jitter and latency spikes.
 
 use super::{Network, endpoints};
-use crate::deployment::{Deployment, RegionDelays};
 use crate::prng::{Purpose, Rng};
+use crate::regions::{RegionDelays, Regions};
 
 /// Spikes are drawn for each whole second, so that they need no state.
 const SPIKE_TICKS: u64 = 100;
 
 impl<P> Network<P> {
-    pub(crate) fn with_regions(mut self, deployment: Deployment) -> Self {
+    pub(crate) fn with_regions(mut self, regions: Regions) -> Self {
         for &index in &self.link_indices {
             let (from, to) = endpoints(index);
-            let ticks = deployment.latency_ticks(from, to);
+            let ticks = regions.latency_ticks(from, to);
             self.region_latency[index] = ticks;
             self.region_latency_max = self.region_latency_max.max(ticks);
-            let regions = [from, to].map(|it| deployment.region_of(it));
-            self.regions_crossed[index] = Some(regions).filter(|[from, to]| from != to);
+            let crossed = [from, to].map(|it| regions.region_of(it));
+            self.regions_crossed[index] = Some(crossed).filter(|[from, to]| from != to);
         }
-        self.set_region_delays(deployment.region_delays);
+        self.set_region_delays(regions.delays);
         self
     }
 

@@ -83,10 +83,10 @@ fn convergence_bound(cluster: &Cluster, backlog_round_trips: u64) -> u64 {
 
 /// Returns a timeout that is too short for the farthest two replicas. Distant clients do not matter.
 pub(super) fn short_timeout(cluster: &Cluster) -> Option<ShortTimeout> {
-    let (deployment, timing) = (cluster.run.deployment(), cluster.pace());
+    let (regions, timing) = (cluster.run.regions, cluster.pace());
     let replicas = || cluster.replica_ids().map(Process::Replica);
     let latencies =
-        replicas().flat_map(|from| replicas().map(move |to| deployment.latency_ticks(from, to)));
+        replicas().flat_map(|from| replicas().map(move |to| regions.latency_ticks(from, to)));
     let local = timing.delay_mean_ticks - cluster.network.region_latency_max();
     let delay = local + u32::from(latencies.max().unwrap_or(0));
     Deadlines::new(timing).with_delay(delay).short_timeout()

@@ -2,8 +2,8 @@
 
 use super::links;
 use super::story::StoryRunner;
-use crate::deployment::Region;
 use crate::ids::{GROUP_METADATA, GroupId};
+use crate::regions::Region;
 use crate::scenario::{Action, GroupCondition, GroupName, Run, Setting, Verb};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;

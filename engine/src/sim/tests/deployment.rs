@@ -258,7 +258,7 @@ fn jitter_and_spikes_delay_only_packets_between_regions_until_quiesce() {
         let mut all = [Vec::new(), Vec::new()];
         for event in sim.events().filter(|it| it.tick.0 > from) {
             if let EventKind::Sent { frame, due, .. } = event.kind {
-                let latency = sim.run().deployment().latency_ticks(frame.from, frame.to);
+                let latency = sim.run().regions.latency_ticks(frame.from, frame.to);
                 all[usize::from(latency > 0)].push(due.0 - event.tick.0 - u64::from(latency));
             }
         }

@@ -1,8 +1,7 @@
 //! The members and quorums of a view. Of a cluster's machines, those that are not members are *spares*.
 
-use crate::deployment::Deployment;
 use crate::ids::{Op, View};
-use crate::vsr::mutation::{Mutation, Mutations};
+use crate::vsr::mutation::Mutation;
 use crate::vsr::quorum::Quorums;
 use crate::vsr::replica::Replica;
 use crate::vsr::replica_set::ReplicaSet;
@@ -18,62 +17,6 @@ impl View {
     pub(crate) fn successor(self, members: ReplicaSet) -> Option<Self> {
         let number = self.configuration();
         (number < Self::CONFIGURATION_MAX).then(|| Self::pack(number + 1, members.bits()))
-    }
-}
-
-impl Deployment {
-    /// The view in which a new cluster of `replica_count` machines starts.
-    #[must_use]
-    pub fn first_view(self, replica_count: u8) -> View {
-        let all = ReplicaSet::first(replica_count);
-        let members = ReplicaSet::from_bits(u16::try_from(self.members).unwrap_or(0));
-        match members.intersection(all) {
-            members if members.is_empty() || members == all => View(0),
-            members => View::pack(1, members.bits()),
-        }
-    }
-
-    /// The quorum sizes in a view's configuration.
-    pub(crate) fn quorums_in(self, view: View, replica_count: u8) -> Quorums {
-        self.quorums(view.members(replica_count).len())
-    }
-
-    /// Returns view 0 of the configuration that follows that of `view` with these members.
-    ///
-    /// # Errors
-    /// Says why the change cannot be made.
-    pub fn next_configuration(
-        self,
-        view: View,
-        members: ReplicaSet,
-        replica_count: u8,
-    ) -> Result<View, String> {
-        let (now, size) = (view.members(replica_count), members.len());
-        if let Some(unknown) = members.iter().find(|it| it.0 >= replica_count) {
-            return Err(format!("there is no machine R{unknown}"));
-        }
-        if members.is_empty() {
-            return Err("a cluster needs at least one member".into());
-        }
-        if members == now {
-            return Err(format!("the members are already {members}"));
-        }
-        let is_safe = self.quorums(now.len()).intersect(now.len());
-        let lead = "the quorums would be unsafe";
-        if let Some(warning) = self.quorums(size).warning(lead, size).filter(|_| is_safe) {
-            return Err(warning);
-        }
-        (view.successor(members)).ok_or_else(|| "the members can change at most 30 times".into())
-    }
-}
-
-impl Mutations {
-    /// The quorum sizes that a replica uses in a view, before [`Self::weaken`].
-    pub(in crate::vsr) fn quorums_in(self, mut view: View, replica_count: u8) -> Quorums {
-        if self.contains(Mutation::KeepQuorumSizes) {
-            view = self.deployment.first_view(replica_count);
-        }
-        self.deployment.quorums_in(view, replica_count)
     }
 }
 
@@ -139,10 +82,7 @@ impl Replica {
 
     /// View 0 of the configuration that this group had after `op`, which this replica must have executed.
     pub(crate) fn configuration_at(&self, op: Op) -> View {
-        let first = self
-            .mutations
-            .deployment
-            .first_view(self.config.replica_count);
+        let first = self.deployment.first_view(self.config.replica_count);
         self.sessions.handovers.view_at(op).unwrap_or(first).base()
     }
 }

@@ -160,7 +160,7 @@ impl Replica {
         (self.membership.unconfirmed, self.membership.replay) = (ReplicaSet::NONE, None);
         let op = self.commit_min;
         ctx.emit(ProtocolEvent::ConfigurationEntered { from, view, op });
-        if self.quorums != self.mutations.deployment.quorums(self.member_count()) {
+        if self.quorums != self.deployment.quorums(self.member_count()) {
             self.record_mutation_hit(Mutation::KeepQuorumSizes, ctx);
         }
         if self.is_spare() {

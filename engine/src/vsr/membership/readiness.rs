@@ -184,7 +184,7 @@ impl Replica {
         if !missing.is_empty() && !wish.is_decided {
             return Err(found.blame(missing, ReplicaSet::NONE, old.union(new)));
         }
-        let quorums = self.mutations.deployment.quorums_in(wish.view, count);
+        let quorums = self.deployment.quorums_in(wish.view, count);
         let (ready, core) = (new.intersection(supplied), quorums.for_core(new.len()));
         let can_lead = |it| ready.contains(it) && found.linked(it, ready).len() >= core;
         self.best_of(self.first_views(primary), &can_lead)

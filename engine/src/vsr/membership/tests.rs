@@ -1,14 +1,15 @@
 //! Tests of changing the members, in the stepped cluster.
 
 use super::{Obstacle, Wish};
-use crate::deployment::Deployment;
 use crate::ids::{ClientId, Op, ReplicaId, View};
+use crate::vsr::Deployment;
+use crate::vsr::Rules;
 use crate::vsr::events::reason::{Ignored, RequestDropped};
 use crate::vsr::io::Input;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::message::Message;
-use crate::vsr::mutation::{Mutations, Rules};
+use crate::vsr::mutation::Mutations;
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::sessions::Sessions;
 use crate::vsr::superblock::Durability;
@@ -26,17 +27,28 @@ pub(super) fn cluster_with(durability: Durability, mutations: Mutations) -> Clus
     cluster_of(&[0, 1, 2], durability, mutations)
 }
 
-pub(super) fn cluster_of(
+pub(super) fn cluster_of(members: &[u8], durability: Durability, mutations: Mutations) -> Cluster {
+    cluster_by_rules(
+        members,
+        durability,
+        Rules {
+            mutations,
+            ..Rules::default()
+        },
+    )
+}
+
+pub(super) fn cluster_by_rules(
     members: &[u8],
     durability: Durability,
-    mut mutations: Mutations,
+    mut rules: Rules,
 ) -> Cluster {
-    mutations.deployment.members = set(members).bits().into();
-    let knobs = Knobs {
+    rules.deployment.members = set(members).bits().into();
+    rules.knobs = Knobs {
         state_chunk_bytes: 4_096,
         ..SHORT_TIMEOUTS
     };
-    let mut cluster = Cluster::with_rules(MACHINES, Rules { knobs, mutations }, durability);
+    let mut cluster = Cluster::with_rules(MACHINES, rules, durability);
     cluster.open_session(0, 0);
     cluster.write(0, 0);
     cluster.run(4);
@@ -82,7 +94,7 @@ fn a_change_that_cannot_be_made_is_refused_with_its_reason() {
     let two_and_two = Deployment {
         replication_quorum: 2,
         view_change_quorum: 2,
-        ..Deployment::DEFAULT
+        ..Deployment::default()
     };
     let first = View::pack(1, 0b111);
     let refusal = |view, ids: &[u8]| {

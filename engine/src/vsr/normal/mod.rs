@@ -257,7 +257,7 @@ impl Replica {
     }
 
     fn commits_next_op(&mut self, ackers: ReplicaSet, ctx: &mut Context<'_>) -> bool {
-        let has_quorum = match self.mutations.written.has(RuleName::Commit) {
+        let has_quorum = match self.written.has(RuleName::Commit) {
             false => self.has_commit_quorum(ackers.len()),
             true => self.commits_by_written_rule(ackers, ctx),
         };

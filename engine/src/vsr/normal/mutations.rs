@@ -14,7 +14,7 @@ use crate::vsr::written::RuleName;
 impl Replica {
     /// Mutations M01, M25 and M81: whether the next op commits although it lacks a quorum.
     pub(super) fn commits_without_quorum(&self, acks: u8, ctx: &mut Context<'_>) -> bool {
-        let is_built_in = !self.mutations.written.has(RuleName::Commit);
+        let is_built_in = !self.written.has(RuleName::Commit);
         (acks > 0 && is_built_in && self.mutation_applies(Mutation::CommitWithoutQuorum, ctx))
             || self.mutation_applies(Mutation::ReplyBeforeCommit, ctx)
             || (acks > 0 && self.skips_handover_quorum(ctx))
@@ -36,7 +36,7 @@ impl Replica {
         match verdict {
             Verdict::New => {}
             Verdict::Duplicate(_) | Verdict::Rejected(RequestTooOld | NumberReused)
-                if !self.mutations.written.has(RuleName::NewRequest)
+                if !self.written.has(RuleName::NewRequest)
                     && self.mutation_applies(Mutation::ExecuteDuplicates, ctx) => {}
             verdict => return Some(verdict),
         }

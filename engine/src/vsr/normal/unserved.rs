@@ -60,7 +60,7 @@ impl Replica {
     /// Votes if a client keeps retrying one request while the primary serves nobody.
     pub(super) fn watch_retries(&mut self, request: &Request, ctx: &mut Context<'_>) {
         #[cfg(test)]
-        if self.mutations.planted == Some(crate::testing::PlantedBug::IgnoresRetries) {
+        if self.planted.bug == Some(crate::vsr::planted::PlantedBug::IgnoresRetries) {
             return;
         }
         let (now, client) = (self.timers.now(), request.client);
@@ -96,7 +96,7 @@ impl Replica {
     /// Every op is service, except a registration: a client whose replies are lost causes one with each retry.
     fn is_service(&self, header: &Header) -> bool {
         #[cfg(test)]
-        if self.mutations.planted == Some(crate::testing::PlantedBug::RepeatsAreService) {
+        if self.planted.bug == Some(crate::vsr::planted::PlantedBug::RepeatsAreService) {
             return true;
         }
         header.operation != Operation::Register

@@ -14,6 +14,7 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, ReplicaId, View};
 use crate::prng::Rng;
+use crate::vsr::Rules;
 use crate::vsr::config::ReplicaConfig;
 use crate::vsr::entry::{Header, Prepare};
 use crate::vsr::events::mark::Mark;
@@ -21,7 +22,7 @@ use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, LeaveCause, TransferCause};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::{Message, StartView};
-use crate::vsr::mutation::{Mutation, Rules};
+use crate::vsr::mutation::Mutation;
 use crate::vsr::recovery::earlier_acks::EarlierAcks;
 use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};

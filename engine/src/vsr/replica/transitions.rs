@@ -210,7 +210,9 @@ impl Replica {
     pub(in crate::vsr) fn reset_for_view(&mut self, view: View, ctx: &mut Context<'_>) {
         self.leave_history_for(view, ctx);
         self.view = view;
-        self.quorums = self.mutations.quorums_in(view, self.config.replica_count);
+        self.quorums =
+            self.deployment
+                .replica_quorums(view, self.config.replica_count, self.mutations);
         for timer in [
             Timer::Heartbeat,
             Timer::HeartbeatWait,

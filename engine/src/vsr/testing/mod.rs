@@ -10,13 +10,14 @@ use crate::ids::{
     Checksum, ClientId, GROUP_PARTITION_0, Incarnation, Op, Process, ReplicaId, RequestNumber, View,
 };
 use crate::prng::{Purpose, Rng};
+use crate::vsr::Rules;
 use crate::vsr::entry::{Header, Operation, Prepare};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Effect, Input, Malformed, StateMachine};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::knobs::Knobs;
 use crate::vsr::message::{Frame, Message, Reply, Request};
-use crate::vsr::mutation::{Mutations, Rules};
+use crate::vsr::mutation::Mutations;
 use crate::vsr::replica_set::ReplicaSet;
 use crate::vsr::superblock::{Durability, Superblock};
 use crate::vsr::sync::snapshot::Snapshot;
@@ -88,7 +89,7 @@ pub(crate) struct Cluster {
     nodes: Vec<Node>,
     knobs: Knobs,
     /// The disabled rules and the deployment with which replicas start.
-    at_start: Mutations,
+    at_start: Rules,
     links: BTreeMap<(u8, u8), VecDeque<Frame>>,
     cut: BTreeSet<(u8, u8)>,
     blocked: BTreeSet<(u8, u8, MessageKind)>,
@@ -201,8 +202,7 @@ impl Cluster {
     }
 
     pub(crate) fn with_rules(replica_count: u8, rules: Rules, durability: Durability) -> Self {
-        let Rules { knobs, mutations } = rules;
-        let view = mutations.deployment.first_view(replica_count);
+        let view = rules.deployment.first_view(replica_count);
         let nodes = (0..replica_count).map(|r| Node {
             ticks: 0,
             replica: None,
@@ -222,8 +222,8 @@ impl Cluster {
         });
         let mut cluster = Self {
             nodes: nodes.collect(),
-            knobs,
-            at_start: mutations,
+            knobs: rules.knobs.clone(),
+            at_start: rules,
             links: BTreeMap::new(),
             cut: BTreeSet::new(),
             blocked: BTreeSet::new(),
@@ -298,7 +298,7 @@ impl Cluster {
         let config = replica_config(r, self.replica_count());
         let rules = Rules {
             knobs: self.knobs.clone(),
-            mutations: self.at_start,
+            ..self.at_start
         };
         let now_micros = self.ticks * 10_000;
         let node = self.node(r);

@@ -9,7 +9,6 @@ use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::{DoViewChange, DvcEntry, Message, Rejection, Vote};
-use crate::vsr::mutation::Mutations;
 use crate::vsr::quorum::Quorums;
 use crate::vsr::status::Status;
 use crate::vsr::testing::{Cluster, chain_after};
@@ -292,7 +291,7 @@ fn wiped_replicas_do_not_count_towards_the_view_change_quorum() {
         rebuilding: true,
         ..do_view_change_for(empty, &[])
     };
-    let merged = merge(&[&restarted, &wiped, &wiped], 3, Mutations::NONE).unwrap();
+    let merged = merge(&[&restarted, &wiped, &wiped], 3).unwrap();
     assert_eq!(
         merged.outcome,
         MergeOutcome::AwaitingVotes { have: 1, need: 2 }
@@ -390,7 +389,7 @@ fn merge_never_silently_drops_an_acknowledged_op() {
                 .enumerate()
                 .filter(|(index, _)| *index != silent);
             let heard: Vec<&DoViewChange> = heard.map(|(_, vote)| vote).collect();
-            let merged = merge(&heard, 3, Mutations::NONE);
+            let merged = merge(&heard, 3);
             match merged.expect("the logs do not conflict").outcome {
                 MergeOutcome::Chosen { head, .. } => {
                     assert!(head.0 >= needed, "{history:?} without R{silent}");

@@ -81,9 +81,7 @@ impl Replica {
         request: &Request,
         ctx: &mut Context<'_>,
     ) -> Option<bool> {
-        if !self.mutations.written.has(RuleName::NewRequest)
-            || request.operation != Operation::Machine
-        {
+        if !self.written.has(RuleName::NewRequest) || request.operation != Operation::Machine {
             return None;
         }
         self.ask_if_new(request.client, request.session, request.request, ctx)
@@ -96,9 +94,7 @@ impl Replica {
         entry: &Header,
         ctx: &mut Context<'_>,
     ) -> Option<bool> {
-        if !self.mutations.written.has(RuleName::NewRequest)
-            || entry.operation != Operation::Machine
-        {
+        if !self.written.has(RuleName::NewRequest) || entry.operation != Operation::Machine {
             return None;
         }
         self.ask_if_new(entry.client, entry.session, entry.request, ctx)
@@ -128,13 +124,13 @@ impl Replica {
 
     /// The error of a written `log` rule that cannot rank one of these logs.
     pub(in crate::vsr) fn ranking_error(&self, logs: &[&DoViewChange]) -> Option<ArithmeticError> {
-        let rule = self.mutations.written.get(RuleName::Log)?;
+        let rule = self.written.get(RuleName::Log)?;
         logs.iter()
             .find_map(|log| rule.evaluate(&log_values(log)).err())
     }
 
     fn ask(&mut self, asked: Asked, ctx: &mut Context<'_>) -> bool {
-        let Some(rule) = self.mutations.written.get(asked.rule()) else {
+        let Some(rule) = self.written.get(asked.rule()) else {
             return false;
         };
         let result = rule.evaluate(&asked.values());

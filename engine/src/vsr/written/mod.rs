@@ -96,9 +96,9 @@ impl RuleName {
     }
 }
 
-/// The written rules of a run. They are stored inline, because the settings that carry them are `Copy`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct WrittenRules([Option<Expression>; 3]);
+/// The written rules of a run. They are stored inline, so that each replica has its own copy.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct WrittenRules([Option<Expression>; 3]);
 
 impl WrittenRules {
     pub(crate) const NONE: Self = Self([None; 3]);

@@ -106,7 +106,7 @@ fn soak_the_largest_situations_ask_the_rule_what_they_say() {
 #[test]
 fn a_right_rule_needs_no_further_run() {
     for cells in table().iter().filter(|it| it[1] == "pass") {
-        let found = runs(&rules(cells[0], cells[2]).mutations.written);
+        let found = runs(&rules(cells[0], cells[2]).written);
         assert_eq!(
             (found.links, found.refusal),
             (Vec::new(), None),
@@ -130,7 +130,7 @@ fn the_stated_constants_get_a_run_and_larger_ones_do_not() {
     ] {
         let with = |constant: u64| {
             let expression = pattern.replace('#', &constant.to_string());
-            runs(&rules(name, &expression).mutations.written)
+            runs(&rules(name, &expression).written)
         };
         assert!(!with(largest).links.is_empty(), "{pattern}");
         let beyond = with(largest * 11 / 10);

@@ -238,7 +238,7 @@ fn healthy_quorum_is_the_previous_one_or_else_the_largest() {
     };
     let mut availability = Availability::new(
         &world.config,
-        Sizes::new(&world.config, crate::deployment::Deployment::DEFAULT),
+        Sizes::new(&world.config, crate::vsr::Deployment::default()),
     );
     assert_eq!(find(&availability, &world), [0, 1, 2, 3, 4]);
     // R0 to R3 are fully connected, but R4 is not connected to R0 or R1.

@@ -1,10 +1,10 @@
 //! Parses, formats and checks the arguments of verbs.
 
 use super::ACTION_TICKS_MAX;
-use crate::deployment::Region;
 use crate::ids::{ClientId, Op, Process, REPLICAS_MAX, ReplicaId};
 use crate::journal::COPIES;
 use crate::prng::Stream;
+use crate::regions::Region;
 use crate::scenario::duration::parse_duration;
 use crate::scenario::problem::{Problem, parse_u32};
 use crate::scenario::script::targets::{

@@ -6,7 +6,7 @@
 
 use super::*;
 use crate::ids::View;
-use crate::vsr::membership::tests::cluster_of;
+use crate::vsr::membership::tests::cluster_by_rules;
 
 const NEW: &[u8] = &[2, 3, 4];
 
@@ -33,10 +33,13 @@ fn play(
     durability: Durability,
 ) -> Result<(), String> {
     let (old, replication, view_change) = choices.pick(shapes);
-    let mut mutations = scope.mutations;
-    mutations.deployment.replication_quorum = replication;
-    mutations.deployment.view_change_quorum = view_change;
-    let mut cluster = cluster_of(old, durability, mutations);
+    let mut rules = crate::vsr::Rules {
+        mutations: scope.mutations,
+        ..Default::default()
+    };
+    rules.deployment.replication_quorum = replication;
+    rules.deployment.view_change_quorum = view_change;
+    let mut cluster = cluster_by_rules(old, durability, rules);
     let victim = choices.pick(&[3, 1]);
     block_acks(&mut cluster, old);
     want(&mut cluster, NEW);

@@ -22,8 +22,9 @@ use std::ops::Range;
 
 use crate::ids::{Incarnation, Op, ReplicaId, View};
 use crate::prng::Rng;
+use crate::vsr::Rules;
 use crate::vsr::config::ReplicaConfig;
-use crate::vsr::mutation::{Mutation, Rules};
+use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::{Context, Replica};
 use crate::vsr::superblock::Durability;
 

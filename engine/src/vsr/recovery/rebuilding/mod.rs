@@ -34,12 +34,13 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, REPLICAS_MAX, ReplicaId, View};
 use crate::prng::Rng;
+use crate::vsr::Rules;
 use crate::vsr::config::ReplicaConfig;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::{Ignored, LeaveCause, TransferEnd};
 use crate::vsr::log::SlotState;
 use crate::vsr::message::{DoViewChange, Message, MinIncarnations, StartView};
-use crate::vsr::mutation::{Mutation, Rules};
+use crate::vsr::mutation::Mutation;
 use crate::vsr::replica::{Context, Replica, Sender};
 use crate::vsr::status::Status;
 use crate::vsr::superblock::{Durability, Superblock};
@@ -279,7 +280,7 @@ impl Replica {
         let members = view.members(count);
         let answers = members.iter().filter_map(|other| self.answer_of(other));
         let have = answers.map(|answer| u8::from(answer.view <= view)).sum();
-        let quorums = self.mutations.quorums_in(view, count);
+        let quorums = self.deployment.replica_quorums(view, count, self.mutations);
         (have, quorums.blocking_view_change(members.len()))
     }
 
@@ -508,3 +509,24 @@ mod tests;
 
 #[cfg(test)]
 mod model;
+
+#[cfg(test)]
+impl Replica {
+    pub(in crate::vsr) fn keep_stale_offer_if_planted(
+        &mut self,
+        sender: Sender,
+        message: &Message,
+    ) {
+        if let Message::RebuildOffer { log, .. } = message
+            && self.planted.bug == Some(crate::vsr::planted::PlantedBug::KeepsStaleOffer)
+        {
+            self.rebuild.answers[usize::from(sender.replica.0)] = Some(Answer {
+                incarnation: sender.incarnation,
+                view: sender.view,
+                is_refusal: false,
+                offer: Some(Rc::clone(log)),
+                recorded: Incarnation(0),
+            });
+        }
+    }
+}

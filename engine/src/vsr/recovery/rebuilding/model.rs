@@ -17,7 +17,6 @@ use std::rc::Rc;
 use crate::ids::{GROUP_PARTITION_0, Op, View};
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, DvcEntry, Header, Vote};
-use crate::vsr::mutation::Mutations;
 use crate::vsr::testing::entry_after;
 use crate::vsr::view_change::dvc_merge::merge;
 
@@ -458,10 +457,7 @@ impl Model {
                 lives: Default::default(),
             })
             .collect();
-        match merge(&Vec::from_iter(&messages), REPLICAS, Mutations::NONE)
-            .unwrap()
-            .outcome
-        {
+        match merge(&Vec::from_iter(&messages), REPLICAS).unwrap().outcome {
             MergeOutcome::Chosen { head, .. } => Some((head == Op(1), false)),
             MergeOutcome::ChosenAtRisk { head, .. } => Some((head == Op(1), true)),
             _ => None,

@@ -442,23 +442,3 @@ fn claim_does_not_rise_while_too_few_peers_have_recorded_it() {
     assert!(cluster.run_until(1_000, |it| is_normal(it, 2)));
     assert_eq!(cluster.replica(2).incarnation(), generation(2));
 }
-
-impl crate::vsr::Replica {
-    pub(in crate::vsr) fn keep_stale_offer_if_planted(
-        &mut self,
-        sender: super::Sender,
-        message: &Message,
-    ) {
-        if let Message::RebuildOffer { log, .. } = message
-            && self.mutations.planted == Some(crate::testing::PlantedBug::KeepsStaleOffer)
-        {
-            self.rebuild.answers[usize::from(sender.replica.0)] = Some(super::Answer {
-                incarnation: sender.incarnation,
-                view: sender.view,
-                is_refusal: false,
-                offer: Some(Rc::clone(log)),
-                recorded: Incarnation(0),
-            });
-        }
-    }
-}

@@ -7,7 +7,6 @@ use crate::testing::simulate_to_convergence;
 use crate::vsr::entry::Header;
 use crate::vsr::kind::MessageKind;
 use crate::vsr::message::{DoViewChange, DvcEntry, Inventory, Vote};
-use crate::vsr::mutation::Mutations;
 use crate::vsr::superblock::Durability;
 use crate::vsr::testing::{Cluster, SMALL_WAL, chain_after};
 use crate::vsr::view_change::dvc_merge::merge;
@@ -134,9 +133,7 @@ fn a_body_from_a_replaced_log_is_not_a_copy() {
     let old = headers(&Header::root(GROUP_PARTITION_0), 0, 4);
     let new = [&old[..1], &headers(&old[0], 1, 3)].concat();
     let stale = restarted(0, &old, &old);
-    let chosen = |a: DoViewChange, b: DoViewChange| {
-        merge(&[&stale, &a, &b], 3, Mutations::NONE).unwrap().suffix
-    };
+    let chosen = |a: DoViewChange, b: DoViewChange| merge(&[&stale, &a, &b], 3).unwrap().suffix;
     let restarted = |log_view, log: &[Rc<Header>], bodies: &[Rc<Header>]| {
         let mut dvc = restarted(log_view, log, bodies);
         let (op, header, vote) = (Op(1), Some(Rc::clone(&old[0])), Vote::Abstain);

@@ -5,14 +5,13 @@ use std::rc::Rc;
 
 use serde::Serialize;
 
-use super::{Merge, MergeInput};
+use super::{Merge, MergeInput, MergeRules};
 use crate::ids::{Op, View};
 use crate::vsr::entry::Header;
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, Vote};
-use crate::vsr::mutation::{Mutation, Mutations};
+use crate::vsr::mutation::Mutation;
 use crate::vsr::replicated::lineage::Lineage;
-use crate::vsr::written::RuleName;
 
 /// How a merge picks the log that the new view continues.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -92,34 +91,34 @@ impl MergeOutcome {
     }
 }
 
-/// Explains `merge`, which was made from `senders` under `mutations`, for each of `ops`. `own_log` is
+/// Explains `merge`, which was made from `senders` under `rules`, for each of `ops`. `own_log` is
 /// the primary's `log_view` if it kept its own log instead.
 pub(crate) fn explain(
     merge: &Merge,
     senders: &[&DoViewChange],
-    mutations: Mutations,
+    rules: &MergeRules,
     nack_quorum: u8,
     own_log: Option<View>,
     ops: &[Op],
 ) -> Explanation {
     let is_at_risk = matches!(merge.outcome, MergeOutcome::ChosenAtRisk { .. });
     // The surviving prefix rule ignores the mutations of the ordinary merge.
-    let mutations = if is_at_risk {
-        Mutations::default()
+    let rules = if is_at_risk {
+        &MergeRules::default()
     } else {
-        mutations
+        rules
     };
-    let input = MergeInput::new(senders, mutations);
+    let input = MergeInput::new(senders, rules);
     let (head, awaited) = (merge.outcome.head(), merge.outcome.awaited());
     let basis = if own_log.is_some() {
         MergeBasis::OwnLog
     } else if is_at_risk {
         MergeBasis::SurvivingPrefix
-    } else if mutations.written.has(RuleName::Log) {
+    } else if rules.log_rule.is_some() {
         MergeBasis::WrittenRule
-    } else if mutations.contains(Mutation::LongestLogWins) {
+    } else if rules.mutations.contains(Mutation::LongestLogWins) {
         MergeBasis::LongestLog
-    } else if mutations.contains(Mutation::LastEntryWins) {
+    } else if rules.mutations.contains(Mutation::LastEntryWins) {
         MergeBasis::LastEntry
     } else {
         MergeBasis::LatestView

@@ -10,10 +10,11 @@ use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::membership::may_drop_committed_handover;
 use crate::vsr::message::{DoViewChange, Vote};
 use crate::vsr::mutation::{Mutation, Mutations};
+use crate::vsr::planted::Planted;
 use crate::vsr::quorum::Quorums;
 use crate::vsr::replicated::survivors::longest_surviving_prefix;
 use crate::vsr::written::expression::Expression;
-use crate::vsr::written::{RuleName, log_values};
+use crate::vsr::written::log_values;
 
 /// The merge's decision on one op above the commit point.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,28 +46,49 @@ pub struct Conflict {
     pub op: Op,
 }
 
-/// Merges DoViewChange messages from distinct replicas into the log of the new view.
+/// What can change the rules of the merge. The default is the correct protocol.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct MergeRules {
+    pub(crate) mutations: Mutations,
+    /// The expression that ranks logs in place of [`rank_log`].
+    pub(crate) log_rule: Option<Expression>,
+    #[cfg_attr(not(test), expect(dead_code, reason = "only tests plant bugs"))]
+    pub(crate) planted: Planted,
+}
+
+impl MergeRules {
+    pub(crate) fn with_mutations(self, mutations: Mutations) -> Self {
+        Self { mutations, ..self }
+    }
+}
+
+/// Merges logs with the default quorums and the correct rules.
+#[cfg(test)]
+pub(crate) fn merge(senders: &[&DoViewChange], replica_count: u8) -> Result<Merge, Conflict> {
+    let quorums = Quorums::of(replica_count);
+    merge_for(
+        None,
+        senders,
+        replica_count,
+        quorums,
+        &MergeRules::default(),
+    )
+}
+
+/// Merges DoViewChange messages from distinct replicas into the log of the new view. `quorums` are the configured
+/// sizes. It also keeps the nacked ops that `primary` holds.
 ///
 /// # Errors
 /// Returns a conflict if the logs are inconsistent, which means that the protocol was violated
 /// earlier.
-pub fn merge(
-    senders: &[&DoViewChange],
-    replica_count: u8,
-    mutations: Mutations,
-) -> Result<Merge, Conflict> {
-    let quorums = mutations.deployment.quorums(replica_count);
-    merge_for(None, senders, replica_count, quorums, mutations)
-}
-
-/// Like [`merge`], with the configured `quorums`. It also keeps the nacked ops that `primary` holds.
 pub(crate) fn merge_for(
     primary: Option<&DoViewChange>,
     senders: &[&DoViewChange],
     replica_count: u8,
     quorums: Quorums,
-    mutations: Mutations,
+    rules: &MergeRules,
 ) -> Result<Merge, Conflict> {
+    let mutations = rules.mutations;
     let quorums = mutations.weaken(quorums, replica_count);
     let voters = senders.iter().filter(|dvc| !dvc.rebuilding);
     let have = u8::try_from(voters.count()).unwrap_or(u8::MAX);
@@ -83,7 +105,7 @@ pub(crate) fn merge_for(
     // op.
     let merge = if trusted >= quorums.view_change {
         merge_by_nacks(
-            &MergeInput::new(senders, mutations),
+            &MergeInput::new(senders, rules),
             primary.filter(|_| !mutations.contains(Mutation::TruncateOnOneNack)),
             quorums.nack,
             all_answered,
@@ -117,7 +139,10 @@ fn merge_by_nacks(
         let outcome = undecided(committed, 0, nack_quorum, all_answered);
         return Ok(waiting(outcome));
     }
-    let drops_undecided = input.mutations.contains(Mutation::TruncateUndecidedOp);
+    let drops_undecided = input
+        .rules
+        .mutations
+        .contains(Mutation::TruncateUndecidedOp);
     let mut decisions = Vec::new();
     let mut head = input.commit_max;
     for op in (input.commit_max.0 + 1..=input.head_max.0).map(Op) {
@@ -230,13 +255,13 @@ struct MergeInput<'a> {
     log_view: View,
     commit_max: Op,
     head_max: Op,
-    mutations: Mutations,
+    rules: &'a MergeRules,
 }
 
 impl<'a> MergeInput<'a> {
-    fn new(senders: &'a [&'a DoViewChange], mutations: Mutations) -> Self {
-        let rank = |log| mutated_rank(log, mutations).unwrap_or_else(|| rank_log(log));
-        let rule = mutations.written.get(RuleName::Log);
+    fn new(senders: &'a [&'a DoViewChange], rules: &'a MergeRules) -> Self {
+        let rank = |log| mutated_rank(log, rules.mutations).unwrap_or_else(|| rank_log(log));
+        let rule = rules.log_rule.as_ref();
         let written = rule.and_then(|rule| Some(senders[written_winner(rule, senders)?]));
         let best = written.or_else(|| senders.iter().copied().max_by_key(|&log| rank(log)));
         let log_view = best.map(|dvc| dvc.log_view).unwrap_or_default();
@@ -247,7 +272,7 @@ impl<'a> MergeInput<'a> {
             log_view,
             commit_max: commits.max().unwrap_or_default(),
             head_max: canonical.map(|dvc| dvc.head).max().unwrap_or_default(),
-            mutations,
+            rules,
         };
         if let Some(winner) = written {
             input.end_with(winner);
@@ -312,7 +337,12 @@ impl<'a> MergeInput<'a> {
     /// raised the head. A log from an older view also nacks every op above the latest view's head,
     /// since it never saw that view.
     fn vote_above_head(&self, dvc: &DoViewChange, op: Op) -> Vote {
-        if !dvc.uncertain || self.mutations.contains(Mutation::NackAboveUncertainHead) {
+        if !dvc.uncertain
+            || self
+                .rules
+                .mutations
+                .contains(Mutation::NackAboveUncertainHead)
+        {
             return Vote::Nack;
         }
         if dvc.log_view < self.log_view && op > self.head_max {
@@ -366,8 +396,8 @@ impl<'a> MergeInput<'a> {
         match wanted {
             Some(wanted) if wanted == header.checksum => listed.vote,
             #[cfg(test)]
-            None if self.mutations.planted
-                == Some(crate::testing::PlantedBug::OlderLogAbstains) =>
+            None if self.rules.planted.bug
+                == Some(crate::vsr::planted::PlantedBug::OlderLogAbstains) =>
             {
                 Vote::Abstain
             }

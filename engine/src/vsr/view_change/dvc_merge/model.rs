@@ -8,7 +8,6 @@ use crate::ids::{GROUP_PARTITION_0, Op, View};
 use crate::vsr::entry::Header;
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, DvcEntry, Vote};
-use crate::vsr::mutation::Mutations;
 use crate::vsr::quorum::Quorums;
 use crate::vsr::testing::entry_after;
 
@@ -216,7 +215,7 @@ impl ViewLogs {
             .map(|voter| self.do_view_change(voter))
             .collect();
         let senders: Vec<&DoViewChange> = votes.iter().collect();
-        let merged = merge(&senders, replica_count, Mutations::NONE)
+        let merged = merge(&senders, replica_count)
             .map_err(|conflict| format!("{conflict:?} for {voters:?}"))?;
         let expected = self.decide(voters, replica_count);
         if merged.outcome != expected {

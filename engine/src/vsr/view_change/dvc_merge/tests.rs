@@ -8,7 +8,6 @@ use crate::ids::{GROUP_PARTITION_0, Op, View};
 use crate::vsr::entry::{Header, Prepare};
 use crate::vsr::events::reason::MergeOutcome;
 use crate::vsr::message::{DoViewChange, DvcEntry, Vote};
-use crate::vsr::mutation::Mutations;
 use crate::vsr::testing::{chain_after, entry_after};
 
 fn root() -> Header {
@@ -89,7 +88,7 @@ fn with_uncertain_head(dvc: &DoViewChange) -> Rc<DoViewChange> {
 
 fn merged(votes: &[Rc<DoViewChange>], replica_count: u8) -> Result<Merge, Conflict> {
     let senders: Vec<&DoViewChange> = votes.iter().map(Rc::as_ref).collect();
-    merge(&senders, replica_count, Mutations::NONE)
+    merge(&senders, replica_count)
 }
 
 fn outcome(votes: &[Rc<DoViewChange>], replica_count: u8) -> MergeOutcome {

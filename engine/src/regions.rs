@@ -1,64 +1,44 @@
-//! How a cluster is deployed: its first members, quorum sizes and regions, and where its clients retry.
+//! The regions that replicas and clients are in, and the delays between them.
 
 use std::fmt;
 
-use crate::ids::{ClientId, Process, REPLICAS_MAX};
+use crate::ids::{Process, REPLICAS_MAX};
 
-/// The settings for the first members, quorum sizes, regions, client retries and full topic partitions. Change them
-/// through [`Setting`](crate::Setting).
+/// The settings of regions. Change them through [`Setting`](crate::Setting).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Deployment {
-    /// Acks needed to commit an op, or 0 to derive it.
-    pub(crate) replication_quorum: u8,
-    /// Votes and logs needed for a view change, or 0 to derive it.
-    pub(crate) view_change_quorum: u8,
-    pub(crate) replica_regions: Placement,
-    pub(crate) client_regions: Placement,
-    pub(crate) region_latency: Latencies,
-    pub(crate) region_delays: RegionDelays,
-    /// Whether a client resends a timed-out request to every replica, instead of the next one.
-    pub retries_to_all: bool,
-    /// A bit for each machine that starts as a member, or 0 for all of them.
-    pub(crate) members: u32,
-    /// Whether C0 sends only the requests that actions give it.
-    pub(crate) has_own_client: bool,
-    /// Whether a full topic partition refuses writes, instead of discarding its oldest messages.
-    pub(crate) refuses_when_full: bool,
+pub struct Regions {
+    pub(crate) replicas: Placement,
+    pub(crate) clients: Placement,
+    pub(crate) latency: Latencies,
+    pub(crate) delays: RegionDelays,
 }
 
-impl Deployment {
-    pub(crate) const DEFAULT: Self = Self {
-        replication_quorum: 0,
-        view_change_quorum: 0,
-        replica_regions: Placement(1),
-        client_regions: Placement(1),
-        region_latency: Latencies(4),
-        region_delays: RegionDelays::NONE,
-        retries_to_all: false,
-        members: 0,
-        has_own_client: false,
-        refuses_when_full: false,
-    };
-
-    /// The client that is exempt from background load and random logins.
-    pub(crate) fn own_client(self) -> Option<ClientId> {
-        self.has_own_client.then_some(ClientId(0))
+/// Everything is in one region.
+impl Default for Regions {
+    fn default() -> Self {
+        Self {
+            replicas: Placement(1),
+            clients: Placement(1),
+            latency: Latencies(4),
+            delays: RegionDelays::NONE,
+        }
     }
+}
 
+impl Regions {
     /// Returns the region that a replica or client is in.
     #[must_use]
     pub fn region_of(self, process: Process) -> Region {
         match process {
-            Process::Replica(replica) => self.replica_regions.region_at(replica.0),
-            Process::Client(client) => self.client_regions.region_at(client.0),
+            Process::Replica(replica) => self.replicas.region_at(replica.0),
+            Process::Client(client) => self.clients.region_at(client.0),
         }
     }
 
     /// Returns the ticks that their regions add to each packet between two processes.
     #[must_use]
     pub fn latency_ticks(self, from: Process, to: Process) -> u8 {
-        self.region_latency
+        self.latency
             .between(self.region_of(from), self.region_of(to))
     }
 }
