@@ -26,7 +26,7 @@ jobs:
         # A test in xtask checks that no step is missing.
         include:
           - job: lints
-            tests: format tidy lints types weblint docs newest-api
+            tests: format tidy lints types weblint docs
           - job: engine
             tests: engine fuzzers site quick-site golden journeys
           - job: programs

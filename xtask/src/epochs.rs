@@ -76,6 +76,12 @@ fn released_epochs(project: &Project) -> Result<Vec<Epoch>, Failure> {
     })
 }
 
+/// Whether the git history lacks the first epoch. A later one may be the copy's own release.
+pub(crate) fn is_first_missing(project: &Project) -> bool {
+    let is_missing = |epoch: &Epoch| program::resolve_commit(project, &epoch.commit).is_none();
+    released_epochs(project).is_ok_and(|epochs| epochs.first().is_none_or(is_missing))
+}
+
 /// Copies the sites of all earlier engine versions to `dist/v/`, skipping any missing commits.
 pub(crate) fn publish_all(project: &Project, dist: &Path, kind: Build) -> Result<Tally, Failure> {
     publish_each(project, &released_epochs(project)?, dist, kind)

@@ -3,7 +3,6 @@
 //! This crate must depend only on `std`, so that it compiles in seconds on a fresh machine.
 
 mod against;
-mod api;
 mod arguments;
 mod bench;
 mod cache;

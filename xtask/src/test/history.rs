@@ -1,8 +1,7 @@
 //! The tests that build earlier releases, in a copy of the sources whose history has none of them.
 
-use crate::api::RELEASES;
+use crate::epochs;
 use crate::process::stdout_of;
-use crate::program;
 use crate::project::Project;
 use crate::tally::Tally;
 use std::env;
@@ -12,7 +11,7 @@ use std::process::Command;
 const TAG: &str = "no-history: ";
 
 const NOTICE: &str = "The git history has no release, as in a copy made from a template or a ZIP. \
-    So nothing checks the earlier epochs, their URLs and embeds, or the public API against a release. \
+    So nothing checks the earlier epochs, their URLs or their embeds. \
     A fork or a `git clone` has the history.";
 
 /// Skips a test because the commit of a release is missing.
@@ -30,8 +29,7 @@ pub(crate) fn is_absent(project: &Project) -> bool {
     let mut git = Command::new("git");
     git.args(["rev-parse", "--is-shallow-repository"]);
     let is_shallow = stdout_of(git.current_dir(project.root())).as_deref() == Some("true");
-    let is_missing = |release: &&str| program::resolve_commit(project, release).is_none();
-    !is_shallow && RELEASES.iter().all(is_missing)
+    !is_shallow && epochs::is_first_missing(project)
 }
 
 /// Says what goes unchecked. On GitHub, it also appears on the run's summary page.

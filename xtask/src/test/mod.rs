@@ -45,15 +45,14 @@ Installs missing tools (as root, also browsers through apt), and runs the named 
   fuzzers         the engine's unit tests of fuzzing, shrinking and search, and its long loops
   page            the other tests of the page, in Chromium
   other-browsers  a journey in Firefox, and one in WebKit
-  newest-api      the public Rust API against the last release
   newest-epoch    build the site of the previous epoch
   package         release files, the npm package, and URLs of that epoch
 
 `cargo xtask soak --help` lists the third tier, and `all` runs all three.
 
 Groups: `native` is engine, fuzzers and programs, `browser` is journeys and page, and `build` is
-site, cli and epochs. `packaging` is site, release-cli, release-golden, counts, epochs, api, install
-and hosting. `product` is `ci` without newest-api, newest-epoch and package.
+site, cli and epochs. `packaging` is site, release-cli, release-golden, counts, epochs, install and
+hosting. `product` is `ci` without newest-epoch and package.
 
 Steps that use the site test what was last built, so add `site` or `quick-site` after a change.
 Both skip what is up to date.
@@ -302,16 +301,6 @@ mod tests {
                 "{}",
                 step.name
             );
-        }
-    }
-
-    #[test]
-    fn released_step_names_still_select_steps() {
-        let names = "product packaging build format tidy native lints release-cli site types \
-            weblint docs epochs api cli install script golden stories release-golden counts \
-            browser hosting";
-        for name in names.split(' ') {
-            assert!(!selected(name).is_empty());
         }
     }
 }

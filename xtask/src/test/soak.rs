@@ -30,7 +30,6 @@ names them. `cargo xtask test STEP` runs one step.
   windows         type-check the workspace and its tests for Windows
   workflows       actionlint on the GitHub workflows
   zsh             the manual's shell blocks in zsh, the shell of macOS
-  api             the public Rust API against every release
   epochs          build the sites of all earlier epochs
   hosting         those sites, the site generators, Trunk, and the npm package built from a git URL";
 

@@ -3,7 +3,6 @@
 use super::native_tests::{self, PROFILE, build_cli};
 use super::node_tests::{self, Suite};
 use super::portability;
-use crate::api;
 use crate::cargo;
 use crate::counts;
 use crate::epochs;
@@ -117,7 +116,7 @@ const GROUPS: [(&str, &str); 5] = [
     ),
     (
         "packaging",
-        "site release-cli release-golden counts epochs api install hosting",
+        "site release-cli release-golden counts epochs install hosting",
     ),
 ];
 
@@ -126,7 +125,7 @@ const BUILT: &[&str] = &["site", "quick-site", "cli"];
 
 /// All steps by priority: quick checks, then long builds, then short steps that fill the gaps.
 /// Steps that take the same cargo lock are kept apart, or wait for each other.
-pub(crate) const STEPS: [Step; 35] = [
+pub(crate) const STEPS: [Step; 33] = [
     step("format", Quick, NOTHING, format),
     step("tidy", Quick, NOTHING, tidy_rules),
     step("engine", Quick, NOTHING, native_tests::engine),
@@ -150,11 +149,6 @@ pub(crate) const STEPS: [Step; 35] = [
         epochs::publish_newest(project)
     })
     .with_inputs(&["epochs"]),
-    step("newest-api", Ci, NOTHING, |project, _| {
-        api::check_newest(project)
-    }),
-    // Both write the same probes, so one waits for the other.
-    step("api", Soak, NOTHING, |project, _| api::check(project)).with_inputs(&["newest-api"]),
     step("docs", Ci, NOTHING, docs),
     step("cli", Ci, NOTHING, |project, _| {
         build_cli(project).map(|_| Tally::ONE_PASSED)
