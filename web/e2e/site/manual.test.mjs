@@ -37,7 +37,7 @@ async function openTutorial(page) {
   });
 }
 
-test("on a phone, navigation, search and redirects work by touch, and the tutorial's Play is in view", async () => {
+test("on a phone, navigation and search work by touch, and the tutorial's Play is in view", async () => {
   const person = await Person.calm(site, { viewport: { width: 390, height: 844 }, hasTouch: true });
   const { page, close } = person;
   await page.goto(`${base}docs/`);
@@ -65,21 +65,6 @@ test("on a phone, navigation, search and redirects work by touch, and the tutori
     const overflows = await page.locator("code.diagram").evaluateAll((all) => all.map((code) => code.scrollWidth > code.clientWidth));
     assert.deepEqual([...new Set(overflows)], [false], "diagrams are whole");
   });
-  for (const [from, to] of [
-    ["readme.html#look-up", "index.html#reference"],
-    ["editor.html", "stories.html#story-editor"],
-    ["history.html#follow-an-op", "page.html#follow-an-op"],
-    ["diagnosis.html#the-truth-test", "contributing.html#the-truth-test"],
-    ["challenges.html#adding-a-built-in-challenge", "contributing.html#a-challenge"],
-    ["adding.html#a-setting", "contributing.html#a-setting"],
-    ["sweeps.html#crash-points", "cli.html#crash-points"],
-    ["search.html", "experiments.html#search-from-here"],
-    ["clips.html#images", "presenting.html#images"],
-    ["index.html#scope-and-limits", "readme.html#scope-and-limits"],
-  ]) {
-    await page.goto(`${base}docs/${from}`, { waitUntil: "commit" });
-    await page.waitForURL(`${base}docs/${to}`);
-  }
   await openTutorial(page);
   await close();
 });

@@ -7,7 +7,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { CASES } from "../../e2e/shell/view-cases.mjs";
-import { MOVED } from "../../manual/moved.js";
 import { READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
 import { GLOSSARY, termUrl } from "../../pure/help/glossary.js";
 import { dist, serve } from "../../tools/server.mjs";
@@ -44,7 +43,6 @@ test("every docs page is in the manual, and no link is dead", async () => {
   const sources = (await readdir(new URL("../../../docs/", import.meta.url))).filter((name) => name.endsWith(".md"));
   const pages = ["readme.md", "architecture.md", "changelog.md", "contributing.md", ...sources].map((name) => `${base}docs/${name.replace(/md$/, "html")}`);
   const urls = [...pages, ...Object.keys(GLOSSARY).map((term) => base + termUrl(term))];
-  urls.push(...Object.values(MOVED).map((target) => `${base}docs/${target}`));
   for (const page of pages) {
     const html = await (await fetch(page)).text();
     assert.doesNotMatch(html, /<t[hd] style=/, `the content security policy blocks the styles in ${page}`);
@@ -55,12 +53,6 @@ test("every docs page is in the manual, and no link is dead", async () => {
   assert.equal(dotfile, undefined, "some hosts do not serve dotfiles");
   const dead = await deadLinks(urls.filter((url) => url.startsWith(site.url)));
   assert.deepEqual(dead, []);
-});
-
-test("no redirect leads away from a heading that exists", async () => {
-  const sections = Object.keys(MOVED).filter((from) => from.includes("#"));
-  const urls = sections.map((from) => `${base}docs/${from}`);
-  assert.deepEqual(await deadLinks(urls), urls);
 });
 
 test("no heading takes an id that the site's styles select", async () => {

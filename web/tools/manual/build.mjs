@@ -3,7 +3,6 @@
 import { copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { fileURLToPath } from "node:url";
-import { MOVED } from "../../manual/moved.js";
 import { ASSETS, bundleOne, writeAsset, writePage } from "../site/assets.mjs";
 import { repositoryUrl } from "../source-url.mjs";
 import { escapeHtml, renderMarkdown } from "./markdown.mjs";
@@ -45,10 +44,6 @@ export async function writeManual(site, repository = repositoryUrl(process.env))
     files[page.url] = template.replace(/\{\{(\w+)\}\}/g, (_, name) => parts[name]);
     return sections.map(({ id, heading, text }) => ({ id: `${page.url}#${id}`, page: page.label, heading, text }));
   });
-  const redirect = read("web/manual/redirect.html");
-  for (const [from, to] of Object.entries(MOVED)) {
-    if (!from.includes("#")) files[from] = redirect.replaceAll("{{url}}", to);
-  }
   const define = { SEARCH_INDEX: JSON.stringify(`../${ASSETS}/${await writeAsset(site, "search.json", JSON.stringify(index))}`) };
   const assets = {
     "manual.js": await writeAsset(site, "manual.js", await bundleOne("manual/manual.js", { define })),
@@ -84,8 +79,6 @@ function listPages() {
 function publish(path, pages, folder) {
   const page = pages.find((page) => page.path === path);
   if (page) return page.url;
-  const moved = MOVED[path.replace(/^docs\/(.+)\.md$/, "$1.html")];
-  if (moved) return moved.split("#")[0];
   if (path.startsWith("web/article/")) return `../${posix.basename(path)}`;
   // Browsers display source code only if it is served as text, and some hosts do not serve dotfiles.
   const name = path.replace(/^\./, "").replaceAll("/", "-") + (/\.(png|gif)$/.test(path) ? "" : ".txt");
