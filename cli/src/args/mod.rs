@@ -105,7 +105,7 @@ pub(crate) enum Command {
     /// Run stories (scripted scenarios), both as written and with their rules disabled
     Story(StoryArgs),
     /// Verify solution URLs against a challenge, check a challenge file, or list the built-in challenges
-    #[command(visible_aliases = ["verify"], alias = "challenges")]
+    #[command(visible_aliases = ["verify"])]
     Challenge(challenge::ChallengeArgs),
     /// Check a protocol rule that you wrote against scripted cases and random seeds
     #[command(after_help = rule::HELP)]

@@ -36,7 +36,7 @@ pub(crate) struct SearchArgs {
     pub(crate) until: String,
     /// The allowed tools or script verbs, separated by commas [default: crash, restart, partition, clog,
     /// heal, send, read]
-    #[arg(long, alias = "tool", value_name = "TOOLS")]
+    #[arg(long, value_name = "TOOLS")]
     pub(crate) tools: Vec<String>,
     /// The most actions to use, or links to break, as in 4 or '3 links' [default: unlimited]
     #[arg(long, value_name = "BUDGET", allow_hyphen_values = true)]
