@@ -6,7 +6,7 @@
  */
 
 import { runOf, valueIn } from "../pure/link.js";
-import { PANEL_NAMES } from "../pure/routes.js";
+import { PANEL_NAMES, upgradeViews } from "../pure/routes.js";
 import { showsFinale } from "../pure/rule/exercise.js";
 import { noteIn, withNote } from "../pure/share/note.js";
 import { queryForm } from "../pure/share/url-forms.js";
@@ -262,7 +262,8 @@ export class Address {
     /** @type {Partial<Entry> | null} */
     const entry = history.state;
     const { href } = location;
-    const { hash, searchParams: query } = currentUrl();
+    const { hash, searchParams } = currentUrl();
+    const query = upgradeViews(searchParams);
     const link = hash.slice(1);
     const note = this.#arrivingNote();
     const position = entry?.visit ? { visit: entry.visit, depth: entry.depth ?? 0, isFirst: entry.isFirst ?? true } : newVisit();

@@ -27,7 +27,7 @@ export function writePanels(state, query) {
 
 /** Ignores what the page or the run does not have. @param {import("../state/store.js").Store} store @param {URLSearchParams} query */
 export function showPanels(store, query) {
-  const panels = query.get("panels")?.replace("event-log", "events").split(/[., ]/) ?? [];
+  const panels = query.get("panels")?.split(/[., ]/) ?? [];
   // In earlier releases, `explore` showed the logs picture.
   const isExplore = panels.includes("explore");
   if (isExplore && !showsTable(store.state, false)) store.selection.showTable(LOGS);

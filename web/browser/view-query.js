@@ -97,8 +97,7 @@ export function viewQuery(state, view = viewOf(state.route)) {
 /** @param {URLSearchParams} query @returns {import("../pure/routes.js").UrlView | null} */
 function viewIn(query) {
   const view = parseView(query.get("view"));
-  // Earlier URLs of a planted bug have `view=fuzz`.
-  if (query.has("bug") && (view ?? "fuzz") === "fuzz") return "bug";
+  if (query.has("bug")) return view ?? "bug";
   if (query.has("rule")) return view ?? "rule";
   return view ?? (query.has("vary") ? "experiment" : null);
 }

@@ -61,6 +61,19 @@ export function parseView(name) {
   return name !== null && Object.hasOwn(VIEW_ROUTES, name) ? /** @type {UrlView} */ (name) : null;
 }
 
+/**
+ * Stored URLs name some views as earlier releases did.
+ * @param {URLSearchParams} stored
+ * @returns {URLSearchParams} a copy with today's names
+ */
+export function upgradeViews(stored) {
+  const query = new URLSearchParams(stored);
+  if (query.has("bug") && query.get("view") === "fuzz") query.set("view", "bug");
+  const panels = query.get("panels");
+  if (panels) query.set("panels", panels.replace("event-log", "events"));
+  return query;
+}
+
 const URL_VIEWS = /** @type {UrlView[]} */ (Object.keys(VIEW_ROUTES));
 
 /** @param {{ level: Level, charts: boolean }} route @returns {Level | "charts"} */
