@@ -3,7 +3,7 @@
 import { html, nothing } from "lit";
 import { counted } from "../../pure/format.js";
 import { CHALLENGES, DEEPER, FINALE_ID, FORMER_LESSONS, LESSONS, lessonTitle, SLOWER_START, UNITS } from "../../pure/story/course.js";
-import { isDone, lessonToContinue } from "../../pure/story/progress.js";
+import { lessonToContinue } from "../../pure/story/progress.js";
 import { requestPersistence } from "../../state/course/persist.js";
 import { savedProgress } from "../../state/course/saved-progress.js";
 import { Panel, shared } from "../panel.js";
@@ -41,7 +41,7 @@ export class CoursePage extends Panel {
   render() {
     const progress = savedProgress.read();
     const next = lessonToContinue(progress, this.app.places.lastStory?.id);
-    const done = LESSONS.filter((id) => isDone(progress, id)).length;
+    const done = LESSONS.filter((id) => progress.has(id)).length;
     const hasEnding = progress.has(FINALE_ID);
     return html`<div class="top">
         <div class="intro">${hasEnding ? farewell(LESSONS.length - done) : introduction()}</div>
@@ -104,7 +104,7 @@ export class CoursePage extends Panel {
     return html`<section aria-label=${title}>
       <h3>${title}</h3>
       <p>${summary}</p>
-      <ol>${UNITS[index].map((id) => this.#lesson(id, isDone(progress, id), id === next))}</ol>
+      <ol>${UNITS[index].map((id) => this.#lesson(id, progress.has(id), id === next))}</ol>
     </section>`;
   }
 
@@ -140,10 +140,10 @@ export class CoursePage extends Panel {
       const moves = progress.get(id);
       const result = html`<b class="num">${CHECK} ${moves ? counted(moves, "move") : ""}</b>`;
       return html`<button class="quiet" @click=${() => this.app.course.open(id)}>
-        ${this.#titleOf(id)} ${isDone(progress, id) ? result : nothing}
+        ${this.#titleOf(id)} ${progress.has(id) ? result : nothing}
       </button>`;
     };
-    const deeper = [...DEEPER, ...FORMER_LESSONS.filter((id) => isDone(progress, id))];
+    const deeper = [...DEEPER, ...FORMER_LESSONS.filter((id) => progress.has(id))];
     return html`<section class="half" aria-label="Slower start">
         <h3>Slower start <small>Optional</small></h3>
         <p>New to consensus? Take these after lesson 1. They show a correct cluster, step by step.</p>

@@ -90,7 +90,7 @@ export class ProgressControls {
   }
 
   #copy() {
-    const url = new URL(`${FRONT_PAGE}?view=stories&progress=${encodeProgress(savedProgress.read())}`, location.href);
+    const url = new URL(`${FRONT_PAGE}?view=stories&progress=${encodeProgress(savedProgress.stored())}`, location.href);
     for (const [name, text] of Object.entries(savedProgress.rules())) url.searchParams.set(ruleKey(name), text);
     return this.#copier.copy(publicUrl(url.href), "URL copied. Open it on another device to add your progress there.");
   }

@@ -9,8 +9,18 @@ const URL_VERSION = 1;
 /** The longer lesson on view changes is still there, but it covers the shorter one. @type {Record<string, string>} */
 const COUNTS_FOR = { ...SUCCESSORS, "view-change-lesson": "what-to-report" };
 
-/** @param {Progress} progress @param {string} id @returns {boolean} whether it, or what it replaces, is finished */
-export const isDone = (progress, id) => [...progress.keys()].some((done) => done === id || COUNTS_FOR[done] === id);
+/**
+ * Adds the lessons that take the place of finished ones. They inherit no score, since their task is different.
+ * @param {Progress} stored as in local storage or a progress URL
+ * @returns {Progress}
+ */
+export function upgradeProgress(stored) {
+  const progress = new Map(stored);
+  for (const [id, lesson] of Object.entries(COUNTS_FOR)) {
+    if (stored.has(id) && !stored.has(lesson)) progress.set(lesson, 0);
+  }
+  return progress;
+}
 
 /** @param {string | null} text @returns {number | null} */
 export const parseMoves = (text) => (/^\d{1,4}$/.test(text ?? "") ? Number(text) : null);
@@ -45,7 +55,7 @@ export function decodeProgress(code) {
 }
 
 /**
- * @param {Progress} progress
+ * @param {Progress} progress from `upgradeProgress`
  * @param {string | null | undefined} lastOpened the id of a story
  * @returns {string | undefined} the first unfinished lesson from that one on, or else from the furthest finished one
  */
@@ -56,5 +66,5 @@ export function lessonToContinue(progress, lastOpened) {
   const furthest = mayBeOtherOrder ? -1 : LESSONS.findLastIndex((id) => progress.has(id));
   // The front page always opens the first lesson, so that says nothing about where a visitor left off.
   const from = opened > 0 ? opened : furthest + 1;
-  return [...LESSONS.slice(from), ...LESSONS].find((id) => !isDone(progress, id));
+  return [...LESSONS.slice(from), ...LESSONS].find((id) => !progress.has(id));
 }

@@ -9,21 +9,21 @@ export const REPLACED_BY = {
   ...SUCCESSORS,
   opening: "rescue",
   survive: "rescue",
-  m01: "when-to-reply",
+  m01: "fix-commit",
   unheard: "what-to-report",
-  a1: "two-logs",
+  a1: "fix-log",
   m14: "late-prepare",
-  a45: "retried-payment",
-  a42: "quick-read",
-  a25: "when-to-ack",
+  a45: "fix-retry",
+  a42: "fix-read",
+  a25: "fix-fsync",
   kill9: "pull-the-plug",
   a21: "unreadable-entry",
-  replay: "one-seed",
+  replay: "your-seed",
   await: "mid-await",
   a54: "sleeping-shard",
-  a16: "same-length",
+  a16: "seed-144",
   a8: "endless-view-change",
-  iggy4433: "rolling-restart",
+  iggy4433: "rolling-bug",
   raft: "from-raft",
   m21: "paper-bug",
   "duplicate-write": "fix-retry",
@@ -51,8 +51,7 @@ const LEVELS = ["beginner", "intermediate", "advanced"];
 
 /** @param {StoryEntry} story @returns {string | undefined} the id of the lesson or story that replaces it */
 export function replacementOf({ name }) {
-  const next = REPLACED_BY[name ?? ""];
-  return REPLACED_BY[next] ?? next;
+  return REPLACED_BY[name ?? ""];
 }
 
 /** @param {StoryEntry} challenge */

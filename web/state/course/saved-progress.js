@@ -5,7 +5,7 @@
 
 import { RULE_NAMES } from "../../pure/rule/exercise.js";
 import { COURSE_IDS, LESSONS } from "../../pure/story/course.js";
-import { lessonToContinue, parseMoves } from "../../pure/story/progress.js";
+import { lessonToContinue, parseMoves, upgradeProgress } from "../../pure/story/progress.js";
 import { requestPersistence } from "./persist.js";
 import { KEY_PREFIX } from "./progress-keys.js";
 
@@ -31,8 +31,13 @@ export class SavedProgress extends EventTarget {
     return this.#unsaved.size + this.#unsavedRules.size === 0;
   }
 
-  /** @returns {Progress} */
+  /** @returns {Progress} what counts as finished in today's course */
   read() {
+    return upgradeProgress(this.stored());
+  }
+
+  /** @returns {Progress} only the visitor's own results, to copy or restore */
+  stored() {
     const done = COURSE_IDS.filter((id) => Number.isFinite(this.#best(id)));
     return new Map(done.map((id) => [id, this.#best(id)]));
   }
@@ -74,7 +79,7 @@ export class SavedProgress extends EventTarget {
 
   /** Also removes the rules. @returns {Progress} the results that were removed */
   reset() {
-    const removed = this.read();
+    const removed = this.stored();
     this.#unsaved.clear();
     this.#unsavedRules.clear();
     for (const name of RULE_NAMES) this.#attempt((storage) => storage.removeItem(RULE_PREFIX + name));

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { CHALLENGES, COURSE_IDS, DEEPER, FINALE_ID, FORMER_LESSONS, LESSONS, SLOWER_START } from "../../pure/story/course.js";
-import { decodeProgress, encodeProgress, isDone, lessonToContinue } from "../../pure/story/progress.js";
+import { decodeProgress, encodeProgress, lessonToContinue } from "../../pure/story/progress.js";
 import { SavedProgress } from "../../state/course/saved-progress.js";
 import { ALL_OF_15, ALL_OF_18, FIRST_7_OF_15, FIRST_8_OF_18 } from "./released-progress.mjs";
 
@@ -74,7 +74,14 @@ test("Continue goes on from where the visitor is, and then to the lessons that w
 });
 
 const savedIn = (storage) => new SavedProgress(() => storage);
-const unfinished = (progress, ids = LESSONS) => ids.filter((id) => !isDone(progress, id));
+const unfinished = (progress, ids = LESSONS) => ids.filter((id) => !progress.has(id));
+
+/** @param {Map<string, number>} results @returns {Map<string, number>} what the course page reads once they are saved */
+function loaded(results) {
+  const saved = savedIn(new FakeStorage());
+  saved.merge(results);
+  return saved.read();
+}
 
 test("released progress opens whole from a URL and from storage, and survives a copy, a reset and its undo", () => {
   for (const { code, storage } of [ALL_OF_18, FIRST_8_OF_18, ALL_OF_15, FIRST_7_OF_15]) {
@@ -82,11 +89,12 @@ test("released progress opens whole from a URL and from storage, and survives a 
     assert.equal(released.size, Number(code.split(".").at(-1)));
     const stored = new FakeStorage(Object.entries(storage));
     const saved = savedIn(stored);
-    assert.deepEqual(saved.read(), released);
+    assert.deepEqual(saved.stored(), released);
 
     const otherDevice = savedIn(new FakeStorage());
-    otherDevice.merge(decodeProgress(encodeProgress(saved.read())));
-    assert.deepEqual(otherDevice.read(), released);
+    otherDevice.merge(decodeProgress(encodeProgress(saved.stored())));
+    assert.deepEqual(otherDevice.stored(), released);
+    assert.deepEqual(otherDevice.read(), saved.read());
 
     const [rules, results] = [saved.rules(), saved.reset()];
     assert.equal(stored.size, 0);
@@ -97,26 +105,26 @@ test("released progress opens whole from a URL and from storage, and survives a 
 
 test("every released result shows on the course page, as itself or as its successor", () => {
   const shown = [...LESSONS, FINALE_ID, ...SLOWER_START, ...DEEPER, ...FORMER_LESSONS, ...CHALLENGES];
-  const shownAs = (old) => shown.filter((id) => isDone(done([old]), id));
+  const shownAs = (old) => shown.filter((id) => loaded(done([old])).has(id));
   for (const old of decodeProgress(ALL_OF_15.code).keys()) {
     assert.equal(shownAs(old).length, old === "view-change-lesson" ? 2 : 1, old);
   }
   assert.deepEqual(shownAs("view-change-lesson"), ["what-to-report", "view-change-lesson"]);
   assert.deepEqual([shownAs("one-seed"), shownAs("your-seed")], [["your-seed"], ["your-seed"]]);
-  assert.deepEqual(unfinished(decodeProgress(ALL_OF_15.code), shown), []);
-  assert.deepEqual(unfinished(decodeProgress(ALL_OF_18.code)), ["restart-lesson"]);
+  assert.deepEqual(unfinished(loaded(decodeProgress(ALL_OF_15.code)), shown), []);
+  assert.deepEqual(unfinished(loaded(decodeProgress(ALL_OF_18.code))), ["restart-lesson"]);
 });
 
 test("half-way through an earlier order, Continue skips nothing that the visitor has not done", () => {
-  assert.equal(lessonToContinue(decodeProgress(FIRST_7_OF_15.code), "rescue"), "fix-retry");
-  assert.equal(lessonToContinue(decodeProgress(FIRST_8_OF_18.code), "rescue"), "fix-read");
+  assert.equal(lessonToContinue(loaded(decodeProgress(FIRST_7_OF_15.code)), "rescue"), "fix-retry");
+  assert.equal(lessonToContinue(loaded(decodeProgress(FIRST_8_OF_18.code)), "rescue"), "fix-read");
   for (const [{ code }, lessonCount] of [
     [ALL_OF_15, 15],
     [ALL_OF_18, 18],
   ]) {
     const order = [...decodeProgress(code).keys()];
     for (let count = 0; count <= lessonCount; count += 1) {
-      const progress = done(order.slice(0, count));
+      const progress = loaded(done(order.slice(0, count)));
       assert.equal(lessonToContinue(progress, "rescue"), unfinished(progress)[0], `after ${order[count - 1]}`);
     }
   }
