@@ -8,6 +8,7 @@ mod cli;
 mod compare;
 mod crash_points;
 mod deployment;
+mod documented;
 mod executor;
 mod grading;
 mod harness;
@@ -22,7 +23,6 @@ mod mutants;
 mod outages;
 mod output;
 mod pasted;
-mod released;
 mod rule;
 mod searching;
 #[cfg(unix)]
