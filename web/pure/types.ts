@@ -102,7 +102,6 @@ export type Playground = {
   advance_ticks(ticks: number): void;
   advance_to(tick: number, step: number): void;
   advance_towards(max: number): Engine.Reached | null;
-  advance_until(condition: string, max: number): boolean;
   begin_lookahead(question: Engine.Question, acts: string): void;
   catalog(): Engine.Catalog;
   set_memory_limit(mebibytes: number): void;

@@ -70,7 +70,7 @@ function started(link) {
 
 sweep("no argument makes a method of a run panic", () => {
   const methods = Object.getOwnPropertyNames(glue.Playground.prototype).filter((name) => !/^(constructor|free|__)/.test(name));
-  assert.ok(methods.includes("disk") && methods.includes("advance_until"));
+  assert.ok(methods.includes("log_entries") && methods.includes("set_until"));
   for (const link of sized(RUNS.slice(0, 1), RUNS)) {
     for (const name of methods) {
       const run = started(link);
@@ -79,7 +79,7 @@ sweep("no argument makes a method of a run panic", () => {
       for (const list of lists) attempt(`${link}: ${name}(${list})`, () => run[name](...list));
       run.advance_to(run.tick() + 2, 2 ** 32 - 1);
       assert.ok(run.frame());
-      assert.equal(run.disk(3), null);
+      assert.equal(run.log_entries(3, Uint32Array.of(1)), null);
       run.free();
     }
   }
