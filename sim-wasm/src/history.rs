@@ -1,4 +1,4 @@
-//! Exposes histories and event details. They replay the run in a second wasm instance.
+//! Exposes histories and What happened. They replay the run in a second wasm instance.
 
 use engine::explain::{history, narrative};
 use engine::frame;
@@ -80,29 +80,5 @@ impl WhatHappenedReplay {
             return Err(JsError::new(&refusal));
         }
         to_js(&self.0.advance(Tick(until.into())))
-    }
-}
-
-/// Describes the events of a run.
-#[wasm_bindgen]
-pub struct EventReplay(frame::EventReplay);
-
-#[wasm_bindgen]
-impl EventReplay {
-    /// # Errors
-    /// If the link is invalid.
-    #[wasm_bindgen(constructor)]
-    pub fn new(link: &str) -> Result<EventReplay, JsError> {
-        Ok(Self(frame::EventReplay::new(decode(link)?)?))
-    }
-
-    /// Simulates a few ticks. Returns whether the replay has reached the event.
-    pub fn advance(&mut self, tick: u32, number: f64) -> bool {
-        self.0.advance(Tick(tick.into()), number as u64)
-    }
-
-    /// Returns the event's cause, rule, manual section and source line, or null if there is no such event.
-    pub fn detail(&self, number: f64) -> Result<JsValue, JsError> {
-        to_js(&self.0.detail(number as u64))
     }
 }

@@ -235,15 +235,6 @@ impl Playground {
         to_js(&SettingRefusal::of_change(values, key, value))
     }
 
-    /// Returns a replica's WAL slots and superblock copies, or null if there is no such replica.
-    pub fn disk(&self, replica: u8) -> Result<JsValue, JsError> {
-        if replica >= self.sim.run().cluster.replicas {
-            return Ok(JsValue::NULL);
-        }
-        let replica = engine::ids::ReplicaId(replica);
-        to_js(&disk(&self.sim, replica, self.sim.selected_group()))
-    }
-
     /// Returns the recent view changes, truncated entries and repair requests.
     pub fn recent_changes(&self) -> Result<JsValue, JsError> {
         to_js(&engine::frame::recent_changes(&self.sim))
@@ -460,12 +451,6 @@ impl Playground {
     /// Splits the latency of the reply in event `number` into phases. Null if its events are no longer kept.
     pub fn latency_breakdown(&self, number: f64) -> Result<JsValue, JsError> {
         to_js(&engine::frame::latency_breakdown(&self.sim, number as u64))
-    }
-
-    /// All past and scheduled actions, in script syntax.
-    #[must_use]
-    pub fn acts(&self) -> String {
-        engine::scenario::write_acts(&self.sim.run().acts)
     }
 }
 

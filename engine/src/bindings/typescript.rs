@@ -40,7 +40,6 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<crate::frame::Details>();
     types.visit::<crate::frame::DiskTable>();
     types.visit::<crate::frame::Frame>();
-    types.visit::<crate::frame::DiskView>();
     types.visit::<crate::frame::RecentChanges>();
     types.visit::<crate::frame::ViewChangeTable>();
     types.visit::<crate::frame::EventDetail>();

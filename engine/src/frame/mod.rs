@@ -27,7 +27,7 @@ pub use authoring::{Vocabulary, story_settings, vocabulary};
 pub use catalog::{Catalog, catalog};
 pub use clients::ClientFrame;
 pub use disk::{CacheFaults, DiskView, disk};
-pub use event_detail::{EventDetail, EventReplay, ManualSection, SourceLine};
+pub use event_detail::{EventDetail, ManualSection, SourceLine};
 pub use groups::{GroupFrame, Plane};
 #[cfg(test)]
 pub(crate) use latency::Breakdown;

@@ -14,6 +14,7 @@ use crate::machine::{Genesis, Machine, Retention};
 use crate::prng::{Purpose, Rng};
 use crate::shard::auth::Authenticator;
 use crate::shard::bus::MessageBus;
+use crate::shard::group::mutation_applies;
 use crate::shard::group::{Group, GroupHandle};
 use crate::shard::host::Host;
 use crate::shard::mesh::Mesh;
@@ -52,6 +53,12 @@ pub struct Boot<B: MessageBus> {
 }
 
 impl<B: MessageBus> Boot<B> {
+    /// Whether `mutation` is enabled. It records a hit, so call it only where it changes the outcome.
+    pub(super) fn mutation_applies(&self, mutation: Mutation, bus: &B, group: GroupId) -> bool {
+        let disabled = self.rules.borrow().mutations;
+        mutation_applies(disabled, mutation, bus, group)
+    }
+
     fn config(&self, group: GroupId) -> ReplicaConfig {
         ReplicaConfig {
             group,
@@ -215,16 +222,13 @@ async fn create_group<B: MessageBus>(bus: &B, boot: &Boot<B>, id: GroupId, durab
         return;
     }
     let config = boot.config(id);
-    let mutation = Mutation::NewGroupInheritsView;
-    let is_mutated = boot.rules.borrow().mutations.contains(mutation);
     let views = boot.host.with_group(GROUP_METADATA, |metadata| {
         let replica = &metadata.group().borrow().replica;
         (replica.configuration_at(id.created_by()), replica.view())
     });
     let (mut view, latest) = views.unwrap_or_default();
-    if is_mutated && latest > view {
+    if latest > view && boot.mutation_applies(Mutation::NewGroupInheritsView, bus, id) {
         view = latest;
-        bus.note(id, ProtocolEvent::Mutated { mutation });
     }
     let superblock = Superblock {
         durability,
@@ -372,14 +376,8 @@ fn unreadable_slots<'a, B: MessageBus>(
     group: GroupId,
     wal: &'a RecoveredWal,
 ) -> impl Iterator<Item = &'a DamagedSlot> {
-    let mutations = boot.rules.borrow().mutations;
-    let skips = move |mutation, applies: bool| {
-        let is_mutated = applies && mutations.contains(mutation);
-        if is_mutated {
-            bus.note(group, ProtocolEvent::Mutated { mutation });
-        }
-        is_mutated
-    };
+    let skips =
+        move |mutation, applies: bool| applies && boot.mutation_applies(mutation, bus, group);
     let readable = move |op: Op| wal.prepares.iter().any(|prepare| prepare.header.op == op);
     let last = wal
         .prepares
@@ -398,12 +396,9 @@ fn check_config<B: MessageBus>(
     superblock: &Superblock,
     started: ReplicaConfig,
 ) -> Result<(), BootError> {
-    if superblock.matches_config(started) {
-        return Ok(());
-    }
-    let mutation = Mutation::SkipClusterSizeCheck;
-    if boot.rules.borrow().mutations.contains(mutation) {
-        bus.note(started.group, ProtocolEvent::Mutated { mutation });
+    if superblock.matches_config(started)
+        || boot.mutation_applies(Mutation::SkipClusterSizeCheck, bus, started.group)
+    {
         return Ok(());
     }
     let disk = superblock.config();

@@ -24,7 +24,7 @@ use crate::vsr::events::mark::{Mark, Marks};
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::io::{Effect, Input, Superblock};
 use crate::vsr::message::{Frame, Message, Prepare};
-use crate::vsr::mutation::Mutation;
+use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::step::ReplicaStep;
 use crate::vsr::sync::snapshot::Snapshot;
 use crate::vsr::{Context, Replica};
@@ -403,11 +403,7 @@ impl<B: MessageBus> GroupHandle<B> {
         };
         let (bus, mailbox, group) = (self.bus.clone(), Rc::clone(&self.mailbox), self.id);
         let writing = self.writers.take();
-        let mutation = Mutation::AckFromPageCache;
-        let skips_fsync = self.group.borrow().replica.mutations().contains(mutation);
-        if skips_fsync {
-            self.bus.note(self.id, ProtocolEvent::Mutated { mutation });
-        }
+        let skips_fsync = self.mutation_applies(Mutation::AckFromPageCache);
         let task = Box::pin(async move {
             let checksum = prepare.header.checksum;
             let header = Rc::clone(&prepare.header);
@@ -432,11 +428,14 @@ impl<B: MessageBus> GroupHandle<B> {
         self.spawn_append(op, task);
     }
 
+    fn mutation_applies(&self, mutation: Mutation) -> bool {
+        let disabled = self.group.borrow().replica.mutations();
+        mutation_applies(disabled, mutation, &self.bus, self.id)
+    }
+
     fn spawn_append(&self, op: Op, mut task: Task) {
         let mutations = self.group.borrow().replica.mutations();
-        let mutation = Mutation::BusyWait;
-        if mutations.contains(mutation) {
-            self.bus.note(self.id, ProtocolEvent::Mutated { mutation });
+        if self.mutation_applies(Mutation::BusyWait) {
             task = busy_waiting(task);
         }
         if mutations.contains(Mutation::BorrowAcrossAwait) {
@@ -491,16 +490,12 @@ impl<B: MessageBus> GroupHandle<B> {
     /// Writes the superblock copies in two halves, with an fsync after each. Two copies then still
     /// agree if a crash tears the write.
     fn write_superblock(&self, superblock: Rc<Superblock>) {
-        let mutation = Mutation::OverwriteAllSuperblockCopies;
-        let (order, is_at_once) = {
+        let order = {
             let group = &mut *self.group.borrow_mut();
             group.writes.superblocks += 1;
-            let mutations = group.replica.mutations();
-            (group.superblock_order, mutations.contains(mutation))
+            group.superblock_order
         };
-        if is_at_once {
-            self.bus.note(self.id, ProtocolEvent::Mutated { mutation });
-        }
+        let is_at_once = self.mutation_applies(Mutation::OverwriteAllSuperblockCopies);
         let clears_wal = self
             .group
             .borrow_mut()
@@ -607,4 +602,18 @@ impl Sender {
             message,
         }
     }
+}
+
+/// Like `Replica::mutation_applies`, for the rules that the shard follows.
+pub(super) fn mutation_applies(
+    disabled: Mutations,
+    mutation: Mutation,
+    bus: &impl MessageBus,
+    group: GroupId,
+) -> bool {
+    let applies = disabled.contains(mutation);
+    if applies {
+        bus.note(group, ProtocolEvent::Mutated { mutation });
+    }
+    applies
 }

@@ -180,10 +180,11 @@ impl<B: MessageBus> Shard<B> {
 
     fn forward(&self, frame: Frame, owner: ShardId) {
         let (id, kind, from) = (frame.group, frame.message.kind(), sender(&frame));
-        let mutation = Mutation::NoInboxWakeup;
-        if self.boot.rules.borrow().mutations.contains(mutation) {
+        if self
+            .boot
+            .mutation_applies(Mutation::NoInboxWakeup, &self.bus, id)
+        {
             self.mesh.mailbox_of(id).set_waker(Waker::noop());
-            self.bus.note(id, ProtocolEvent::Mutated { mutation });
         }
         match self.mesh.forward(frame) {
             Ok(()) => self.bus.hopped_to(owner, kind),
@@ -350,14 +351,14 @@ impl<B: MessageBus> Shard<B> {
             drop(self.parked.take(|id| catalogue.is_deleted(id)));
         }
         for id in gone {
-            if self.host.get(id).is_some_and(|group| group.is_held()) {
-                let mutation = Mutation::BorrowAcrossAwait;
-                if !self.boot.rules.borrow().mutations.contains(mutation) {
-                    // A task still holds a lease on the group, so retry on the next tick.
-                    self.catalogue_applied_at = None;
-                    continue;
-                }
-                self.bus.note(id, ProtocolEvent::Mutated { mutation });
+            if self.host.get(id).is_some_and(|group| group.is_held())
+                && !self
+                    .boot
+                    .mutation_applies(Mutation::BorrowAcrossAwait, &self.bus, id)
+            {
+                // A task still holds a lease on the group, so retry on the next tick.
+                self.catalogue_applied_at = None;
+                continue;
             }
             match self.host.remove(id) {
                 Ok(()) => self

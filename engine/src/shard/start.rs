@@ -12,7 +12,6 @@ use crate::shard::pump::Shard;
 use crate::shard::storage;
 use crate::shard::task::TaskKind;
 use crate::vsr::events::mark::{Mark, Marks};
-use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::mutation::Mutation;
 
 /// Spawns the event loop (pump) of every shard.
@@ -68,11 +67,9 @@ async fn sync_inherited_writes<B: MessageBus>(bus: &B, boot: &Boot<B>) {
     let marks = Marks::default();
     marks.hit(Mark::DirtyPageCache);
     bus.reached(&marks);
-    let mutation = Mutation::TrustPageCacheAtBoot;
-    if boot.rules.borrow().mutations.contains(mutation) {
-        return bus.note(GROUP_METADATA, ProtocolEvent::Mutated { mutation });
+    if !boot.mutation_applies(Mutation::TrustPageCacheAtBoot, bus, GROUP_METADATA) {
+        storage::sync(bus, GROUP_METADATA).await;
     }
-    storage::sync(bus, GROUP_METADATA).await;
 }
 
 fn groups_owned_by<B: MessageBus>(

@@ -59,18 +59,20 @@ impl Replica {
         let (view, ours) = (sender.view, self.view);
         let older = self.sent_in_older_view(view);
         let newer = (view > ours).then_some(Ignored::NewerView { view, ours });
-        let unless = |mutation| older.filter(|_| !self.mutations.contains(mutation));
         match message {
             Message::Prepare { .. } => newer.or(older.filter(|_| {
                 !(self.is_normal_backup()
                     && self.mutation_applies(Mutation::AcceptOldViewPrepare, ctx))
             })),
-            Message::PrepareOk { .. } => newer.or(unless(Mutation::CountStaleAcks)),
+            Message::PrepareOk { .. } => {
+                newer.or(older.filter(|_| !self.mutations.contains(Mutation::CountStaleAcks)))
+            }
             Message::Commit { .. } => newer.or(older),
             Message::StartViewChange if view == ours => self.sent_before_wipe(sender),
             Message::StartViewChange | Message::DoViewChange(_) => older,
             Message::StartView(_) if self.is_rebuilding() => Some(self.wrong_status()),
-            Message::StartView(start) => unless(Mutation::AdoptOlderView)
+            Message::StartView(start) => older
+                .filter(|_| self.refuses_older_view(view, self.mutations))
                 .or_else(|| self.for_other_incarnation(sender, start))
                 .or_else(|| {
                     let (head, ours) = (start.head(), self.log.head());
@@ -123,8 +125,9 @@ impl Replica {
     /// A StartView that was sent before a restart may lack ops that the replica acked later.
     fn for_other_incarnation(&self, sender: Sender, start: &StartView) -> Option<Ignored> {
         let (answers, ours) = (start.answers, self.incarnation);
-        let is_stale =
-            self.is_recovering() && answers.0 > 0 && !self.covers_all_acked(sender.view, start);
+        let is_stale = self.is_recovering()
+            && answers.0 > 0
+            && !self.covers_all_acked(sender.view, start, self.mutations);
         is_stale.then_some(Ignored::OtherIncarnation { answers, ours })
     }
 }

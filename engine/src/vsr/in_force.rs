@@ -13,18 +13,33 @@ use crate::vsr::view_change::dvc_merge::{self, Conflict, Merge, MergeRules};
 use crate::vsr::written::RuleName;
 
 impl Replica {
-    /// Whether `mutation` is enabled. Records a hit, so call it only where it changes the outcome.
-    #[must_use]
-    pub(super) fn mutation_applies(&self, mutation: Mutation, ctx: &mut Context<'_>) -> bool {
-        self.record_mutation_hit(mutation, ctx);
-        self.mutations.contains(mutation)
+    /// Makes a decision that the `relevant` mutations can change. `rule` is a pure function of the disabled rules. For
+    /// each of them without which it gives another result, a `Mutated` event records a *hit*.
+    ///
+    /// Code that only reads state calls the same function with `self.mutations`, and records nothing.
+    #[inline]
+    pub(super) fn decide<T: PartialEq>(
+        &self,
+        relevant: impl IntoIterator<Item = Mutation>,
+        ctx: &mut Context<'_>,
+        rule: impl Fn(Mutations) -> T,
+    ) -> T {
+        let decision = rule(self.mutations);
+        for mutation in relevant {
+            if self.mutations.contains(mutation)
+                && decision != rule(self.mutations.with(mutation, false))
+            {
+                ctx.emit(ProtocolEvent::Mutated { mutation });
+            }
+        }
+        decision
     }
 
-    /// Emits a `Mutated` event if `mutation` is enabled, to record that it has changed an outcome.
-    pub(super) fn record_mutation_hit(&self, mutation: Mutation, ctx: &mut Context<'_>) {
-        if self.mutations.contains(mutation) {
-            ctx.emit(ProtocolEvent::Mutated { mutation });
-        }
+    /// [`Self::decide`] for a rule that is simply skipped: `rule_holds || self.mutation_applies(...)`. Call it only where
+    /// it changes the outcome.
+    #[must_use]
+    pub(super) fn mutation_applies(&self, mutation: Mutation, ctx: &mut Context<'_>) -> bool {
+        self.decide([mutation], ctx, |disabled| disabled.contains(mutation))
     }
 
     /// Returns the quorum sizes, as changed by any mutations and a written `commit` rule.
@@ -62,22 +77,10 @@ impl Replica {
         ctx: &mut Context<'_>,
     ) -> Result<Merge, Conflict> {
         let (count, rules) = (self.member_count(), self.merge_rules());
-        let merge_with = |mutations: Mutations| {
-            dvc_merge::merge_for(
-                Some(own),
-                senders,
-                count,
-                self.merge_quorums(),
-                &rules.with_mutations(mutations),
-            )
-        };
-        let merged = merge_with(self.mutations);
-        for mutation in self.mutations.iter() {
-            if merged != merge_with(self.mutations.with(mutation, false)) {
-                self.record_mutation_hit(mutation, ctx);
-            }
-        }
-        merged
+        self.decide(self.mutations.iter(), ctx, |disabled| {
+            let rules = rules.with_mutations(disabled);
+            dvc_merge::merge_for(Some(own), senders, count, self.merge_quorums(), &rules)
+        })
     }
 
     /// Returns this replica's log up to its first gap, as (headers, head, `commit_max`).

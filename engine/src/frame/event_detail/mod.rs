@@ -11,13 +11,10 @@ use std::collections::VecDeque;
 
 use serde::Serialize;
 
-use crate::error::InputError;
-use crate::explain::history::Replay;
-use crate::ids::{Process, ReplicaId, Tick};
+use crate::ids::{Process, ReplicaId};
 use crate::run::Simulation;
-use crate::scenario::Run;
 use crate::scenario::written::WrittenRule;
-use crate::trace::{Event, EventKind, PacketOutcome, Recording, Row};
+use crate::trace::{Event, EventKind, PacketOutcome, Row};
 use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 use crate::vsr::mutation::Mutation;
 use crate::vsr::written::RuleName;
@@ -67,38 +64,6 @@ impl ManualSection {
             heading,
             anchor: letters.map(|it| it.to_ascii_lowercase()).collect(),
         }
-    }
-}
-
-/// Replays a run in slices to describe its events.
-pub struct EventReplay {
-    run: Run,
-    replay: Replay,
-}
-
-impl EventReplay {
-    /// # Errors
-    /// If the run is invalid.
-    pub fn new(run: Run) -> Result<Self, InputError> {
-        run.validate()?;
-        let replay = Replay::new(&run, Recording::Everything);
-        Ok(Self { run, replay })
-    }
-
-    /// Simulates a few ticks towards event `number`, which occurred in `tick`. Returns whether
-    /// [`detail`](Self::detail) can now be asked for it.
-    pub fn advance(&mut self, tick: Tick, number: u64) -> bool {
-        let is_past = self.replay.sim.now() > tick;
-        if is_past && number < self.replay.sim.record().recorder().first_kept() {
-            self.replay = Replay::new(&self.run, Recording::Everything);
-        }
-        self.replay.advance(tick)
-    }
-
-    /// Returns `None` if the replay does not hold the event.
-    #[must_use]
-    pub fn detail(&self, number: u64) -> Option<EventDetail> {
-        event_detail(&self.replay.sim, number)
     }
 }
 

@@ -3,7 +3,6 @@
 use super::*;
 use crate::ids::GROUP_METADATA;
 use crate::oracle::Invariant;
-use crate::scenario::decode;
 use crate::testing::{manual_page, simulate};
 use crate::trace::{EventClass, is_routine};
 
@@ -39,9 +38,7 @@ fn expand(sim: &Simulation, text: &str) -> EventDetail {
     let rows = sim.event_log(0, usize::MAX);
     let mut rows = rows.iter().filter(|row| row.group != Some(GROUP_METADATA));
     let row = rows.find(|row| row.sentence().contains(text)).expect(text);
-    let mut replay = EventReplay::new(decode(FAILOVER).unwrap()).unwrap();
-    while !replay.advance(row.tick, row.number) {}
-    replay.detail(row.number).unwrap()
+    event_detail(sim, row.number).unwrap()
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The members and quorums of a view. Of a cluster's machines, those that are not members are *spares*.
 
 use crate::ids::{Op, View};
-use crate::vsr::mutation::Mutation;
+use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::quorum::Quorums;
 use crate::vsr::replica::Replica;
 use crate::vsr::replica_set::ReplicaSet;
@@ -61,14 +61,18 @@ impl Replica {
     /// Whether this machine is not a member of its configuration. A spare has normal status, but neither votes nor acks.
     #[must_use]
     pub fn is_spare(&self) -> bool {
+        self.is_spare_with(self.mutations)
+    }
+
+    pub(super) fn is_spare_with(&self, disabled: Mutations) -> bool {
         self.view.is_packed()
             && !self.members().contains(self.config.replica)
-            && !self.membership_outlasts_removal()
+            && !self.membership_outlasts_removal(disabled)
     }
 
     /// Mutation M83: a machine that has taken part in a handover goes on as a member.
-    fn membership_outlasts_removal(&self) -> bool {
-        self.mutations.contains(Mutation::CountNonMembers)
+    fn membership_outlasts_removal(&self, disabled: Mutations) -> bool {
+        disabled.contains(Mutation::CountNonMembers)
             && !self.sessions.handovers.is_empty()
             && !self.is_rebuilding()
     }

@@ -160,15 +160,15 @@ impl Replica {
         (self.membership.unconfirmed, self.membership.replay) = (ReplicaSet::NONE, None);
         let op = self.commit_min;
         ctx.emit(ProtocolEvent::ConfigurationEntered { from, view, op });
-        if self.quorums != self.deployment.quorums(self.member_count()) {
-            self.record_mutation_hit(Mutation::KeepQuorumSizes, ctx);
-        }
-        if self.is_spare() {
+        let count = self.config.replica_count;
+        self.quorums = self.decide([Mutation::KeepQuorumSizes], ctx, |it| {
+            self.deployment.replica_quorums(view, count, it)
+        });
+        if self.decide([Mutation::CountNonMembers], ctx, |it| {
+            self.is_spare_with(it)
+        }) {
             self.transition_to_spare();
         } else {
-            if !self.members().contains(self.config.replica) {
-                self.record_mutation_hit(Mutation::CountNonMembers, ctx);
-            }
             self.begin_view_change();
         }
         self.begin_redirecting(&clients, ctx);

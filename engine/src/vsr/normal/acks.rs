@@ -15,7 +15,7 @@ use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::AckDurability;
 use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::message::Message;
-use crate::vsr::mutation::Mutation;
+use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica};
 use crate::vsr::status::Status;
@@ -100,23 +100,20 @@ impl Replica {
     /// Whether `op` may be acked now. Above the durable suffix, every earlier op must be stored
     /// too. Otherwise the ack would imply an earlier op that a crash can still lose (story a56).
     /// Ops in the durable checkpoint count as stored.
-    pub(in crate::vsr) fn may_ack(&self, op: Op) -> bool {
+    pub(in crate::vsr) fn may_ack(&self, op: Op, disabled: Mutations) -> bool {
         if !self.is_durable() || !self.is_in_view_log(op) || op > self.ack_limit() {
             return false;
         }
         if op <= self.checkpoint() {
-            return self.has_checkpoint_state()
-                && !self.mutations.contains(Mutation::CheckpointNotAcked);
+            return self.has_checkpoint_state() && !disabled.contains(Mutation::CheckpointNotAcked);
         }
-        if self.handover_awaits_fsync(op)
-            && !self.mutations.contains(Mutation::AckHandoverFromMemory)
-        {
+        if self.handover_awaits_fsync(op) && !disabled.contains(Mutation::AckHandoverFromMemory) {
             return false;
         }
         if op <= self.durable.head() {
             return self.is_stored(op);
         }
-        let ignores_order = self.mutations.contains(Mutation::AckOutOfOrder);
+        let ignores_order = disabled.contains(Mutation::AckOutOfOrder);
         op <= self.stored_through || (ignores_order && self.is_stored(op))
     }
 
@@ -134,20 +131,17 @@ impl Replica {
         let mut index = 0;
         while let Some(&(op, checksum)) = self.phase.pending_acks.entries.get(index) {
             let is_out_of_order = op > self.stored_through;
-            if op <= self.checkpoint() {
-                self.record_mutation_hit(Mutation::CheckpointNotAcked, ctx);
-            }
-            if self.may_ack(op) {
-                if self.handover_awaits_fsync(op) {
-                    self.record_mutation_hit(Mutation::AckHandoverFromMemory, ctx);
-                }
-                if is_out_of_order {
-                    self.record_mutation_hit(Mutation::AckOutOfOrder, ctx);
-                }
+            let may_ack = |disabled| self.may_ack(op, disabled);
+            let is_skipped =
+                op <= self.checkpoint() && self.mutation_applies(Mutation::CheckpointNotAcked, ctx);
+            let early = [Mutation::AckHandoverFromMemory, Mutation::AckOutOfOrder];
+            if !is_skipped && self.decide(early, ctx, may_ack) {
                 self.phase.pending_acks.entries.remove(index);
                 self.send_ack(op, checksum, ctx);
-            } else if drops_delayed_ack && self.log.is_synced(op) {
-                self.record_mutation_hit(Mutation::DropDelayedSelfAck, ctx);
+            } else if drops_delayed_ack
+                && self.log.is_synced(op)
+                && self.mutation_applies(Mutation::DropDelayedSelfAck, ctx)
+            {
                 self.phase.pending_acks.entries.remove(index);
             } else if is_out_of_order && in_order {
                 // No later op can be acked either.

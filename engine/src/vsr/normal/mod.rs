@@ -450,11 +450,8 @@ impl Replica {
     pub(super) fn write_prepare(&mut self, prepare: &Rc<Prepare>, ctx: &mut Context<'_>) {
         ctx.effects.push(Effect::WritePrepare(Rc::clone(prepare)));
         self.track_wal_body(prepare);
-        let has_slot =
-            prepare.header.op.0 <= self.checkpoint().0 + u64::from(self.knobs.journal_slots);
-        if !has_slot {
-            self.record_mutation_hit(Mutation::ReuseSlotBeforeCheckpoint, ctx);
-        }
+        let has_slot = |disabled| prepare.header.op <= self.journal_limit_with(disabled);
+        self.decide([Mutation::ReuseSlotBeforeCheckpoint], ctx, has_slot);
         if self.status() == Status::Normal && self.mutation_applies(Mutation::AckBeforeSync, ctx) {
             self.send_ack(prepare.header.op, prepare.header.checksum, ctx);
         }
@@ -484,7 +481,7 @@ impl Replica {
         };
         sender.ignore(reason, ctx);
         // A checkpointed op is committed, so it matches this view's log.
-        if (is_known || op <= self.checkpoint()) && self.may_ack(op) {
+        if (is_known || op <= self.checkpoint()) && self.may_ack(op, self.mutations) {
             self.send_ack(op, checksum, ctx);
         }
     }

@@ -62,7 +62,9 @@ impl Replica {
         let (Some(result), Some(checksum)) = (result, self.log.identity(self.commit_min)) else {
             return false;
         };
-        self.record_mutation_hit(Mutation::ServeLocalReads, ctx);
+        if !self.mutation_applies(Mutation::ServeLocalReads, ctx) {
+            return false;
+        }
         let reply = Reply {
             client: request.client,
             session: request.session,

@@ -28,10 +28,9 @@ impl Replica {
         }
         match self.lack_of_room() {
             None => {
-                if self.is_sealed() {
-                    self.record_mutation_hit(Mutation::PrepareAfterHandover, ctx);
+                if !self.is_sealed() || self.mutation_applies(Mutation::PrepareAfterHandover, ctx) {
+                    self.prepare(request, ctx);
                 }
-                self.prepare(request, ctx);
             }
             Some(RequestDropped::PipelineFull { .. })
                 if self.mutation_applies(Mutation::UnboundedPipeline, ctx) =>

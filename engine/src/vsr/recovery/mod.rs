@@ -106,9 +106,7 @@ impl Replica {
         if lost_memory && replica.mutation_applies(Mutation::NackAfterLosingMemory, ctx) {
             lost_memory = false;
         }
-        if replica.recover_log(&recovered.prepares, &recovered.damaged) {
-            replica.record_mutation_hit(Mutation::TruncateAtGap, ctx);
-        }
+        replica.recover_log(&recovered.prepares, &recovered.damaged, ctx);
         // Corruption above the head may hide entries that were acked.
         let is_head_uncertain = replica.log.damaged_max() > Some(replica.log.head());
         replica.earlier_acks = EarlierAcks::Unconfirmed {
@@ -150,9 +148,13 @@ impl Replica {
 
     /// Rebuilds the in-memory log from the superblock's suffix and the WAL. Above the suffix, only
     /// entries prepared in `log_view` are kept. Entries below it stay unproven until the hash chain
-    /// reaches them, and checkpointed entries are only tracked for repair. Returns whether mutation
-    /// M56 dropped entries after a gap.
-    fn recover_log(&mut self, prepares: &[Rc<Prepare>], damaged: &[DamagedSlot]) -> bool {
+    /// reaches them, and checkpointed entries are only tracked for repair.
+    fn recover_log(
+        &mut self,
+        prepares: &[Rc<Prepare>],
+        damaged: &[DamagedSlot],
+        ctx: &mut Context<'_>,
+    ) {
         let durable = Rc::clone(&self.durable);
         let suffix = durable.log();
         let suffix_first = suffix.first().map_or(Op(1), |header| header.op);
@@ -176,7 +178,9 @@ impl Replica {
             let belongs = if header.op > suffix_head {
                 let is_ours = header.view == self.log_view;
                 let is_beyond = ends_at_gap && !self.has_no_empty_slot_before(header.op, damaged);
-                is_cut |= is_ours && is_beyond;
+                if is_ours && is_beyond && !is_cut {
+                    is_cut = self.mutation_applies(Mutation::TruncateAtGap, ctx);
+                }
                 is_ours && !is_beyond
             } else if header.op >= suffix_first {
                 self.log.identity(header.op) == Some(header.checksum)
@@ -203,7 +207,6 @@ impl Replica {
         self.log.set_proven_from(self.log.head());
         // Entries that contradict the hash chain become gaps. Boot emits no events for them.
         self.log.prove(self.commit_min);
-        is_cut
     }
 
     /// Whether an unreadable slot has the header of an entry that the durable log excludes. An ack follows the header
@@ -266,10 +269,10 @@ impl Replica {
         let recovering = true;
         let message = Message::RequestStartView { recovering, anyone };
         self.send_to_each(self.probed_machines(attempts), &message, ctx);
-        if self.can_vote() {
+        let are_exhausted = self.phase.probe_attempts > self.knobs.probe_attempts_max;
+        let probes_on = are_exhausted && self.mutation_applies(Mutation::RecoveringNeverVotes, ctx);
+        if !probes_on && self.can_vote() {
             self.vote_to_leave(LeaveCause::ProbesUnanswered { attempts }, ctx);
-        } else if self.phase.probe_attempts > self.knobs.probe_attempts_max {
-            self.record_mutation_hit(Mutation::RecoveringNeverVotes, ctx);
         }
     }
 

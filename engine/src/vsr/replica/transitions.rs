@@ -104,9 +104,9 @@ impl Replica {
         });
         if self.status == Status::ViewChange {
             self.failed_views = self.failed_views.saturating_add(1);
-            if self.failed_views >= u32::from(self.member_count()) {
-                self.record_mutation_hit(Mutation::NoViewChangeBackoff, ctx);
-            }
+            self.decide([Mutation::NoViewChangeBackoff], ctx, |it| {
+                self.timeout_doublings(it)
+            });
         }
         self.reset_for_view(view, ctx);
         self.begin_view_change();

@@ -9,7 +9,7 @@ use crate::vsr::events::mark::Mark;
 use crate::vsr::events::reason::{TransferCause, TransferEnd};
 use crate::vsr::events::snapshot::SnapshotEvent;
 use crate::vsr::io::Effect;
-use crate::vsr::mutation::Mutation;
+use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::replica::{Context, Replica};
 use crate::vsr::superblock::{Checkpoint, SNAPSHOT_AREAS};
 use crate::vsr::sync::snapshot::Snapshot;
@@ -68,7 +68,11 @@ impl Replica {
     /// The highest op that fits in the WAL without overwriting an entry above the checkpoint.
     #[must_use]
     pub fn journal_limit(&self) -> Op {
-        let reusable_through = if self.mutations.contains(Mutation::ReuseSlotBeforeCheckpoint) {
+        self.journal_limit_with(self.mutations)
+    }
+
+    pub(in crate::vsr) fn journal_limit_with(&self, disabled: Mutations) -> Op {
+        let reusable_through = if disabled.contains(Mutation::ReuseSlotBeforeCheckpoint) {
             self.commit_min.max(self.checkpoint())
         } else {
             self.checkpoint()

@@ -15,7 +15,7 @@ use crate::vsr::events::reason::{EnterCause, Ignored, LeaveCause, MergeOutcome};
 use crate::vsr::kind::MessageKind;
 use crate::vsr::log::SlotState;
 use crate::vsr::message::{DoViewChange, DvcEntry, Message, StartView, Vote};
-use crate::vsr::mutation::Mutation;
+use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::normal::acks::PendingAcks;
 use crate::vsr::observed::MergeResult;
 use crate::vsr::phase::{OwnVote, ViewChangeStage};
@@ -56,11 +56,15 @@ impl Replica {
     /// has had a turn as primary, up to 16×.
     #[must_use]
     pub fn view_change_timeout(&self) -> u32 {
-        if self.mutations.contains(Mutation::NoViewChangeBackoff) {
-            return self.knobs.view_change_wait_ticks;
+        self.knobs.view_change_wait_ticks << self.timeout_doublings(self.mutations)
+    }
+
+    pub(super) fn timeout_doublings(&self, disabled: Mutations) -> u32 {
+        if disabled.contains(Mutation::NoViewChangeBackoff) {
+            return 0;
         }
         let rounds = self.failed_views / u32::from(self.member_count());
-        self.knobs.view_change_wait_ticks << rounds.min(WAIT_DOUBLINGS_MAX)
+        rounds.min(WAIT_DOUBLINGS_MAX)
     }
 
     pub(super) fn vote_to_leave(&mut self, cause: LeaveCause, ctx: &mut Context<'_>) {
@@ -166,10 +170,10 @@ impl Replica {
             return;
         }
         let expiry_ticks = self.knobs.vote_expiry_ticks;
-        if self.phase.leave_votes.unexpired(now, expiry_ticks).len() < need {
-            self.record_mutation_hit(Mutation::VotesNeverExpire, ctx);
+        let unexpired = self.phase.leave_votes.unexpired(now, expiry_ticks).len();
+        if unexpired >= need || self.mutation_applies(Mutation::VotesNeverExpire, ctx) {
+            self.transition_to_view_change(self.view.next(), EnterCause::Votes { have, need }, ctx);
         }
-        self.transition_to_view_change(self.view.next(), EnterCause::Votes { have, need }, ctx);
     }
 
     /// The view-change quorum, unless a mutation lowers it.
@@ -267,7 +271,7 @@ impl Replica {
         let entries = (first..=last.0).map(Op).map(|op| DvcEntry {
             op,
             header: self.log.header(op).map(Rc::clone),
-            vote: self.apply_vote_mutations(op, self.vote_on(op)),
+            vote: self.vote_on(op, self.mutations),
         });
         let lineage = self.lineage_below(commit_max).map(|header| DvcEntry {
             op: header.op,
@@ -293,41 +297,32 @@ impl Replica {
     }
 
     /// Returns our vote on `op` for a DoViewChange. A nack promises that we never acked the op.
-    fn vote_on(&self, op: Op) -> Vote {
+    fn vote_on(&self, op: Op, disabled: Mutations) -> Vote {
+        // A corrupt slot may have held an entry that we acked.
+        let may_have_acked =
+            self.log.is_damaged(op) && !disabled.contains(Mutation::NackCorruptSlot);
         match self.log.state(op) {
             SlotState::Held { .. } | SlotState::Checkpointed => Vote::Present,
-            // A corrupt slot may have held an entry that we acked.
-            SlotState::Known | SlotState::Missing if self.log.is_damaged(op) => Vote::Abstain,
+            SlotState::Known | SlotState::Missing if may_have_acked => Vote::Abstain,
+            SlotState::Known if disabled.contains(Mutation::AbstainOnMissingBody) => Vote::Abstain,
             // The slot is readable, and this body was never written to it, even if we know its header.
             SlotState::Known | SlotState::Missing => Vote::Nack,
         }
     }
 
-    /// Mutations M09 and M67: the vote that is sent in place of `vote`.
-    fn apply_vote_mutations(&self, op: Op, mut vote: Vote) -> Vote {
-        if vote == Vote::Abstain && self.mutations.contains(Mutation::NackCorruptSlot) {
-            vote = Vote::Nack;
-        }
-        if vote == Vote::Nack
-            && self.mutations.contains(Mutation::AbstainOnMissingBody)
-            && matches!(self.log.state(op), SlotState::Known)
-        {
-            vote = Vote::Abstain;
-        }
-        vote
-    }
-
-    /// Records a hit for each mutation that changed one of our votes in `dvc`.
+    /// Records a hit for the mutation of the votes on corrupt slots, and for that of the votes on readable ones.
     fn record_vote_mutations(&self, dvc: &DoViewChange, ctx: &mut Context<'_>) {
-        let has_vote = |vote, is_corrupt| {
-            let mut entries = dvc.log().iter();
-            entries.any(|it| it.vote == vote && self.log.is_damaged(it.op) == is_corrupt)
-        };
-        if has_vote(Vote::Nack, true) {
-            self.record_mutation_hit(Mutation::NackCorruptSlot, ctx);
-        }
-        if has_vote(Vote::Abstain, false) {
-            self.record_mutation_hit(Mutation::AbstainOnMissingBody, ctx);
+        for (mutation, is_corrupt) in [
+            (Mutation::NackCorruptSlot, true),
+            (Mutation::AbstainOnMissingBody, false),
+        ] {
+            self.decide([mutation], ctx, |disabled| {
+                let ops = dvc.log().iter().map(|it| it.op);
+                let slots = ops.filter(|&op| self.log.is_damaged(op) == is_corrupt);
+                slots
+                    .filter(|&op| self.vote_on(op, disabled) == Vote::Nack)
+                    .count()
+            });
         }
     }
 
@@ -429,7 +424,7 @@ impl Replica {
                 kept: decision.kept,
                 copies: decision.copies,
                 nacks: decision.nacks,
-                own: self.vote_on(decision.op),
+                own: self.vote_on(decision.op, Mutations::NONE),
             });
         }
         ctx.emit(ProtocolEvent::Merged {

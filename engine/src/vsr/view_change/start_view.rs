@@ -20,7 +20,7 @@ use crate::vsr::events::mark::Mark;
 use crate::vsr::events::protocol::ProtocolEvent;
 use crate::vsr::events::reason::Ignored;
 use crate::vsr::message::StartView;
-use crate::vsr::mutation::Mutation;
+use crate::vsr::mutation::{Mutation, Mutations};
 use crate::vsr::normal::acks::PendingAcks;
 use crate::vsr::replica::assertions::precondition;
 use crate::vsr::replica::{Context, Replica, Sender};
@@ -37,16 +37,19 @@ impl Replica {
     ) {
         let rejection = self.reason_to_reject_start_view(sender, start);
         if rejection.is_none() {
-            if sender.view < self.view {
-                self.record_mutation_hit(Mutation::AdoptOlderView, ctx);
-            }
-            if self.is_recovering() && !self.covers_earlier_acks(sender.view, start) {
-                self.record_mutation_hit(Mutation::AcceptStaleStartView, ctx);
+            let view = sender.view;
+            self.decide([Mutation::AdoptOlderView], ctx, |it| {
+                self.refuses_older_view(view, it)
+            });
+            if self.is_recovering() {
+                self.decide([Mutation::AcceptStaleStartView], ctx, |it| {
+                    self.covers_all_acked(view, start, it)
+                });
             }
         }
         let is_current_view = self.status() == Status::Normal && self.view == sender.view;
         let is_useful = rejection.is_none() || is_current_view && !self.is_primary();
-        if is_useful && self.covers_all_acked(sender.view, start) {
+        if is_useful && self.covers_all_acked(sender.view, start, self.mutations) {
             self.earlier_acks.confirm();
         }
         let Some(reason) = rejection else {
@@ -71,14 +74,21 @@ impl Replica {
         (has_joined && head <= ours).then_some(Ignored::NothingNew { head, ours })
     }
 
-    /// Whether a StartView, together with our own log, covers every op that an earlier incarnation
-    /// acked in that view. This is trivially true if our log is from an older view.
-    pub(in crate::vsr) fn covers_all_acked(&self, view: View, start: &StartView) -> bool {
-        self.covers_earlier_acks(view, start)
-            || self.mutations.contains(Mutation::AcceptStaleStartView)
+    pub(in crate::vsr) fn refuses_older_view(&self, view: View, disabled: Mutations) -> bool {
+        view < self.view && !disabled.contains(Mutation::AdoptOlderView)
     }
 
-    fn covers_earlier_acks(&self, view: View, start: &StartView) -> bool {
+    /// Whether a StartView, together with our own log, covers every op that an earlier incarnation
+    /// acked in that view. This is trivially true if our log is from an older view.
+    pub(in crate::vsr) fn covers_all_acked(
+        &self,
+        view: View,
+        start: &StartView,
+        disabled: Mutations,
+    ) -> bool {
+        if disabled.contains(Mutation::AcceptStaleStartView) {
+            return true;
+        }
         let is_new = view > self.durable.view || self.log_view < view;
         let reach = start.head().max(self.log.head());
         let is_readable = self.log.damaged_max().is_none_or(|op| op <= reach);
