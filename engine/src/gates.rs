@@ -1,8 +1,8 @@
 //! Coverage requirements. A run that misses one is vacuous: too little happened to prove anything.
 
 use serde::{Deserialize, Serialize};
+use vsr::ids::GROUP_METADATA;
 
-use crate::ids::GROUP_METADATA;
 use crate::scenario::Run;
 use crate::sim::record::Record;
 use crate::workload::{Action, Outcome};

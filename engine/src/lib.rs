@@ -100,13 +100,10 @@
 //!
 //! Most programs need only the types at the crate root. The modules are the layers beneath them.
 
-mod collections;
 pub mod diagnosis;
-pub mod digest;
 pub mod error;
 pub mod explain;
 pub mod frame;
-pub mod ids;
 pub mod prng;
 pub mod process_set;
 pub mod regions;
@@ -116,31 +113,36 @@ pub mod bindings;
 pub mod command;
 pub mod fuzz;
 mod gates;
-pub mod journal;
 pub mod judge;
-pub mod machine;
 pub mod oracle;
 pub mod run;
+pub mod run_hash;
 pub mod scenario;
-pub mod shard;
 pub mod sim;
 #[cfg(test)]
 mod testing;
 pub mod trace;
-pub mod vsr;
 pub mod workload;
+
+pub use vsr;
+pub use vsr::{digest, ids, journal, machine, shard};
+
+#[doc(inline)]
+pub use vsr::{
+    ids::{ClientId, GroupId, Op, ReplicaId, Tick, View},
+    io::Status,
+    mutation::Mutation,
+};
 
 #[doc(inline)]
 pub use crate::{
     error::InputError,
-    ids::{ClientId, GroupId, Op, ReplicaId, Tick, View},
     oracle::{Invariant, Violation},
     regions::Region,
     run::{ActionError, Builder, ReplicaState, Simulation, Verdict, VerdictKind},
     scenario::{Action, Links, Profile, Run, Setting, Verb},
     sim::{StallCounts, record::Totals},
     trace::{Event, EventKind, Recording},
-    vsr::{io::Status, mutation::Mutation},
 };
 
 #[cfg(doctest)]

@@ -2,7 +2,8 @@
 
 use std::fmt::{self, Write as _};
 
-use crate::ids::{CLIENTS_MAX, Process, REPLICAS_MAX};
+use vsr::collections::set_bit_indices;
+use vsr::ids::{CLIENTS_MAX, Process, REPLICAS_MAX};
 
 pub const PROCESSES_MAX: u8 = REPLICAS_MAX + CLIENTS_MAX;
 
@@ -41,17 +42,6 @@ impl ProcessSet {
     }
 }
 
-/// Returns the indices of the set bits, in ascending order.
-pub(crate) fn set_bit_indices(mut bits: u32) -> impl Iterator<Item = u8> {
-    std::iter::from_fn(move || {
-        let index = u8::try_from(bits.trailing_zeros()).ok()?;
-        (bits != 0).then(|| {
-            bits &= bits - 1;
-            index
-        })
-    })
-}
-
 impl FromIterator<Process> for ProcessSet {
     fn from_iter<I: IntoIterator<Item = Process>>(processes: I) -> Self {
         let mut set = Self::default();
@@ -83,7 +73,7 @@ impl fmt::Display for ProcessSet {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{ClientId, ReplicaId};
+    use vsr::ids::{ClientId, ReplicaId};
 
     #[test]
     fn process_set_displays_in_script_syntax() {

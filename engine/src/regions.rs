@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::ids::{Process, REPLICAS_MAX};
+use vsr::ids::{Process, REPLICAS_MAX};
 
 /// The settings of regions. Change them through [`Setting`](crate::Setting).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,17 +1,18 @@
 //! Test helpers that simulate a run from its URL and inspect the verdict and events.
 
+use vsr::Replica;
+use vsr::events::host::HostEvent;
+use vsr::events::mark::Mark;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GroupId, ReplicaId, Tick};
+
 use crate::fuzz::FuzzRun;
 use crate::fuzz::rotation::SweepStrategy;
-use crate::ids::{GroupId, ReplicaId, Tick};
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::{Run, decode};
 use crate::sim::{Simulator, StopAt};
 use crate::trace::{Event, EventKind, Recorder, Recording};
-use crate::vsr::Replica;
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::mark::Mark;
-use crate::vsr::events::protocol::ProtocolEvent;
-pub(crate) use crate::vsr::planted::PlantedBug;
+pub(crate) use vsr::planted::PlantedBug;
 
 fn recorder() -> Recorder {
     Recorder::new(Recording::Everything, 1 << 20)

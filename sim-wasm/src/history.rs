@@ -1,7 +1,6 @@
 //! Exposes histories and What happened. They replay the run in a second wasm instance.
 
 use engine::explain::{history, narrative};
-use engine::frame;
 use engine::ids::{GroupId, Op, Tick};
 use engine::oracle::Invariant;
 use engine::scenario::decode;

@@ -20,7 +20,7 @@ use engine::command::{read_pasted, real, replay_command};
 use engine::explain::lookahead::{Lookahead, Question};
 use engine::explain::outage::fault_history;
 use engine::explain::trial::TrialRun;
-use engine::frame::{disk, frame, packets};
+use engine::frame::{frame, packets};
 use engine::ids::Tick;
 use engine::run::{CardStops, Simulation, Until};
 use engine::scenario::{Run, decode, encode};

@@ -32,8 +32,8 @@ export function sourceUrl(env, root) {
   if (!repository) return null;
   const git = (/** @type {string[]} */ ...words) => spawnSync("git", words, { cwd: root, encoding: "utf8" });
   const head = git("rev-parse", "HEAD");
-  if (head.status !== 0 || git("diff", "--quiet", "HEAD", "--", "engine/src").status !== 0) {
-    console.warn("Source links are left out: engine/src does not match a git commit.");
+  if (head.status !== 0 || git("diff", "--quiet", "HEAD", "--", "engine/src", "vsr/src").status !== 0) {
+    console.warn("Source links are left out: the Rust source does not match a git commit.");
     return null;
   }
   return `${repository}/blob/${head.stdout.trim()}/`;
@@ -42,7 +42,7 @@ export function sourceUrl(env, root) {
 /** @param {string} root the checkout @returns {Record<string, { path: string, line: number }>} the line that each planted bug changes */
 export function bugLines(root) {
   const places = BUGS.map(({ id, source: [file, text] }) => {
-    const path = `engine/src/vsr/${file}`;
+    const path = `vsr/src/protocol/${file}`;
     const line =
       1 +
       readFileSync(join(root, path), "utf8")

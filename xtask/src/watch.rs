@@ -7,7 +7,7 @@ use std::thread;
 use std::time::{Duration, SystemTime};
 
 const POLL: Duration = Duration::from_millis(500);
-const WATCHED: [&str; 5] = ["docs", "engine", "sim-wasm", "story-wasm", "web"];
+const WATCHED: [&str; 6] = ["docs", "engine", "sim-wasm", "story-wasm", "vsr", "web"];
 /// Names of folders to skip at any depth, since the site is not built from them.
 const UNWATCHED: [&str; 5] = ["build", "e2e", "node_modules", "test", "tests"];
 

@@ -1,7 +1,7 @@
 //! CLI tests of the executor's task schedule: its hash, the `pick` verb, and Perfetto task slices.
 
-use engine::digest::RunHash;
 use engine::run::Simulation;
+use engine::run_hash::RunHash;
 use engine::scenario::decode;
 use engine::trace::Recorder;
 use engine::trace::schedule::ScheduleEffect;

@@ -1,5 +1,5 @@
-//! Installs the fuzzer from a git URL, and follows the tutorial in a fresh clone. Only the soak
-//! goes as far as compiling the engine again.
+//! Installs the fuzzer and depends on the library by git URL, and follows the tutorial in a fresh clone. Only
+//! the soak goes as far as compiling the engine again.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
@@ -7,7 +7,7 @@ use std::sync::Mutex;
 
 use crate::harness::{report_value, stderr, stdout};
 
-/// Held while a test builds in [`shared_target`], from which the other may remove files.
+/// Held while a test builds in [`shared_target`], from which another may remove files.
 static COMPILING: Mutex<()> = Mutex::new(());
 
 /// Runs a command that must succeed, and returns its stdout without trailing whitespace.
@@ -47,7 +47,7 @@ fn shared_target() -> PathBuf {
 /// Removes the workspace's compiled crates. Cargo assumes that git sources never change, and would
 /// otherwise install the previous snapshot's build.
 fn forget_last_build(target: &Path) {
-    for package in ["engine", "cli"] {
+    for package in ["vsr", "engine", "cli"] {
         let built = target.join("debug/build").join(package);
         if built.exists() {
             std::fs::remove_dir_all(built).unwrap();
@@ -129,6 +129,88 @@ fn soak_binary_installed_from_git_works_outside_a_checkout() {
         std::fs::read_dir(&empty).unwrap().next().is_none(),
         "the binary must not create files"
     );
+}
+
+/// The newest release. The Rust programs in its user docs must keep working.
+const RELEASE: &str = "c6c1e780";
+
+/// Runs git in the checkout.
+fn git(arguments: &[&str]) -> Command {
+    let mut command = Command::new("git");
+    command
+        .args(arguments)
+        .current_dir(env!("CARGO_MANIFEST_DIR"));
+    command
+}
+
+fn released_file(path: &str) -> String {
+    run(&mut git(&["show", &format!("{RELEASE}:{path}")]))
+}
+
+/// Returns the doc comments of a Rust file as Markdown.
+fn doc_comments(source: &str) -> String {
+    let comments = source.lines().filter_map(|line| {
+        let line = line.trim_start();
+        line.strip_prefix("//!").or(line.strip_prefix("///"))
+    });
+    Vec::from_iter(comments.map(str::trim_start)).join("\n")
+}
+
+#[test]
+#[ignore = "soak"]
+fn soak_the_programs_in_the_released_docs_pass_outside_a_checkout() {
+    // A copy from a template or a ZIP has no release to keep working. The soak warns about it.
+    if !git(&["cat-file", "-e", RELEASE])
+        .status()
+        .unwrap()
+        .success()
+    {
+        return;
+    }
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("library");
+    let address = fetch_snapshot(&folder);
+    let project = folder.join("project");
+    let _ = std::fs::remove_dir_all(&project);
+    let write = |path: &str, text: &str| {
+        let path = project.join(path);
+        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+        std::fs::write(path, text).unwrap();
+    };
+    write(
+        "Cargo.toml",
+        &format!(
+            "package = {{ name = 'programs', edition = '2024' }}\n\
+             dependencies.engine = {{ git = '{address}', features = ['encoding'] }}\n\
+             profile.dev = {{ opt-level = 0, debug = false }}\n\
+             [workspace]\n"
+        ),
+    );
+    write("Cargo.lock", include_str!("../../../Cargo.lock"));
+    for (path, source) in [
+        ("tests/crash_primary.rs", "examples/crash_primary.rs"),
+        ("tests/counter.rs", "examples/replica_without_simulator.rs"),
+        (
+            "tests/generated.rs",
+            "tests/library/printed_by_workload_fuzz.rs",
+        ),
+    ] {
+        write(path, &released_file(&format!("engine/{source}")));
+    }
+    let mut docs = released_file("docs/library.md");
+    for module in ["lib.rs", "fuzz/compare/mod.rs", "shard/encoding/mod.rs"] {
+        docs += "\n\n";
+        docs += &doc_comments(&released_file(&format!("engine/src/{module}")));
+    }
+    write("src/docs.md", &docs);
+    write("src/lib.rs", "#![doc = include_str!(\"docs.md\")]");
+
+    let _compiling = COMPILING.lock();
+    forget_last_build(&shared_target());
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(["test", "--offline"]).current_dir(&project);
+    let report = run(cargo.env("CARGO_TARGET_DIR", shared_target()));
+    // Two examples, the generated test, two programs of the guide and six of the crate's docs.
+    assert_eq!(report.matches(" ... ok").count(), 11, "{report}");
 }
 
 #[cfg(unix)]

@@ -1,11 +1,11 @@
 //! Splits a frame into the text that never changes, which the page fetches once, and the rest.
 
 use serde::Serialize;
+use vsr::mutation::Mutation;
 
 use crate::frame::Frame;
 use crate::oracle::{CheckState, Invariant};
 use crate::scenario::Tool;
-use crate::vsr::mutation::Mutation;
 
 /// The static parts of `Frame::mutations` and `Frame::checks`, in the same order, and the page's tools.
 #[derive(Serialize)]

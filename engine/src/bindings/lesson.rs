@@ -1,6 +1,8 @@
 //! Lessons, for the page and the CLI: the built-in ones, the progress of an attack, the check of a file, and homework.
 
 use serde::Serialize;
+use vsr::mutation::Mutations;
+use vsr::written::RuleName;
 
 use crate::error::InputError;
 use crate::judge::{Judge, Outcome, PartSpan};
@@ -8,8 +10,6 @@ use crate::scenario::challenge::lesson::{GOAL_PART, GoalPart, SHOW_ME};
 use crate::scenario::{
     Cluster, LessonPlan, ParsedStory, Run, Staging, StoryProblem, decode, encode, parse_acts,
 };
-use crate::vsr::mutation::Mutations;
-use crate::vsr::written::RuleName;
 
 /// The id and Markdown of each built-in lesson.
 pub const LESSONS: &[(&str, &str)] = crate::scenario::challenge::LESSONS;

@@ -14,8 +14,10 @@ pub use compact::{CompactFrame, frame_tables};
 pub use refusal::SettingRefusal;
 
 use serde::Serialize;
+use vsr::collections::sort_by_key;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::message::MessageKind;
 
-use crate::collections::sort_by_key;
 use crate::explain::outage::{Outage, explain_outage};
 use crate::fuzz::compare::{Histogram, Percentiles};
 use crate::judge::{goal_text, goal_with_names};
@@ -26,8 +28,6 @@ use crate::trace::outage::{Wait, threshold_ticks};
 use crate::trace::{
     EventKind, MomentKind, Row, SecondStats, SlowReply, action_summary, is_routine,
 };
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::MessageKind;
 
 const OUTAGES_EXPLAINED: usize = 3;
 
@@ -158,7 +158,7 @@ pub struct ActionFacts {
     /// Such as `g0` or `meta`.
     group: String,
     /// The client that sends a request to that group.
-    client: Option<crate::ids::ClientId>,
+    client: Option<vsr::ids::ClientId>,
     is_write: bool,
     /// False for an action that only checks or ends the script.
     has_effect: bool,

@@ -1,14 +1,15 @@
 //! What the editor of written rules needs: their descriptions, and the result of parsing one.
 
 use serde::Serialize;
+use vsr::mutation::Mutation;
+use vsr::written::RuleName;
 
 use crate::error::InputError;
 use crate::fuzz::rule_check::{case_names, default_seeds};
 pub use crate::scenario::written::WrittenRule;
 use crate::scenario::written::parse;
+use crate::scenario::written::rule_named;
 use crate::trace::labels::capitalised;
-use crate::vsr::mutation::Mutation;
-use crate::vsr::written::RuleName;
 
 /// A rule that can be written.
 #[derive(Serialize)]
@@ -165,7 +166,7 @@ pub enum ParsedRule {
 /// # Errors
 /// If no rule has this name.
 pub fn parse_rule(name: &str, text: &str) -> Result<ParsedRule, InputError> {
-    let error = match parse(RuleName::from_text(name)?, text) {
+    let error = match parse(rule_named(name)?, text) {
         Ok(rule) => {
             return Ok(ParsedRule::Rule {
                 text: rule.text(),

@@ -1,13 +1,13 @@
 //! The output of the story parser, and the tables that the site build reads through it.
 
 use serde::Serialize;
+use vsr::kind::MessageKind;
+use vsr::kind::MessageType;
 
 use crate::scenario::challenge::{CHALLENGE_IDS, LESSON_IDS};
 use crate::scenario::{
     Card, Field, Formatted, LessonPlan, ParsedStory, Staging, StoryProblem, encode, url_keys,
 };
-use crate::vsr::kind::MessageKind;
-use crate::vsr::kind::MessageType;
 
 /// A parsed story, as the page receives it.
 #[derive(Serialize)]

@@ -1,10 +1,11 @@
 //! Reads pasted text that contains a share link or a `workload-fuzz` command.
 
+use vsr::ids::Tick;
+
 use super::run_flags::story_run;
 use super::{Flag, RunFlags, TICKS_DEFAULT, parse_ticks, replay_phases, shell};
 use crate::error::InputError;
 use crate::fuzz::{FuzzOptions, FuzzRun};
-use crate::ids::Tick;
 use crate::scenario::{
     Action, Cursor, EPOCH, FoundLink, Plane, Run, TimedAction, Verb, decode, encode,
     excerpt_for_error, find_link, seed_from_text, suggest,

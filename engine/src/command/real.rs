@@ -1,7 +1,8 @@
 //! Which runs `vsr-node cluster` can play on real processes, according to the tables of settings and verbs. The page
 //! asks too, before it offers that command. Unstable: this module is not part of the library API.
 
-use crate::ids::Tick;
+use vsr::ids::Tick;
+
 use crate::scenario::{Action, Cursor, Effect, GroupName, Plane, Profile, Run, Setting, Verb};
 
 /// One hour.

@@ -2,18 +2,20 @@
 
 use std::collections::BTreeMap;
 
+use vsr::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
+use vsr::mutation::Mutations;
+use vsr::written::{RuleName, WrittenRules};
+
 use super::{Flag, TICKS_DEFAULT, parse_ticks};
 use crate::error::InputError;
 use crate::fuzz::FuzzOptions;
 use crate::fuzz::compare::with_seed;
 use crate::fuzz::rotation::{Plan, SweepStrategy};
-use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
+use crate::scenario::written::{read_rule, rule_of_key};
 use crate::scenario::{
     FoundLink, MILLION, Profile, Run, Setting, StoryScript, excerpt_for_error, mutations_from_text,
     suggest, whole_number, write_mutations,
 };
-use crate::vsr::mutation::Mutations;
-use crate::vsr::written::{RuleName, WrittenRules};
 
 /// The client retry timeout. It is shorter than a URL's default because our clients try every other
 /// replica before they resend to the primary, whereas Iggy's recover a lost reply with one resend.
@@ -269,7 +271,7 @@ impl RunFlags {
                     "each value once",
                 ));
             }
-            rules.set(rule.read(text)?);
+            rules.set(read_rule(rule, text)?);
         }
         Ok(rules)
     }
@@ -341,7 +343,7 @@ impl RunFlags {
         run.validate().map_err(|error| InputError {
             what: match Setting::from_name(&error.what) {
                 Some(setting) => self.flag_text(setting),
-                None if RuleName::from_key(&error.what).is_some() => {
+                None if rule_of_key(&error.what).is_some() => {
                     format!("--set {}", error.what)
                 }
                 None => format!("--{}", error.what),
@@ -412,7 +414,7 @@ fn parse_set(pair: &str) -> Result<Override<'_>, InputError> {
 
 fn split_rule(pair: &str) -> Option<(RuleName, &str)> {
     let (key, text) = pair.split_once('=')?;
-    Some((RuleName::from_key(key)?, text))
+    Some((rule_of_key(key)?, text))
 }
 
 fn parse_mutations(text: &str) -> Result<Mutations, InputError> {

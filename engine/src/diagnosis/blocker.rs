@@ -1,14 +1,14 @@
 //! What can block a group or a replica: one row each, with its classification and its sentence.
 
 use serde::Serialize;
+use vsr::awaited::Awaited;
+use vsr::events::reason::{AbdicationCause, MergeOutcome};
+use vsr::io::Status;
+use vsr::{Replica, ReplicaSet};
 
 use super::silence::{AckDelay, Withheld, withheld};
 use super::wording::Evidence;
 use crate::trace::labels::capitalised;
-use crate::vsr::awaited::Awaited;
-use crate::vsr::events::reason::{AbdicationCause, MergeOutcome};
-use crate::vsr::io::Status;
-use crate::vsr::{Replica, ReplicaSet};
 
 /// Where a group is in the protocol. A view change goes from `timeout` to `first-commit`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -210,7 +210,7 @@ impl Blocker {
     }
 
     /// Whether it is a wait for this replica to start its view.
-    pub(super) fn awaits(&self, replica: crate::ids::ReplicaId) -> bool {
+    pub(super) fn awaits(&self, replica: vsr::ids::ReplicaId) -> bool {
         self.kind == Kind::StartView && self.evidence.primary == replica
     }
 

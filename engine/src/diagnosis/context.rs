@@ -2,13 +2,14 @@
 
 use std::fmt::Display;
 
+use vsr::ReplicaSet;
+use vsr::ids::{Process, ReplicaId};
+
 use super::faults::{Extent, FaultKind, extents, names};
 use super::members::{Members, select};
 use super::wording::list;
-use crate::ids::{Process, ReplicaId};
 use crate::scenario::fault::Impact;
 use crate::sim::faults::spans::Span;
-use crate::vsr::ReplicaSet;
 
 /// Beyond this many bytes, link faults are summarised so that the line stays readable.
 const LINK_TEXT_MAX: usize = 64;

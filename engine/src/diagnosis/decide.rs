@@ -7,17 +7,18 @@
 
 use std::cell::Ref;
 
+use vsr::events::reason::RequestDropped;
+use vsr::ids::{Process, View};
+use vsr::io::Status;
+use vsr::kind::MessageKind;
+use vsr::{Replica, ReplicaSet};
+
 use super::blocker::{Blocker, GroupPhase, Kind};
 use super::members::{Members, select};
 use super::wording::Evidence;
-use crate::ids::{Process, View};
 use crate::oracle::Stall;
 use crate::scenario::fault::Ability;
 use crate::sim::client::connection::Connection;
-use crate::vsr::events::reason::RequestDropped;
-use crate::vsr::io::Status;
-use crate::vsr::kind::MessageKind;
-use crate::vsr::{Replica, ReplicaSet};
 
 impl Members<'_> {
     pub(super) fn evidence(&self, view: View) -> Evidence {

@@ -1,8 +1,9 @@
 //! Lasting faults as spans of time, each with a label and the actions that undo it.
 
 use serde::Serialize;
+use vsr::ids::{Process, Tick};
+use vsr::kind::{KindSet, MessageKind};
 
-use crate::ids::{Process, Tick};
 use crate::process_set::{PROCESSES_MAX, ProcessSet};
 use crate::scenario::duration::duration_text;
 use crate::scenario::fault::Impact;
@@ -11,7 +12,6 @@ use crate::sim::Simulator;
 pub use crate::sim::faults::spans::FaultKind;
 use crate::sim::faults::spans::{Fault, Span, Target};
 use crate::trace::{Actor, group_label};
-use crate::vsr::kind::{KindSet, MessageKind};
 
 /// A fault on some replicas or links, from when it was injected until it ended.
 #[derive(Debug, Serialize)]

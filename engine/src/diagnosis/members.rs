@@ -3,16 +3,17 @@
 use std::cell::{Ref, RefCell};
 use std::rc::Rc;
 
-use crate::ids::{GROUP_METADATA, GroupId, Process, REPLICAS_MAX, ReplicaId, Tick, View};
+use vsr::ids::{GROUP_METADATA, GroupId, Process, REPLICAS_MAX, ReplicaId, Tick, View};
+use vsr::io::Status;
+use vsr::kind::MessageKind;
+use vsr::quorum::Quorums;
+use vsr::shard::Group;
+use vsr::{Replica, ReplicaSet};
+
 use crate::scenario::fault::{Ability, FaultSet};
-use crate::shard::Group;
 use crate::sim::Simulator;
 use crate::sim::client::connection::Connection;
 use crate::sim::network::packet::Payload;
-use crate::vsr::io::Status;
-use crate::vsr::kind::MessageKind;
-use crate::vsr::quorum::Quorums;
-use crate::vsr::{Replica, ReplicaSet};
 
 /// The members of a group's current configuration.
 pub(crate) struct Members<'a> {

@@ -1,13 +1,13 @@
 //! A group's members, the role of each machine, and what a change of members is waiting for.
 
 use serde::Serialize;
+use vsr::ids::{GROUP_METADATA, GroupId, Op, REPLICAS_MAX, ReplicaId, View};
+use vsr::quorum::Quorums;
+use vsr::{Obstacle, Replica, ReplicaSet};
 
 use super::wording::Evidence;
-use crate::ids::{GROUP_METADATA, GroupId, Op, REPLICAS_MAX, ReplicaId, View};
 use crate::sim::Simulator;
 use crate::trace::labels;
-use crate::vsr::quorum::Quorums;
-use crate::vsr::{Obstacle, Replica, ReplicaSet};
 
 /// The members of one consensus group, and any change of them.
 #[derive(Clone, Debug, Serialize)]

@@ -15,8 +15,11 @@ pub(crate) mod waiting;
 mod wording;
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::ids::{GroupId, Op, Process, ReplicaId, Tick, View};
+use vsr::io::Status;
+use vsr::written::RuleName;
 
-use crate::ids::{GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::oracle::{Invariant, Violation};
 use crate::process_set::ProcessSet;
 use crate::scenario::Verb;
@@ -26,9 +29,6 @@ use crate::sim::Simulator;
 use crate::sim::client::connection::Connection;
 use crate::sim::faults::healing::undo_all;
 use crate::sim::faults::spans::Span;
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
-use crate::vsr::written::RuleName;
 pub(crate) use blocker::{Blocker, Kind};
 pub use blocker::{GroupPhase, WaitCause, replica_blocker};
 pub(crate) use context::describe_faults;

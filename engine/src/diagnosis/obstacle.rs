@@ -1,11 +1,12 @@
 //! The diagnosis without its sentences, cheap enough to sample throughout a replay.
 
+use vsr::ids::{ClientId, GroupId, ReplicaId, View};
+use vsr::io::Status;
+use vsr::kind::MessageKind;
+
 use super::blocker::{Blocker, Kind};
 use super::members::{Members, connections};
-use crate::ids::{ClientId, GroupId, ReplicaId, View};
 use crate::sim::Simulator;
-use crate::vsr::io::Status;
-use crate::vsr::kind::MessageKind;
 
 /// A primary that has committed nothing for this long could not serve a new request either.
 const BACKLOG_TICKS: u64 = 30;

@@ -1,18 +1,19 @@
 //! Counts the members that can ack or vote. A quorum is called present or missing only if that is certain, so a message
 //! that is in flight or has arrived counts for its sender.
 
+use vsr::ids::{Op, Process, ReplicaId};
+use vsr::io::{Status, Timer};
+use vsr::journal::{self, Zone};
+use vsr::kind::MessageKind::{
+    self, Commit, DoViewChange, Prepare, PrepareOk, RepairPrepare, StartView,
+};
+use vsr::mutation::Mutation;
+use vsr::{Replica, ReplicaSet};
+
 use super::blocker::{Blocker, Kind};
 use super::members::{Members, select};
 use super::wording::Evidence;
-use crate::ids::{Op, Process, ReplicaId};
-use crate::journal::{self, Zone};
 use crate::scenario::fault::Ability;
-use crate::vsr::io::{Status, Timer};
-use crate::vsr::kind::MessageKind::{
-    self, Commit, DoViewChange, Prepare, PrepareOk, RepairPrepare, StartView,
-};
-use crate::vsr::mutation::Mutation;
-use crate::vsr::{Replica, ReplicaSet};
 
 /// With one of these, a primary can commit with fewer replicas than any quorum size says.
 const MISCOUNTING: [Mutation; 7] = [

@@ -1,12 +1,13 @@
 //! Remembers when the diagnosis of each group was "No quorum", so that the facts of an outage can quote it.
 
+use vsr::ReplicaSet;
+use vsr::ids::{GroupId, Process, ReplicaId, Tick};
+use vsr::io::Status;
+
 use super::members::{Members, longest_wait};
-use crate::ids::{GroupId, Process, ReplicaId, Tick};
 use crate::scenario::fault::Ability::{Allocate, Fsync, Join, Run};
 use crate::sim::Simulator;
 use crate::sim::network::BRIEF_CLOG_TICKS;
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
 
 /// A group is diagnosed for this long after each fault, while messages are still in flight, and once a request has
 /// waited longer.

@@ -1,9 +1,9 @@
 //! Why a replica sends its primary no ack or log.
 
-use crate::ids::Op;
-use crate::vsr::Replica;
-use crate::vsr::io::Status;
-use crate::vsr::mutation::Mutation;
+use vsr::Replica;
+use vsr::ids::Op;
+use vsr::io::Status;
+use vsr::mutation::Mutation;
 
 /// A message that a replica owes its primary, and has not sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,20 +1,21 @@
 //! What one replica is waiting for, from whom, and the active faults on the replicas and links involved.
 
+use vsr::awaited::Awaited;
+use vsr::events::reason::{AbdicationCause, MergeOutcome};
+use vsr::ids::{GROUP_METADATA, GroupId, Process, ReplicaId};
+use vsr::io::{Status, Timer};
+use vsr::kind::MessageKind::{self, *};
+use vsr::{Replica, ReplicaSet};
+
 use super::blocker::Blocker;
 use super::faults::report;
 use super::members::{Members, select};
 use super::wording::list;
 use super::{WaitCause, context, diagnose};
-use crate::ids::{GROUP_METADATA, GroupId, Process, ReplicaId};
 use crate::scenario::fault::{FaultKind, Impact};
 use crate::sim::Simulator;
 use crate::sim::faults::spans::Span;
 use crate::trace::labels::{count, numeral};
-use crate::vsr::awaited::Awaited;
-use crate::vsr::events::reason::{AbdicationCause, MergeOutcome};
-use crate::vsr::io::{Status, Timer};
-use crate::vsr::kind::MessageKind::{self, *};
-use crate::vsr::{Replica, ReplicaSet};
 
 /// The most sentences about what its peers are waiting for in turn.
 const PEERS_QUOTED_MAX: usize = 2;

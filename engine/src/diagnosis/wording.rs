@@ -1,8 +1,9 @@
 //! The evidence for a statement about a group, and the one function that puts it into a sentence.
 
-use crate::ids::{ClientId, Op, ReplicaId, View};
+use vsr::ReplicaSet;
+use vsr::ids::{ClientId, Op, ReplicaId, View};
+
 use crate::trace::labels::count;
-use crate::vsr::ReplicaSet;
 
 /// A statement uses the fields that its sentence names.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

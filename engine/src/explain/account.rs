@@ -2,21 +2,21 @@
 //! now, then which guarantees do not apply.
 
 use serde::Serialize;
+use vsr::ids::GroupId;
+use vsr::machine::codec::pinned_text;
+use vsr::mutation::Mutation;
 
 use super::outage::{explain_outage, shared_outages, shortened};
 use super::slowdown::slowdowns;
 use crate::diagnosis::faults::active_faults;
 use crate::diagnosis::membership::{group_name, membership_frame};
 use crate::diagnosis::{Kind, diagnose};
-use crate::ids::GroupId;
-use crate::machine::codec::pinned_text;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::duration::duration_text;
 use crate::scenario::fault::Impact;
 use crate::sim::requests::RequestState;
 use crate::trace::labels::count;
 use crate::trace::outage::Wait;
-use crate::vsr::mutation::Mutation;
 
 const REFUSALS_MAX: usize = 5;
 

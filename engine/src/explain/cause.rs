@@ -11,6 +11,9 @@
 //! delays, disk latencies, task order and backoff, while the load and the random faults keep their draws.
 
 use serde::Serialize;
+use vsr::collections::sort_by_key;
+use vsr::events::reason::EnterCause;
+use vsr::ids::{GroupId, Tick};
 
 use super::account::place;
 use super::facts::{Fact, facts, facts_text};
@@ -19,8 +22,6 @@ use super::outage::{SharedOutage, shared_outages, tenths};
 use super::quorum::QuorumLosses;
 use super::removal::{PACKET_LOSS, RATES, Removal, Suspect, joint_label, whole_script};
 use super::trial::Trial;
-use crate::collections::sort_by_key;
-use crate::ids::{GroupId, Tick};
 use crate::run::Simulation;
 use crate::scenario::Verb;
 use crate::scenario::duration::duration_text;
@@ -29,7 +30,6 @@ use crate::scenario::fault::Impact;
 use crate::sim::faults::incidents::Incident;
 use crate::trace::course::Step;
 use crate::trace::labels::capitalised;
-use crate::vsr::events::reason::EnterCause;
 
 /// How many faults of the outage's time are tried, and how many earlier ones.
 const CURRENT_MAX: usize = 10;

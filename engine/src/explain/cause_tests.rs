@@ -1,11 +1,12 @@
 //! The facts and proved causes of outages in staged runs.
 
+use vsr::ids::Tick;
+
 use super::cause::{OutageCard, outage_card};
 use super::outage::{explain_outage, shared_outages, tenths};
 use super::proof::{prove, prove_worst, prove_worst_within};
 use super::removal::without_fault;
 use crate::diagnosis::{GroupPhase, diagnose};
-use crate::ids::Tick;
 use crate::run::VerdictKind;
 use crate::scenario::GroupName;
 use crate::scenario::duration::time_text;

@@ -1,13 +1,14 @@
 //! Tests of the stall diagnosis, and of how the event log describes disabled rules.
 
+use vsr::ReplicaSet;
+use vsr::ids::ReplicaId;
+use vsr::mutation::{Mutation, Mutations};
+
 use crate::diagnosis::silence::{AckDelay, Withheld, withheld};
 use crate::fuzz::MUTANTS;
-use crate::ids::ReplicaId;
 use crate::run::Simulation;
 use crate::scenario::decode;
 use crate::testing::{inspect_replica, simulate, simulation_from_run, simulation_from_url};
-use crate::vsr::ReplicaSet;
-use crate::vsr::mutation::{Mutation, Mutations};
 
 use crate::diagnosis::membership::inspect_running;
 use crate::diagnosis::{diagnose, replica_blocker};
@@ -333,7 +334,7 @@ fn a_correct_replica_has_a_reason_for_each_withheld_ack() {
 fn clients_are_said_to_evict_each_other_only_after_evictions_in_the_trace() {
     use crate::diagnosis::Kind;
     use crate::trace::EventKind;
-    use crate::vsr::events::protocol::ProtocolEvent;
+    use vsr::events::protocol::ProtocolEvent;
 
     let mut checked = 0;
     for seed in 1..=24 {

@@ -3,11 +3,13 @@
 use std::ops::Range;
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::collections::sort_by_key;
+use vsr::events::reason::{AbdicationCause, EnterCause, RequestDropped};
+use vsr::ids::{Process, ReplicaId, Tick};
 
 use super::footprint::{FaultIcon, Footprint, label_of, past_label};
 use super::quorum::QuorumLosses;
-use crate::collections::sort_by_key;
-use crate::ids::{Process, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::scenario::duration::time_text;
 use crate::sim::faults::incidents::Incident;
@@ -17,8 +19,6 @@ use crate::trace::labels::capitalised;
 use crate::trace::outage::Wait;
 use crate::trace::votes::{Vote, Voters};
 use crate::trace::{MomentKind, drop_reason, leave_cause, loss_reason};
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::reason::{AbdicationCause, EnterCause, RequestDropped};
 
 /// Of a longer list of facts, this many of the first and of the last are kept.
 const FIRST_FACTS_MAX: usize = 50;

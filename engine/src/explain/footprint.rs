@@ -1,9 +1,10 @@
 //! Where a fault is drawn, and what it is called.
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::ids::{Process, ReplicaId};
 
 use crate::diagnosis::faults::report;
-use crate::ids::{Process, ReplicaId};
 use crate::process_set::{PROCESSES_MAX, ProcessSet};
 use crate::scenario::fault::{Ability, FaultKind, Impact};
 use crate::scenario::{Effect, PacketName, Verb};
@@ -11,7 +12,6 @@ use crate::sim::faults::incidents::Incident;
 use crate::sim::faults::spans::Span;
 use crate::trace::labels::process;
 use crate::trace::{action_summary, append_group};
-use crate::vsr::ReplicaSet;
 
 /// The kinds of fault that look different on the run strip.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

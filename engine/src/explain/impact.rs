@@ -1,11 +1,11 @@
 //! The released `impact` call of the wasm module, which an embed's `status` message also reads. The page draws the `strip`.
 
 use serde::Serialize;
+use vsr::ids::Tick;
 
 use super::facts::{facts, facts_text};
 use super::outage::shared_outages;
 use super::strip::{Headline, lost_ops};
-use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::trace::labels::capitalised;
 

@@ -1,19 +1,19 @@
 //! Predicts a group's future by running a copy of the simulation ahead and recording what happens.
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::events::reason::MergeOutcome;
+use vsr::ids::{ClientId, GroupId, Op, ReplicaId, Tick, View};
 
 use super::outlook::{Outlook, Reach};
 use crate::diagnosis::faults::FaultKind;
 use crate::diagnosis::{Diagnosis, Members, STALL_TICKS, connections, diagnose, longest_wait};
 use crate::error::InputError;
-use crate::ids::{ClientId, GroupId, Op, ReplicaId, Tick, View};
 use crate::run::Simulation;
 use crate::scenario::fault::Ability;
 use crate::scenario::{Action, Verb};
 use crate::sim::record::progress::Progress;
 use crate::trace::outage::farthest_ticks;
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::reason::MergeOutcome;
 
 /// How far the timeline of a group reaches if it keeps committing, and if it does not.
 const TIMELINE_TICKS: (u64, u64) = (400, 2_000);

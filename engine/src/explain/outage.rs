@@ -1,13 +1,13 @@
 //! Groups the waits of clients into outages, and gives each its title and parts.
 
 use serde::Serialize;
+use vsr::collections::sort_by_key;
+use vsr::ids::{Process, Tick};
 
 use super::account::place;
 use super::facts::{facts, facts_text};
-use crate::collections::sort_by_key;
 use crate::diagnosis::diagnose;
 use crate::diagnosis::faults::{FaultSpan, names, report};
-use crate::ids::{Process, Tick};
 use crate::process_set::ProcessSet;
 use crate::run::Simulation;
 use crate::trace::course::{Course, Step};

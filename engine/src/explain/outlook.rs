@@ -2,15 +2,15 @@
 //! outlook of its replicas.
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::ids::{GroupId, ReplicaId};
+use vsr::kind::MessageKind;
+use vsr::quorum::Quorums;
 
 use super::lookahead::Prediction;
 use crate::diagnosis::{Diagnosis, GroupPhase, Members, select};
-use crate::ids::{GroupId, ReplicaId};
 use crate::scenario::fault::Ability;
 use crate::sim::Simulator;
-use crate::vsr::ReplicaSet;
-use crate::vsr::kind::MessageKind;
-use crate::vsr::quorum::Quorums;
 
 /// From best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

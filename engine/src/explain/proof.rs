@@ -1,10 +1,11 @@
 //! Runs the trials of an outage from tick 0, within a budget. The budget counts simulated events, so that the result does not
 //! depend on the machine.
 
+use vsr::ids::Tick;
+
 use super::cause::{OutageCard, search};
 use super::outage::{SharedOutage, shared_outages};
 use super::trial::{Trial, TrialRun};
-use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::Run;

@@ -1,13 +1,14 @@
 //! The losses of the quorum during a wait, as the diagnosis saw them, and the faults that had a part in them.
 
+use vsr::ReplicaSet;
+use vsr::ids::{Process, Tick};
+
 use crate::diagnosis::quorum_log::QuorumLoss;
-use crate::ids::{Process, Tick};
 use crate::run::Simulation;
 use crate::scenario::fault::Impact;
 use crate::sim::faults::incidents::Incident;
 use crate::trace::course::Step;
 use crate::trace::outage::Wait;
-use crate::vsr::ReplicaSet;
 
 pub(super) struct QuorumLosses {
     pub(super) all: Vec<QuorumLoss>,

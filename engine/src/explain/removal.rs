@@ -1,10 +1,10 @@
 //! Builds a run without some of its faults.
 
 use serde::Serialize;
+use vsr::ids::Tick;
 
 use super::footprint::past_label;
 use super::outage::shortened;
-use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::scenario::{Action, Effect, Run, Setting, TimedAction, Verb, encode, write_acts};
 use crate::sim::faults::healing::undo_all;

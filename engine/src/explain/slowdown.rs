@@ -1,8 +1,9 @@
 //! Compares throughput and latency before and during a fault. These are measurements, and claim no cause.
 
+use vsr::ids::{TICK_MICROS, Tick};
+
 use super::footprint::label;
 use super::outage::{SharedOutage, shortened};
-use crate::ids::{TICK_MICROS, Tick};
 use crate::run::Simulation;
 use crate::scenario::fault::Impact;
 use crate::sim::faults::incidents::Incident;

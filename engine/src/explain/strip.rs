@@ -3,13 +3,14 @@
 use std::ops::Range;
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::collections::sort_by_key;
+use vsr::ids::{ReplicaId, Tick, View};
+use vsr::machine::codec::pinned_text;
 
 use super::footprint::{FaultIcon, Footprint, label, links_of};
 use super::lanes::{LaneWait, timeouts, transfer_loops};
 use super::outage::{shared_outages, tenths};
-use crate::collections::sort_by_key;
-use crate::ids::{ReplicaId, Tick, View};
-use crate::machine::codec::pinned_text;
 use crate::run::Simulation;
 use crate::scenario::fault::{FaultKind, Impact};
 use crate::sim::faults::incidents::Incident;
@@ -19,7 +20,6 @@ use crate::trace::Actor;
 use crate::trace::activity::sampling_step;
 use crate::trace::labels::capitalised;
 use crate::trace::labels::count;
-use crate::vsr::ReplicaSet;
 
 /// Of more outages or faults than this, only the longest are listed.
 const SPANS_MAX: usize = 300;
@@ -346,7 +346,7 @@ pub fn roles_near(sim: &Simulation, tick: Tick) -> Vec<StripRole> {
 mod tests {
     use super::*;
     use crate::testing::{simulate, simulation_from_url};
-    use crate::vsr::io::Status;
+    use vsr::io::Status;
 
     fn whole(url: &str, ticks: u32) -> Strip {
         let sim = simulate(&format!("v=1&{url}"), ticks);

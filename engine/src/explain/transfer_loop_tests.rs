@@ -1,9 +1,10 @@
 //! Every report counts the state transfers of a replica that does not catch up, and gives no reason for them.
 
+use vsr::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
+
 use super::account::account;
 use super::strip::strip;
 use crate::diagnosis::waiting::Waiting;
-use crate::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::testing::{act_and_run, assert_converges, simulate};
 

@@ -3,9 +3,9 @@
 use std::ops::Range;
 
 use serde::Serialize;
+use vsr::ids::{GroupId, Tick};
 
 use super::removal::Removal;
-use crate::ids::{GroupId, Tick};
 use crate::run::Simulation;
 use crate::scenario::Cursor;
 use crate::trace::Wait;

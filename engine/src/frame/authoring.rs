@@ -1,15 +1,15 @@
 //! Autocomplete terms for the story editor, and the `Settings:` field that reproduces a run.
 
 use serde::Serialize;
+use vsr::ids::REPLICAS_MAX;
+use vsr::kind::MessageKind;
+use vsr::kind::MessageType;
+use vsr::mutation::Mutation;
 
-use crate::ids::REPLICAS_MAX;
 use crate::scenario::{
     Action, CARD_MARKS, Condition, Profile, Run, STORY_TERMS, Setting, Story, Verb, encode, words,
 };
 use crate::trace::action_summary;
-use crate::vsr::kind::MessageKind;
-use crate::vsr::kind::MessageType;
-use crate::vsr::mutation::Mutation;
 
 /// One example of each form of condition.
 const CONDITIONS: &str = "primary no-primary view-1 new-view reply replies-5 replied-c0-2 executed-c0-2 \

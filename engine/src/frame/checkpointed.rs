@@ -1,12 +1,13 @@
 //! Log cells for entries that a running replica has outside its in-memory log: those that a checkpoint
 //! has removed, and those that are only in its WAL.
 
+use vsr::ids::{GroupId, Op, ReplicaId};
+use vsr::machine::codec::pinned_text;
+use vsr::shard::Group;
+
 use super::data::{EntryLabel, entry_label, pinned_ops};
 use super::disk::{damaged_ops, is_damaged};
 use super::replicas::{OpFrame, OpState};
-use crate::ids::{GroupId, Op, ReplicaId};
-use crate::machine::codec::pinned_text;
-use crate::shard::Group;
 use crate::sim::Simulator;
 use crate::sim::requests::RequestState;
 

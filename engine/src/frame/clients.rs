@@ -1,8 +1,8 @@
 //! The displayed state of each client.
 
 use serde::Serialize;
+use vsr::ids::{GroupId, Op, ReplicaId, RequestNumber, Tick};
 
-use crate::ids::{GroupId, Op, ReplicaId, RequestNumber, Tick};
 use crate::sim::Simulator;
 use crate::sim::client::Client;
 use crate::sim::client::connection::{Connection, ConnectionState};
@@ -64,7 +64,7 @@ fn connection_frame(client: &Client, connection: &Connection) -> ClientFrame {
         replies: connection.replies(),
         asks: connection
             .pending_body()
-            .map(|body| crate::machine::describe(body)),
+            .map(|body| vsr::machine::describe(body)),
         free: connection.is_ready(),
         queued: client.queued(connection.group()),
     }

@@ -1,19 +1,19 @@
 //! Application data for the web UI: log entry labels, scripted writes and the latest read.
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::collections::sort_by_key;
+use vsr::entry::Header;
+use vsr::ids::{Checksum, ClientId, GroupId, Op, REPLICAS_MAX, ReplicaId, RequestNumber, Tick};
+use vsr::machine::codec::{Answer, Command, PINNED_MAX, pinned_text};
+use vsr::message::{Operation, Prepare};
 
-use crate::collections::sort_by_key;
-use crate::ids::{Checksum, ClientId, GroupId, Op, REPLICAS_MAX, ReplicaId, RequestNumber, Tick};
-use crate::machine::codec::{Answer, Command, PINNED_MAX, pinned_text};
 use crate::scenario::MESSAGE_BYTES_MAX;
 use crate::sim::Simulator;
 use crate::sim::copies::OpCopies;
 use crate::sim::requests::RequestState;
 use crate::sim::requests::progress::{PreparedEntry, WriteStage};
 use crate::trace::Actor;
-use crate::vsr::ReplicaSet;
-use crate::vsr::entry::Header;
-use crate::vsr::message::{Operation, Prepare};
 use crate::workload::Action;
 
 /// The scripted requests of the selected consensus group.

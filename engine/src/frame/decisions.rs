@@ -1,19 +1,19 @@
 //! The decisions that the drawing can show beside a replica: the tallies that are open, and what was just decided.
 
 use serde::Serialize;
+use vsr::Replica;
+use vsr::awaited::Awaited;
+use vsr::collections::sort_by_key;
+use vsr::events::protocol::{AbdicationCause, Ignored, ProtocolEvent, RequestDropped};
+use vsr::ids::{Op, ReplicaId, Tick};
+use vsr::io::Status;
+use vsr::kind::MessageKind;
+use vsr::written::RuleName;
 
-use crate::collections::sort_by_key;
-use crate::ids::{Op, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::sim::requests::RequestState;
 use crate::trace::moment::{Compared, Counted, refusal_label};
 use crate::trace::{Event, EventKind, MomentKind};
-use crate::vsr::Replica;
-use crate::vsr::awaited::Awaited;
-use crate::vsr::events::protocol::{AbdicationCause, Ignored, ProtocolEvent, RequestDropped};
-use crate::vsr::io::Status;
-use crate::vsr::kind::MessageKind;
-use crate::vsr::written::RuleName;
 
 /// For how long a decision is news. Acks that take longer than this are late.
 pub(super) const RECENT_TICKS: u64 = 30;

@@ -2,14 +2,14 @@
 //! ops. Replicas must not use this module, which sees more than a real read would.
 
 use serde::Serialize;
+use vsr::collections::VecSet;
+use vsr::ids::{Checksum, GroupId, Incarnation, Op, ReplicaId, Tick, View};
+use vsr::io::SNAPSHOT_AREAS;
+use vsr::journal::{self, Block, COPIES, Sector, Zone};
 
-use crate::collections::VecSet;
-use crate::ids::{Checksum, GroupId, Incarnation, Op, ReplicaId, Tick, View};
-use crate::journal::{self, Block, COPIES, Sector, Zone};
 use crate::run::Simulation;
 use crate::scenario::fault::FaultKind;
 use crate::sim::Simulator;
-use crate::vsr::io::SNAPSHOT_AREAS;
 
 /// Maximum number of WAL slots listed. Typical WALs have far fewer.
 const SLOTS_SHOWN: usize = 1_024;

@@ -1,7 +1,8 @@
 //! The failure message of a library user's test, which tells what happened.
 
+use vsr::ids::{GROUP_PARTITION_0, Tick};
+
 use crate::explain::narrative::WhatHappenedReplay;
-use crate::ids::{GROUP_PARTITION_0, Tick};
 use crate::oracle::Violation;
 use crate::run::Simulation;
 

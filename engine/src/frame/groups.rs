@@ -1,12 +1,12 @@
 //! A summary of each consensus group, for the web UI's group selector.
 
 use serde::Serialize;
+use vsr::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, View};
+use vsr::io::Status;
+use vsr::shard::owner;
 
 use crate::diagnosis::membership::group_name;
-use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, View};
-use crate::shard::owner;
 use crate::sim::Simulator;
-use crate::vsr::io::Status;
 
 /// A summary of one consensus group across all replicas.
 #[derive(Debug, Serialize)]

@@ -1,12 +1,12 @@
 //! Splits the latency of one request into phases, from the recorded events.
 
 use serde::Serialize;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{ClientId, Op, Process, Tick};
+use vsr::message::Message;
 
-use crate::ids::{ClientId, Op, Process, Tick};
 use crate::run::Simulation;
 use crate::trace::{Event, EventKind, PacketOutcome};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::Message;
 
 /// Where the time between a request and its reply went.
 #[derive(Debug, Serialize)]

@@ -1,17 +1,17 @@
 //! Frames, diagnoses and event texts count members, follow a change, and never show a packed view.
 
 use serde_json::Value;
+use vsr::ids::*;
+use vsr::quorum::Quorums;
 
 use crate::diagnosis::membership::MachineRole::{Joining, Leaving, Member, Removed, Spare};
 use crate::diagnosis::membership::*;
 use crate::explain::account::account;
 use crate::explain::history::HistoryReplay;
 use crate::frame::{disk_table, frame, recent_changes, view_change_table};
-use crate::ids::*;
 use crate::run::Simulation;
 use crate::testing::simulate;
 use crate::trace::{Perfetto, ShiViz};
-use crate::vsr::quorum::Quorums;
 
 const SPARES: &str = "v=1&replicas=5&members=012&load=0.2";
 

@@ -58,13 +58,15 @@ use groups::group_frame;
 use links::link_frame;
 use replicas::replica_frame;
 use serde::Serialize;
+use vsr::ids::{Checksum, ClientId, REPLICAS_MAX, ReplicaId, Tick, View};
+use vsr::knobs::Knobs;
+use vsr::quorum::Quorums;
 
 use crate::diagnosis::faults::{self, FaultSpan};
 use crate::diagnosis::membership::{self, MembershipFrame, group_name};
 use crate::diagnosis::{self, Diagnosis};
 use crate::explain::lookahead::Prediction;
 use crate::explain::outlook::{Outlook, Reach};
-use crate::ids::{Checksum, ClientId, REPLICAS_MAX, ReplicaId, Tick, View};
 use crate::oracle::{Check, Suspension};
 use crate::run::goals::FreePlayGoal;
 use crate::run::{MutationState, Simulation, Verdict};
@@ -72,8 +74,6 @@ use crate::scenario::Shards;
 use crate::scenario::written::WrittenRule;
 use crate::sim::Quiesce;
 use crate::sim::record::Totals;
-use crate::vsr::knobs::Knobs;
-use crate::vsr::quorum::Quorums;
 
 /// Everything that the web UI displays about a simulation at one moment.
 #[derive(Debug, Serialize)]
@@ -165,7 +165,7 @@ struct ViewParts {
     configuration: u8,
     /// Its number within the configuration.
     count: u32,
-    members: crate::vsr::ReplicaSet,
+    members: vsr::ReplicaSet,
     primary: ReplicaId,
 }
 

@@ -2,14 +2,18 @@
 //! placeholders. Both depend only on the present state of the first topic partition.
 
 use serde::Serialize;
+use vsr::events::protocol::{Ignored, ProtocolEvent};
+use vsr::ids::{Checksum, GroupId, Op, Process, ReplicaId, Tick, View};
+use vsr::kind::MessageKind;
+use vsr::machine::codec::{Command, pinned_text};
+use vsr::message::Vote;
+use vsr::mutation::Mutation;
 
 use super::decisions::RECENT_TICKS;
 use super::tables::{received_log, winning_log};
 use crate::diagnosis::faults::{FaultKind, names};
 use crate::diagnosis::{Diagnosis, GroupPhase, diagnose};
 use crate::error::InputError;
-use crate::ids::{Checksum, GroupId, Op, Process, ReplicaId, Tick, View};
-use crate::machine::codec::{Command, pinned_text};
 use crate::process_set::ProcessSet;
 use crate::run::Simulation;
 use crate::scenario::{Baseline, GroupName, Links, Marks, OutcomeTerm, PLACEHOLDERS, WriteTerm};
@@ -17,10 +21,6 @@ use crate::sim::faults::spans::Span;
 use crate::sim::requests::RequestState;
 use crate::sim::requests::progress::PreparedEntry;
 use crate::trace::labels::count;
-use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
-use crate::vsr::kind::MessageKind;
-use crate::vsr::message::Vote;
-use crate::vsr::mutation::Mutation;
 
 /// The outcome that holds now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

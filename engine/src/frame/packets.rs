@@ -1,6 +1,7 @@
 //! The in-flight packets of all links, flattened into one array of numbers for the web UI.
 
-use crate::ids::Process;
+use vsr::ids::Process;
+
 use crate::run::Simulation;
 use crate::sim::network::packet::PacketState;
 

@@ -2,16 +2,16 @@
 //! They are read from the packets, because a sender's log may have changed since it sent them.
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::entry::Header;
+use vsr::ids::{ClientId, GroupId, Op, RequestNumber, View};
+use vsr::machine::codec::pinned_text;
+use vsr::message::{Message, Vote};
 
 use super::data::{next_members, request_of};
 use super::tables::message_text;
-use crate::ids::{ClientId, GroupId, Op, RequestNumber, View};
-use crate::machine::codec::pinned_text;
 use crate::sim::Simulator;
 use crate::sim::record::Record;
-use crate::vsr::ReplicaSet;
-use crate::vsr::entry::Header;
-use crate::vsr::message::{Message, Vote};
 
 /// How many of the newest entries of a DoViewChange or StartView are listed.
 const LOG_ENTRIES_MAX: usize = 3;

@@ -1,18 +1,18 @@
 //! The displayed state of each replica: its in-memory state, or its disk contents while it is down.
 
 use serde::Serialize;
+use vsr::collections::sort_by_key;
+use vsr::ids::{Checksum, GroupId, Incarnation, Op, ReplicaId, RequestNumber, View};
+use vsr::io::{SNAPSHOT_AREAS, Status, Timer};
+use vsr::journal::{self, Block, Zone};
+use vsr::log::SlotState;
+use vsr::shard::Group;
 
 use super::checkpointed::{checkpointed_entries, unlogged_entries};
 use super::data::{EntryLabel, entry_label, pinned_ops};
 use super::disk::{self, DamagedOp, DiskStatus};
-use crate::collections::sort_by_key;
-use crate::ids::{Checksum, GroupId, Incarnation, Op, ReplicaId, RequestNumber, View};
-use crate::journal::{self, Block, Zone};
 use crate::run::Simulation;
-use crate::shard::Group;
 use crate::sim::{Node as ReplicaPlace, Simulator, running_member};
-use crate::vsr::io::{SNAPSHOT_AREAS, Status, Timer};
-use crate::vsr::log::SlotState;
 
 /// Number of most recent ops that a frame shows from each log.
 const OPS_SHOWN: u64 = 64;
@@ -313,7 +313,7 @@ fn offline_replica_frame(simulator: &Simulator, id: ReplicaId, group: GroupId) -
             pinned.push(damaged_frame(&DamagedOp { op, header: None }));
         }
     }
-    let head = superblock.map_or(Op(0), crate::vsr::io::Superblock::head);
+    let head = superblock.map_or(Op(0), vsr::io::Superblock::head);
     let head = log.last().map_or(head, |entry| entry.op.max(head));
     let commit_max = superblock.map_or(Op(0), |superblock| superblock.commit_max);
     let first = simulator.current_settings().first_view();

@@ -1,12 +1,12 @@
 //! A run's current settings for display, including changes made by actions.
 
 use serde::Serialize;
+use vsr::ids::{ClientId, Process, ReplicaId};
+use vsr::io::Durability;
 
-use crate::ids::{ClientId, Process, ReplicaId};
 use crate::regions::Region;
 use crate::scenario::network::NetworkOptions;
 use crate::scenario::{ClockFaults, DiskFaults, Plane, Profile, Run};
-use crate::vsr::io::Durability;
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]

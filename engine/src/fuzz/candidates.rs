@@ -1,7 +1,8 @@
 //! Shrinking candidates other than removing user actions: default settings, a shorter story,
 //! earlier actions, a smaller cluster. The shrinker tests which of them still fail.
 
-use crate::ids::Tick;
+use vsr::ids::Tick;
+
 use crate::scenario::{Cluster, PacketName, Run, Setting, Story, TimedAction, Verb, Workload};
 
 /// Returns candidates with the chosen settings reset to their defaults: first all at once, then one

@@ -1,12 +1,13 @@
 //! Executes one fuzzing run: a fault phase, then a quiesce phase in which a healed quorum must
 //! converge. The run advances in slices, so that the caller can report progress.
 
+use vsr::ids::ClientId;
+
 use super::actions::{ActionFuzzer, Pacing, Source, Strategy};
 use super::coverage::ProtocolCoverage;
 use super::rotation::Plan;
 use crate::error::InputError;
 use crate::gates::{Gates, has_load_client};
-use crate::ids::ClientId;
 use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::{Action, Run, Setting, Verb};

@@ -1,13 +1,14 @@
 //! Mutation tests of the checkers: for each disabled protocol rule, a story that exposes it and the
 //! invariants that it must violate. A mutation can also be tried on random runs.
 
-use crate::ids::Tick;
+use vsr::ids::Tick;
+use vsr::mutation::{Mutation, Mutations};
+
 use crate::oracle::{Invariant, Violation};
 use crate::run::monitor::Monitor;
 use crate::run::{Simulation, Verdict, VerdictKind};
 use crate::scenario::{Profile, Run, StoryScript};
 use crate::trace::{Recorder, Recording};
-use crate::vsr::mutation::{Mutation, Mutations};
 
 /// Ticks allowed for a story to finish or, with its mutation, to cause the expected violations.
 const STORY_TICKS: u32 = 10_000;

@@ -2,11 +2,11 @@
 //! gets no further actions. A jump in the forks' failure rate shows when failure became inevitable.
 
 use serde::Serialize;
+use vsr::collections::{sort_by, sort_by_key};
+use vsr::ids::Tick;
 
 use super::probe::{POLL_TICKS, should_stop};
-use crate::collections::{sort_by, sort_by_key};
 use crate::error::InputError;
-use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::{Baseline, Cursor, GroupCondition, Predicate, Run};

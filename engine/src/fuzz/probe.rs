@@ -1,9 +1,10 @@
 //! Simulates a run until it meets a goal, and records the random faults injected along the way.
 
+use vsr::ids::Tick;
+
 use crate::error::InputError;
 use crate::fuzz::Goal;
 use crate::fuzz::caveats::Caveats;
-use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::scenario::{Run, TimedAction};
 use crate::trace::{Actor, EventKind, Recorder, Recording};

@@ -7,8 +7,9 @@
 //! the same links. A link keeps user faults and random faults in separate layers, and a script can
 //! change only the user's.
 
+use vsr::ids::{Process, Tick};
+
 use crate::error::InputError;
-use crate::ids::{Process, Tick};
 use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::{

@@ -1,8 +1,9 @@
 //! A random run and its script have equal run hashes at every tick.
 
+use vsr::ids::Tick;
+
 use crate::fuzz::rewrite::packet_faults_to_script;
 use crate::fuzz::{Goal, Limit, faults_to_script, play};
-use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::scenario::{Run, Setting, decode};
 use crate::testing::simulation_from_run;

@@ -6,6 +6,8 @@
 //! the same links. Such a run is first reduced with its random faults on, and keeps them if that does
 //! not help. So whenever shrinking stops, it has a URL that meets the goal.
 
+use vsr::ids::Tick;
+
 use crate::error::InputError;
 use crate::frame::ViolationFrame;
 use crate::fuzz::caveats::Caveats;
@@ -14,7 +16,6 @@ use crate::fuzz::probe::{Attempt, GoalMet, Limit, simulate};
 use crate::fuzz::reproduction::{Reproduction, failure_of};
 use crate::fuzz::rewrite::{faults_to_script, packet_faults_to_script};
 use crate::fuzz::{Goal, candidates, weaken};
-use crate::ids::Tick;
 use crate::scenario::link_size::free_bytes;
 use crate::scenario::{Cursor, EPOCH, LINK_BYTES_MAX, Run, Setting, TimedAction, decode, encode};
 

@@ -2,11 +2,12 @@
 
 use std::cell::Cell;
 
+use vsr::ids::Tick;
+
 use crate::fuzz::{
     FuzzOptions, FuzzRun, Goal, Limit, Reaches, Scope, ShrinkError, ShrinkInput, Shrunk, play,
     shrink, shrink_within,
 };
-use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::scenario::{GroupCondition, Run, decode, encode};
 use crate::sim::record::Totals;
@@ -195,7 +196,7 @@ fn a_lost_write_does_not_shrink_to_a_lost_session_registration() {
     // Op 1 is the only client's registration.
     let violations = sim.violations();
     let lost = violations.iter().find(|it| it.property.id() == "I4");
-    assert!(lost.unwrap().op > Some(crate::ids::Op(1)));
+    assert!(lost.unwrap().op > Some(vsr::ids::Op(1)));
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Milder variants of an action for the shrinker to try, such as a shorter or one-way fault.
 
-use crate::ids::Process;
+use vsr::ids::Process;
+
 use crate::process_set::ProcessSet;
 use crate::scenario::{Action, Links, Skew, Verb, WalPart};
 

@@ -1,7 +1,8 @@
 //! Evaluates a goal at the end of each tick, and tracks how long it has been true.
 
-use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
-use crate::machine::codec::Command;
+use vsr::ids::{GROUP_PARTITION_0, Op, ReplicaId};
+use vsr::machine::codec::Command;
+
 use crate::run::goals::has_two_primaries;
 use crate::scenario::challenge::{Challenge, Term};
 use crate::scenario::{Baseline, ObservedCluster, ReplicaFacts};

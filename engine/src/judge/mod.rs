@@ -8,9 +8,9 @@ mod replay;
 mod text;
 
 use serde::Serialize;
+use vsr::ids::Tick;
 
 use crate::error::InputError;
-use crate::ids::Tick;
 use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use crate::scenario::challenge::{ATTEMPT_TICKS_MAX, Challenge};

@@ -1,10 +1,10 @@
 //! Records when each part of a lesson's goal holds.
 
 use serde::Serialize;
+use vsr::ids::ReplicaId;
+use vsr::machine::codec::pinned_text;
 
 use super::GoalTracker;
-use crate::ids::ReplicaId;
-use crate::machine::codec::pinned_text;
 use crate::scenario::ObservedCluster;
 use crate::scenario::challenge::lesson::{GoalPart, PartTerm, WriteFact};
 use crate::sim::Simulator;

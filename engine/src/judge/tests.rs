@@ -1,7 +1,8 @@
 //! Tests every built-in challenge with its solution and with cheats, then each judging rule.
 
+use vsr::ids::Tick;
+
 use super::*;
-use crate::ids::Tick;
 use crate::scenario::challenge::CHALLENGES;
 use crate::scenario::{ParsedStory, decode, encode, parse_acts};
 

@@ -4,10 +4,10 @@
 
 use std::collections::VecDeque;
 
-use crate::digest::mix;
-use crate::ids::{Checksum, GroupId, Op, ReplicaId};
-use crate::vsr::ReplicaSet;
-use crate::vsr::message::Header;
+use vsr::ReplicaSet;
+use vsr::digest::mix;
+use vsr::ids::{Checksum, GroupId, Op, ReplicaId};
+use vsr::message::Header;
 
 /// No memory is reserved for a jump in op numbers above this limit, which exceeds any WAL's size.
 const GAP_MAX: u64 = 1 << 17;

@@ -14,13 +14,14 @@
 //! The last four are violations only once they have been false on a healthy replica for longer than
 //! the liveness bound.
 
+use vsr::ReplicaSet;
+use vsr::ids::{Op, REPLICAS_MAX, ReplicaId, Tick};
+use vsr::io::Status;
+
 use super::invariant::Invariant;
 use super::liveness::active_faults::Connectivity;
 use super::view::{ClusterView, Logs, MemberView};
 use super::violation::Report;
-use crate::ids::{Op, REPLICAS_MAX, ReplicaId, Tick};
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
 
 /// The least time for which a claim may be outdated. It covers the retries of a write on a disk that was full.
 const GRACE_TICKS: u64 = 400;
@@ -175,7 +176,7 @@ pub(super) fn report_false_claim(
 mod tests {
     use super::*;
     use crate::oracle::testing::{FakeCluster, GROUP};
-    use crate::vsr::io::Timer;
+    use vsr::io::Timer;
 
     /// Applies `change` to R1, waits, and returns the invariants that are violated.
     fn violations_after(mut world: FakeCluster, change: fn(&mut MemberView)) -> Vec<Invariant> {

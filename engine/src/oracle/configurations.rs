@@ -1,11 +1,12 @@
 //! A group's configurations, as its executed handovers define them (`docs/membership.md`). No replica is asked.
 
+use vsr::Deployment;
+use vsr::ReplicaSet;
+use vsr::ids::{Checksum, Op, View};
+use vsr::quorum::Quorums;
+
 use super::surveys::Surveys;
 use super::view::{ClusterConfig, MemberView};
-use crate::ids::{Checksum, Op, View};
-use crate::vsr::Deployment;
-use crate::vsr::ReplicaSet;
-use crate::vsr::quorum::Quorums;
 
 /// Gives the members and quorums of any view. I8 checks that a view's members are those of its configuration.
 #[derive(Clone, Copy, Debug)]

@@ -6,11 +6,12 @@
 //! op. One that survived the faults is disregarded if it was then overwritten in a view that had
 //! already been replaced.
 
+use vsr::ReplicaSet;
+use vsr::collections::VecMap;
+use vsr::ids::{Checksum, Op, ReplicaId};
+
 use super::canonical_log::CanonicalLog;
 use super::configurations::ReplicationQuorums;
-use crate::collections::VecMap;
-use crate::ids::{Checksum, Op, ReplicaId};
-use crate::vsr::ReplicaSet;
 
 #[derive(Debug, Default)]
 struct Destroyed {

@@ -5,9 +5,10 @@
 //! that tick. The second condition matters because new damage can strike between the write and its
 //! event.
 
+use vsr::collections::VecMap;
+use vsr::ids::{Op, ReplicaId};
+
 use super::view::{Logs, MemberView};
-use crate::collections::VecMap;
-use crate::ids::{Op, ReplicaId};
 
 /// Beyond this many damaged ops, a replica's lowest are forgotten once its checkpoint covers them.
 const FAULTS_KEPT: usize = 1_024;

@@ -2,6 +2,13 @@
 
 use std::rc::Rc;
 
+use vsr::ReplicaSet;
+use vsr::events::protocol::{Ignored, ProtocolEvent};
+use vsr::events::reason::EnterCause;
+use vsr::events::snapshot::SnapshotEvent;
+use vsr::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, Tick, View};
+use vsr::message::{Frame, Header, Message, MessageKind, Operation, Prepare, Reply};
+
 use super::canonical_log::CanonicalLog;
 use super::claims::Claims;
 use super::configurations::{Configurations, Sizes};
@@ -40,13 +47,7 @@ use super::safety::view_monotonicity::MonotonicViews;
 use super::steps::Steps;
 use super::view::{ClusterConfig, ClusterView, MemberView};
 use super::violation::Report;
-use crate::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::trace::PacketOutcome;
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
-use crate::vsr::events::reason::EnterCause;
-use crate::vsr::events::snapshot::SnapshotEvent;
-use crate::vsr::message::{Frame, Header, Message, MessageKind, Operation, Prepare, Reply};
 
 /// The checkers of one consensus group, and their shared state.
 #[derive(Debug)]

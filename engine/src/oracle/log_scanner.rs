@@ -1,7 +1,8 @@
 //! A round-robin scan over the replicas' executed ops, which checks logs at constant cost per tick.
 
+use vsr::ids::Op;
+
 use super::view::MemberView;
-use crate::ids::Op;
 
 /// The position of a background scan over the replicas' executed ops.
 #[derive(Debug, Default)]

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::ids::Op;
+use vsr::ids::Op;
 
 /// Acknowledged ops that no longer exist.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

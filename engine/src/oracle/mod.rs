@@ -48,21 +48,21 @@ pub use view::{Bounds, ClusterConfig, ClusterView, FullestLink, Logs, MemberView
 pub use violation::{Violation, ViolationLog};
 
 use serde::Serialize;
-
-use crate::ids::{
+use vsr::Deployment;
+use vsr::Rules;
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{
     Checksum, ClientId, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, Process, ReplicaId, Tick,
     View,
 };
+use vsr::message::{Frame, Message};
+use vsr::step::ReplicaStep;
+use vsr::timeout::Timer;
+use vsr::{ReplicaConfig, ReplicaSet};
+
 use crate::scenario::{Effect, Verb};
 use crate::trace::{Event, EventKind, PacketOutcome};
-use crate::vsr::Deployment;
-use crate::vsr::Rules;
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Frame, Message};
-use crate::vsr::step::ReplicaStep;
-use crate::vsr::timeout::Timer;
-use crate::vsr::{ReplicaConfig, ReplicaSet};
 
 use explain::audit_findings::AuditedEvent;
 use explain::causes::Causes;

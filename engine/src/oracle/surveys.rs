@@ -1,8 +1,8 @@
 //! The surveys that may lead to a handover, as their Pings and Pongs show them. No replica is asked.
 
-use crate::ids::{REPLICAS_MAX, ReplicaId, View};
-use crate::vsr::ReplicaSet;
-use crate::vsr::message::Message;
+use vsr::ReplicaSet;
+use vsr::ids::{REPLICAS_MAX, ReplicaId, View};
+use vsr::message::Message;
 
 /// The latest round of one primary's survey. Reports of earlier rounds no longer count.
 #[derive(Clone, Copy, Debug, Default)]

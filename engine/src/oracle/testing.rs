@@ -2,24 +2,25 @@
 
 use std::rc::Rc;
 
+use vsr::digest::checksum_bytes;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{
+    Checksum, ClientId, GROUP_PARTITION_0, GroupId, Incarnation, Op, Process, ReplicaId,
+    RequestNumber, Tick, View,
+};
+use vsr::io::{Status, Superblock, Timer};
+use vsr::message::{
+    DoViewChange, DvcEntry, Frame, Header, Message, Operation, Prepare, Reply, Request, Vote,
+};
+use vsr::quorum::Quorums;
+use vsr::{Replica, ReplicaConfig, ReplicaSet};
+
 use super::invariant::Invariant;
 use super::liveness::active_faults::FakeFaults;
 use super::view::{Bounds, ClusterConfig, ClusterView, FullestLink, Logs, MemberView, Timers};
 use super::violation::Violation;
 use super::{Oracles, SyncedDisks};
-use crate::digest::checksum_bytes;
-use crate::ids::{
-    Checksum, ClientId, GROUP_PARTITION_0, GroupId, Incarnation, Op, Process, ReplicaId,
-    RequestNumber, Tick, View,
-};
 use crate::trace::{Event, EventKind, PacketOutcome};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::io::{Status, Superblock, Timer};
-use crate::vsr::message::{
-    DoViewChange, DvcEntry, Frame, Header, Message, Operation, Prepare, Reply, Request, Vote,
-};
-use crate::vsr::quorum::Quorums;
-use crate::vsr::{Replica, ReplicaConfig, ReplicaSet};
 
 pub(super) const GROUP: GroupId = GROUP_PARTITION_0;
 

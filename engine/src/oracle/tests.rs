@@ -1,9 +1,10 @@
 //! Tests of the combined checkers: independent groups, status reports, compaction and convergence.
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::Checksum;
+
 use super::testing::{FakeCluster, GROUP, chain, fork};
 use super::*;
-use crate::ids::Checksum;
-use crate::vsr::events::protocol::ProtocolEvent;
 
 #[test]
 fn groups_are_checked_independently() {
@@ -12,12 +13,12 @@ fn groups_are_checked_independently() {
     let other = GroupId(GROUP.0 + 1);
     let mut header = chain(1)[0].clone();
     header.group = other;
-    header.parent = crate::vsr::message::Header::root(other).checksum;
+    header.parent = vsr::message::Header::root(other).checksum;
     world.event(EventKind::Noted {
         replica: ReplicaId(1),
         group: other,
         note: ProtocolEvent::Executed {
-            prepare: std::rc::Rc::new(crate::vsr::message::Prepare {
+            prepare: std::rc::Rc::new(vsr::message::Prepare {
                 header: header.with_checksum().into(),
                 body: std::rc::Rc::from([]),
             }),

@@ -1,12 +1,12 @@
 //! The read-only cluster state that checkers get once per tick, with lookups into logs and disks.
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::ids::{Checksum, GroupId, Incarnation, Op, Process, ReplicaId, Tick, View};
+use vsr::io::{Status, Timer};
+use vsr::quorum::Quorums;
 
 use super::liveness::active_faults::ActiveFaults;
-use crate::ids::{Checksum, GroupId, Incarnation, Op, Process, ReplicaId, Tick, View};
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::{Status, Timer};
-use crate::vsr::quorum::Quorums;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Timers(pub(crate) u16);
@@ -99,7 +99,7 @@ impl MemberView {
     pub(crate) fn is_spare(&self) -> bool {
         !self
             .view
-            .members(crate::ids::REPLICAS_MAX)
+            .members(vsr::ids::REPLICAS_MAX)
             .contains(self.replica)
     }
 

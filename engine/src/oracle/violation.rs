@@ -3,14 +3,14 @@
 use std::rc::Rc;
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::ids::{ClientId, GroupId, Op, TICK_MICROS, Tick};
 
 use super::explain::causes::Causes;
 use super::explain::request_owners::RequestOwners;
 use super::invariant::{INVARIANT_COUNT, Invariant};
 use super::liveness::suspension::{Reason, SuspensionLog};
-use crate::ids::{ClientId, GroupId, Op, TICK_MICROS, Tick};
 use crate::trace::ViolationSummary;
-use crate::vsr::ReplicaSet;
 
 /// A failed check of an invariant.
 #[derive(Clone, PartialEq, Eq, Serialize)]
@@ -264,7 +264,7 @@ pub(super) fn format_seconds(ticks: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::ReplicaId;
+    use vsr::ids::ReplicaId;
 
     #[test]
     fn log_keeps_the_first_16_violations_and_counts_the_rest() {

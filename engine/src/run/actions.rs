@@ -1,10 +1,10 @@
 //! Adds actions to a running simulation. Each is also stored in its `Run`, so that the share URL replays it.
 
 use thiserror::Error;
+use vsr::ids::Tick;
 
 use super::Simulation;
 use crate::error::InputError;
-use crate::ids::Tick;
 use crate::scenario::link_size::free_bytes;
 use crate::scenario::{Action, Cluster, LINK_BYTES_MAX, TimedAction, Verb, parse_acts};
 use crate::sim::StopAt;

@@ -1,13 +1,14 @@
 //! Configures and starts a simulation.
 
+use vsr::ids::{GROUP_PARTITION_0, ReplicaId, TICK_MAX, Tick};
+use vsr::mutation::Mutation;
+
 use super::actions::validated;
 use super::{Gates, Simulation};
 use crate::error::InputError;
-use crate::ids::{GROUP_PARTITION_0, ReplicaId, TICK_MAX, Tick};
 use crate::scenario::{Action, Profile, Run, Setting, TimedAction};
 use crate::sim::Simulator;
 use crate::trace::{EVENTS_KEPT_DEFAULT, Recorder, Recording};
-use crate::vsr::mutation::Mutation;
 
 /// # Starting
 impl Simulation {

@@ -1,8 +1,9 @@
 //! Finds the tick at which each card of a story appears. It only observes the run.
 
+use vsr::ids::Tick;
+
 use super::Simulation;
 use crate::error::InputError;
-use crate::ids::Tick;
 use crate::scenario::{Baseline, Trigger};
 use crate::trace::Recorder;
 

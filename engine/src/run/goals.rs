@@ -3,16 +3,16 @@
 //! A goal counts only during a fault of the user, or soon after one. Random faults and stories alone reach none.
 
 use serde::Serialize;
+use vsr::collections::VecMap;
+use vsr::ids::{GroupId, ReplicaId, Tick};
+use vsr::io::Status;
+use vsr::machine::codec::pinned_text;
 
-use crate::collections::VecMap;
 use crate::diagnosis::longest_wait;
-use crate::ids::{GroupId, ReplicaId, Tick};
-use crate::machine::codec::pinned_text;
 use crate::scenario::{Baseline, Condition, Effect, ObservedCluster, Predicate};
 use crate::sim::Simulator;
 use crate::sim::faults::incidents::Incident;
 use crate::trace::Actor;
-use crate::vsr::io::Status;
 
 /// A truncation or a state transfer follows the end of its fault.
 const AFTERMATH_TICKS: u64 = 2_000;

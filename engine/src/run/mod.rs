@@ -34,13 +34,14 @@ pub(crate) use until::normalize_condition;
 pub use until::{Reached, Until};
 pub use verdict::{Verdict, VerdictKind};
 
+use vsr::ids::GroupId;
+use vsr::mutation::Mutation;
+
 use crate::diagnosis::quorum_log::QuorumLog;
-use crate::ids::GroupId;
 use crate::scenario::{Run, TimedAction, encode};
 use crate::sim::Simulator;
 use crate::sim::record::Record;
 use crate::sim::runtime::executor::Livelock;
-use crate::vsr::mutation::Mutation;
 use crate::workload::Histories;
 
 /// A running cluster with its clients, network, disks and invariant checkers.

@@ -1,8 +1,9 @@
 //! Reads a simulation's moments, and adds what their events do not say: the user's word, and whose logs were merged.
 
+use vsr::ids::GroupId;
+use vsr::machine::codec::pinned_text;
+
 use super::Simulation;
-use crate::ids::GroupId;
-use crate::machine::codec::pinned_text;
 use crate::sim::requests::TrackedRequest;
 use crate::trace::moment::{Compared, Counted};
 use crate::trace::{Context, Event, Moment, MomentKind};

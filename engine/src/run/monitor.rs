@@ -4,8 +4,9 @@
 //! The engine has no clock or thread, so the watchdogs are in `cli` and `sim-wasm`. It has no statics either, so code
 //! that starts a new run must pass a [`Monitor`] on. Replaying ticks that have already ended needs none.
 
+use vsr::ids::Tick;
+
 use super::Simulation;
-use crate::ids::Tick;
 use crate::scenario::{Cursor, EPOCH, Run, encode};
 
 /// A watchdog's view of one simulation. It cannot change the run, only where that stops.

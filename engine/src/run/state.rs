@@ -1,17 +1,17 @@
 //! Queries about replicas, counters and story progress. Results are copies, so no borrow of the simulator escapes.
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::ids::{Checksum, GROUP_METADATA, GroupId, Op, ReplicaId, View};
+use vsr::io::Status;
+use vsr::message::MessageKind;
+use vsr::mutation::Mutation;
+use vsr::shard::Group;
 
 use super::Simulation;
 use crate::error::InputError;
-use crate::ids::{Checksum, GROUP_METADATA, GroupId, Op, ReplicaId, View};
 use crate::scenario::{GroupName, Run};
-use crate::shard::Group;
 use crate::sim::record::Totals;
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
-use crate::vsr::message::MessageKind;
-use crate::vsr::mutation::Mutation;
 use crate::workload::Coverage;
 
 /// The protocol state of a running replica in one consensus group.

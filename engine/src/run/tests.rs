@@ -1,14 +1,15 @@
 //! End-to-end tests of determinism, stop conditions, actions and verdicts.
 
+use vsr::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
+use vsr::message::MessageKind;
+
 use super::*;
-use crate::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
 use crate::oracle::Invariant;
 use crate::testing::{
     act_and_run, assert_converges, assert_verdict, hashes, rejection_reasons, simulate,
     simulate_and_quiesce, simulate_to_convergence, simulation_from_url,
 };
 use crate::trace::{EventKind, PacketOutcome};
-use crate::vsr::message::MessageKind;
 
 #[test]
 fn fault_free_cluster_replies_to_client() {

@@ -1,8 +1,9 @@
 //! Advances a simulation by ticks, by steps or until a condition holds.
 
+use vsr::ids::Tick;
+
 use super::Simulation;
 use crate::diagnosis;
-use crate::ids::Tick;
 use crate::oracle::Invariant;
 use crate::scenario::{Action, Baseline, Cursor, GroupCondition, Verb};
 use crate::sim::StopAt;

@@ -1,13 +1,13 @@
 //! "Run until": advances to the next event of some kind, or until a script condition holds.
 
 use serde::Serialize;
+use vsr::ids::GroupId;
+use vsr::message::MessageKind;
 
 use super::Simulation;
 use crate::error::InputError;
-use crate::ids::GroupId;
 use crate::scenario::{Baseline, GroupCondition};
 use crate::trace::{Event, EventKind, MilestoneKind, Row};
-use crate::vsr::message::MessageKind;
 
 /// What to run until, counted from the moment of [`Simulation::until`].
 pub struct Until {

@@ -1,9 +1,9 @@
 //! Reports invariant violations and decides the verdict of a run.
 
 use serde::{Deserialize, Serialize};
+use vsr::ids::GROUP_METADATA;
 
 use super::Simulation;
-use crate::ids::GROUP_METADATA;
 use crate::oracle::{Check, Invariant, Suspension, Violation};
 use crate::sim::{Outcome, Quiesce};
 

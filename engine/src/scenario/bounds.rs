@@ -1,11 +1,12 @@
 //! Validates a run's settings: each must be within its bounds, and no two may conflict.
 
+use vsr::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
+use vsr::knobs::SLOTS_PER_PIPELINE;
+
 use super::network::PartitionMode;
 use super::setting::Setting;
 use super::values::Values;
 use crate::error::InputError;
-use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
-use crate::vsr::knobs::SLOTS_PER_PIPELINE;
 
 impl Values {
     /// Checks that the replica, client, topic partition, quorum and survivor counts are in range.

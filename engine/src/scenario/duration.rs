@@ -1,8 +1,9 @@
 //! Durations, as ticks (`150`) or with a unit (`1.5s`, `150 ms`). Every flag, URL, script and form parses them here.
 
+use vsr::ids::Tick;
+
 use super::problem::Problem;
 use crate::error::InputError;
-use crate::ids::Tick;
 
 /// The length of a unit in ticks, as a fraction.
 pub(crate) fn ticks_per_unit(unit: &str) -> Option<(u64, u64)> {

@@ -2,12 +2,12 @@
 //! all read it from here. The verb that opens a fault names it in `script/verb/table.rs`.
 
 use serde::Serialize;
+use vsr::ids::ReplicaId;
+use vsr::kind::KindSet;
 
 use super::script::skew::Skew;
 use super::script::targets::Links;
 use super::script::verb::Verb;
-use crate::ids::ReplicaId;
-use crate::vsr::kind::KindSet;
 
 /// Something that a healthy replica can do.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -167,7 +167,7 @@ impl FaultKind {
             Place::Process(undo) | Place::Disk(undo) | Place::Clock(undo) => undo,
         };
         let mut verbs = Vec::new();
-        for replica in at.from.iter().filter_map(crate::ids::Process::replica) {
+        for replica in at.from.iter().filter_map(vsr::ids::Process::replica) {
             // Only a new process reads its configuration.
             verbs.extend(self.prevents(Ability::Join).then_some(Verb::Crash(replica)));
             verbs.push(undo(replica));

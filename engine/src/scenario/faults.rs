@@ -1,12 +1,12 @@
 //! Random fault settings: profiles, and the rates of crashes, restarts, disk faults and clock skew.
 
 use serde::Serialize;
+use vsr::ids::ReplicaId;
 
 use super::network::NetworkOptions;
 use super::problem::Problem;
 use super::script::skew::Skew;
 use super::suggest;
-use crate::ids::ReplicaId;
 use crate::prng::{Purpose, Rng};
 
 /// A preset of random faults. Only `chaos` and the swarm profiles include crashes.

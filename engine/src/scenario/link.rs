@@ -6,6 +6,9 @@
 
 use std::fmt::Write as _;
 
+use vsr::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX, TICK_MAX, Tick};
+use vsr::written::RuleName;
+
 use super::duration::{parse_duration, to_ticks};
 use super::epoch::EPOCH;
 use super::faults::Profile;
@@ -19,8 +22,7 @@ use super::setting::Setting;
 use super::story_scripts::StoryScript;
 use super::suggest;
 use crate::error::InputError;
-use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX, TICK_MAX, Tick};
-use crate::vsr::written::RuleName;
+use crate::scenario::written::read_url_rule;
 
 /// The maximum length of an encoded run.
 pub const LINK_BYTES_MAX: usize = 16 * 1024;
@@ -291,7 +293,7 @@ fn read_run(pairs: &Pairs<'_>) -> Result<Run, InputError> {
         .unwrap_or_default();
     for rule in RuleName::ALL {
         if let Some(text) = pairs.get(rule.key()) {
-            run.written.set(rule.read_url_value(text)?);
+            run.written.set(read_url_rule(rule, text)?);
         }
     }
     if let Some(text) = pairs.get("act") {

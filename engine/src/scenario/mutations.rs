@@ -1,8 +1,9 @@
 //! Parses and formats the names of mutations (disabled protocol rules), such as `M03-M09`.
 
+use vsr::mutation::{Mutation, Mutations};
+
 use super::problem::Problem;
 use crate::error::InputError;
-use crate::vsr::mutation::{Mutation, Mutations};
 
 pub(super) fn parse_mutation(name: &str) -> Result<Mutation, Problem> {
     let code = format!("M{:0>2}", name.strip_prefix(['m', 'M']).unwrap_or(name));

@@ -1,12 +1,13 @@
 //! The syntax of regions (`a`), placements (`3`, `aabbc`) and latencies between regions (`4-7-10`).
 
+use vsr::ReplicaSet;
+use vsr::ids::{Process, ReplicaId};
+
 use super::duration::parse_duration;
 use super::problem::{Problem, parse_u32};
 use super::script::verb::{Action, Verb};
 use super::values::Values;
-use crate::ids::{Process, ReplicaId};
 use crate::regions::{Latencies, Placement, Region};
-use crate::vsr::ReplicaSet;
 
 pub(super) fn parse_region(text: &str) -> Result<Region, Problem> {
     let region = match *text.as_bytes() {

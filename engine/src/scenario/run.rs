@@ -3,6 +3,7 @@
 use std::ops::{Deref, DerefMut};
 
 use serde::Serialize;
+use vsr::ids::Tick;
 
 use super::epoch::EPOCH;
 use super::faults::Profile;
@@ -13,7 +14,6 @@ use super::script::{StoryAction, TimedAction};
 use super::swarm;
 use super::values::Values;
 use crate::error::InputError;
-use crate::ids::Tick;
 
 /// A position in a run: a tick, and optionally an event within it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

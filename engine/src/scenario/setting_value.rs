@@ -1,9 +1,10 @@
 //! Converts setting values to and from `u32`, and lists the keywords of enumerated settings.
 
+use vsr::io::Durability;
+
 use super::network::{PartitionMode, PartitionSymmetry};
 use super::plane::Plane;
 use crate::regions::{Latencies, Placement};
-use crate::vsr::io::Durability;
 
 /// A type of setting value that can be represented as a `u32`.
 pub(super) trait AsNumber {

@@ -3,17 +3,17 @@
 use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
+use vsr::ids::{
+    ClientId, Op, PARTITIONS_MAX, Process, ReplicaId, RequestNumber, TICK_MAX, Tick, View,
+};
+use vsr::kind::KindSet;
+use vsr::message::MessageKind;
+use vsr::mutation::Mutation;
 
 use super::script::targets::OP_KINDS;
 use super::*;
-use crate::ids::{
-    ClientId, Op, PARTITIONS_MAX, Process, ReplicaId, RequestNumber, TICK_MAX, Tick, View,
-};
 use crate::prng::Stream;
 use crate::process_set::ProcessSet;
-use crate::vsr::kind::KindSet;
-use crate::vsr::message::MessageKind;
-use crate::vsr::mutation::Mutation;
 
 /// The cluster size that all strategies assume, so that every generated run is valid.
 const REPLICAS: u8 = 5;

@@ -3,13 +3,14 @@
 //! Each parameter has its own PRNG stream, keyed by its number in [`Parameter`], so adding a parameter
 //! does not change the others.
 
+use vsr::io::Durability;
+use vsr::knobs::{Knobs, SLOTS_PER_PIPELINE};
+
 use super::faults::{ClockFaults, DiskFaults, Faults, PageCacheFaults, Profile};
 use super::network::{NetworkOptions, PartitionMode, PartitionSymmetry};
 use super::plane::Plane;
 use super::values::{Cluster, Values, Workload};
 use crate::prng::{Purpose, Rng, Seeds};
-use crate::vsr::io::Durability;
-use crate::vsr::knobs::{Knobs, SLOTS_PER_PIPELINE};
 
 /// A randomized swarm parameter. Append only, because its number is the key of its PRNG stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

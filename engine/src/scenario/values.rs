@@ -1,19 +1,19 @@
 //! The settings of a run: cluster size, workload, random faults, and protocol timeouts and limits.
 
 use serde::Serialize;
+use vsr::ids::{ClientId, View};
+use vsr::io::Durability;
+use vsr::knobs::Knobs;
+use vsr::machine::{RETENTION_DEFAULT, Retention};
+use vsr::mutation::Mutations;
+use vsr::planted::Planted;
+use vsr::quorum::Quorums;
+use vsr::written::WrittenRules;
+use vsr::{Deployment, Rules};
 
 use super::faults::Faults;
 use super::plane::Plane;
-use crate::ids::{ClientId, View};
-use crate::machine::{RETENTION_DEFAULT, Retention};
 use crate::regions::Regions;
-use crate::vsr::io::Durability;
-use crate::vsr::knobs::Knobs;
-use crate::vsr::mutation::Mutations;
-use crate::vsr::planted::Planted;
-use crate::vsr::quorum::Quorums;
-use crate::vsr::written::WrittenRules;
-use crate::vsr::{Deployment, Rules};
 
 /// All the settings of a run. Its seed and scripts are not included.
 #[derive(Clone, Debug, PartialEq, Eq)]

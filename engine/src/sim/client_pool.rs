@@ -3,23 +3,24 @@
 
 use std::rc::Rc;
 
-use crate::digest::checksum_bytes;
-use crate::ids::{
+use vsr::digest::checksum_bytes;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{
     ClientId, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Incarnation, Process, ReplicaId,
     RequestNumber, View,
 };
-use crate::machine::codec;
-use crate::machine::metadata::{Command, TopicPath};
+use vsr::io::StateMachine;
+use vsr::login::Credentials;
+use vsr::machine::codec;
+use vsr::machine::metadata::{Command, TopicPath};
+use vsr::message::Frame;
+
 use crate::scenario::{Run, Verb};
 use crate::sim::client::Client;
 use crate::sim::client::connection::ConnectionEffect;
 use crate::sim::cluster::{Cluster, ROOT_PASSWORD, secrets_of};
 use crate::sim::world::Outgoing;
 use crate::trace::EventKind;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::io::StateMachine;
-use crate::vsr::login::Credentials;
-use crate::vsr::message::Frame;
 use crate::workload::{GeneratedLogin, GeneratedRequest, Generator, Load};
 
 type ConnectionId = (ClientId, GroupId);

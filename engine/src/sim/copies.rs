@@ -1,11 +1,11 @@
 //! Where each machine has an op, and whether it knows of damage to its copy.
 
 use serde::Serialize;
+use vsr::ids::{GroupId, Op};
+use vsr::journal::Zone;
 
 use super::Simulator;
 use super::cluster::storage::{BlockState, Storage};
-use crate::ids::{GroupId, Op};
-use crate::journal::Zone;
 use crate::scenario::{Verb, WalPart};
 
 /// One machine's copies of an op. Unstable.
@@ -75,8 +75,8 @@ impl Simulator {
 
 #[cfg(test)]
 mod tests {
-    use crate::ids::{GROUP_PARTITION_0, Op};
     use crate::testing::simulate;
+    use vsr::ids::{GROUP_PARTITION_0, Op};
 
     #[test]
     fn a_corrupt_copy_goes_unnoticed_until_a_restart_and_is_then_repaired() {

@@ -5,9 +5,10 @@
 //! because nothing can then violate its invariants. A lagging or crashed replica keeps it alive.
 //! State recreated by late packets is freed the same way.
 
-use crate::collections::VecSet;
-use crate::ids::GroupId;
-use crate::journal;
+use vsr::collections::VecSet;
+use vsr::ids::GroupId;
+use vsr::journal;
+
 use crate::sim::cluster::Cluster;
 
 pub(super) fn free_unused(cluster: &mut Cluster) {

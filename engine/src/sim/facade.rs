@@ -1,17 +1,23 @@
 //! The simulator's accessors and commands for the rest of the engine.
 
+use vsr::ReplicaSet;
+use vsr::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick, View};
+use vsr::io::Superblock;
+use vsr::machine::Machine;
+use vsr::message::Prepare;
+use vsr::mutation::Mutation;
+use vsr::quorum::Quorums;
+use vsr::shard::Group;
+
 use super::cluster::tasks::BlockName;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick, View};
-use crate::machine::Machine;
 use crate::oracle::{ActiveFaults, Configuration, Deadlines, MemberView};
 use crate::scenario::{
     self, Action, ClientFacts, GroupName, ObservedCluster, ReplicaFacts, Run, Story, TimedAction,
     Verb,
 };
-use crate::shard::Group;
 use crate::sim::client::Client;
 use crate::sim::cluster::WireFrame;
 use crate::sim::cluster::members::Voters;
@@ -25,11 +31,6 @@ use crate::sim::quiesce::{Quiesce, final_checks};
 use crate::sim::script::refusal::{network_refusal, validate};
 use crate::sim::simulator::{Phase, Simulator};
 use crate::sim::world::World;
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Superblock;
-use crate::vsr::message::Prepare;
-use crate::vsr::mutation::Mutation;
-use crate::vsr::quorum::Quorums;
 
 impl Simulator {
     /// The current tick, or the last one if the simulator is between ticks.

@@ -1,9 +1,10 @@
 //! The one definition of loss, for verdicts, story cards and the diagnosis: an acknowledged op is lost once a view has
 //! dropped it, or no machine has it in its state, memory or WAL.
 
+use vsr::ids::{Checksum, GroupId, Op};
+
 use super::Simulator;
 use super::requests::{RequestState, TrackedRequest};
-use crate::ids::{Checksum, GroupId, Op};
 use crate::oracle::{BrokenAssumption, Loss, Stall, prove_view_change_stall};
 
 impl Simulator {

@@ -5,12 +5,13 @@
 
 use std::rc::Rc;
 
+use vsr::ids::{GroupId, ReplicaId};
+use vsr::journal::{self, Block, Zone};
+use vsr::message::Message;
+use vsr::sync::snapshot::Snapshot;
+
 use super::Simulator;
 use super::cluster::Cluster;
-use crate::ids::{GroupId, ReplicaId};
-use crate::journal::{self, Block, Zone};
-use crate::vsr::message::Message;
-use crate::vsr::sync::snapshot::Snapshot;
 
 /// A page of 64 disk addresses, with the log entries and batches that a replica keeps in memory for them.
 const DISK_PAGE_BYTES: u64 = 6_144;

@@ -1,12 +1,13 @@
 //! Answers the queries of script conditions, such as `r1-primary`, without side effects.
 
-use crate::ids::{ClientId, GroupId, Op, ReplicaId, RequestNumber, View};
+use vsr::ids::{ClientId, GroupId, Op, ReplicaId, RequestNumber, View};
+use vsr::io::Status;
+
 use crate::oracle::{Logs, MemberView};
 use crate::scenario::{self, ClientFacts, GroupName, ObservedCluster, ReplicaFacts};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::checks::running_member;
-use crate::vsr::io::Status;
 
 /// The state that script conditions are evaluated on.
 pub(super) struct Observer<'a> {

@@ -2,7 +2,8 @@
 
 use std::cell::{Cell, RefCell};
 
-use crate::shard::TaskKind;
+use vsr::shard::TaskKind;
+
 use crate::trace::group_label;
 use crate::trace::schedule::ScheduleEffect;
 

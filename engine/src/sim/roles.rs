@@ -1,13 +1,13 @@
 //! Records each replica's role over time, by reading its state at the end of each tick that can have changed it.
 
 use serde::Serialize;
+use vsr::Replica;
+use vsr::collections::VecMap;
+use vsr::ids::{GroupId, ReplicaId, Tick, View};
+use vsr::io::Status;
 
 use super::cluster::Cluster;
-use crate::collections::VecMap;
-use crate::ids::{GroupId, ReplicaId, Tick, View};
 use crate::trace::activity::{is_forgettable, sampling_step};
-use crate::vsr::Replica;
-use crate::vsr::io::Status;
 
 /// A lane forgets old, brief roles at every multiple of this length.
 const THINNING_INTERVAL: usize = 256;

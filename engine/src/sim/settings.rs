@@ -1,9 +1,10 @@
 //! Applies changed settings and seeds to the running network, disks, clients and replicas.
 
-use crate::ids::ReplicaId;
+use vsr::ids::ReplicaId;
+use vsr::shard::boot::jitter;
+
 use crate::prng::{Seeds, Stream};
 use crate::scenario::Setting;
-use crate::shard::boot::jitter;
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;
 use crate::sim::disk::faults::DiskFaultRates;
@@ -104,10 +105,10 @@ fn reseed_jitter(cluster: &Cluster, replica: ReplicaId) {
 
 #[cfg(test)]
 mod tests {
-    use crate::ids::Tick;
     use crate::testing::{recorded_protocol_events, simulate, simulation_from_url};
-    use crate::vsr::events::protocol::ProtocolEvent;
-    use crate::vsr::timeout::Timer;
+    use vsr::events::protocol::ProtocolEvent;
+    use vsr::ids::Tick;
+    use vsr::timeout::Timer;
 
     const RUN: &str =
         "v=1&seed=7&clients=3&load=0.2&faults=heavy&cluster-crash=0.01&cluster-restart=0.02";

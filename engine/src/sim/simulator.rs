@@ -1,6 +1,8 @@
 //! The tick loop. It runs the phases listed in docs/executor.md, and can stop after any event.
 
-use crate::ids::{ReplicaId, TICK_MICROS, Tick};
+use vsr::ReplicaSet;
+use vsr::ids::{ReplicaId, TICK_MICROS, Tick};
+
 use crate::scenario::{Action, Run, Verb};
 use crate::sim::client_pool::ClientPool;
 use crate::sim::cluster::Cluster;
@@ -16,7 +18,6 @@ use crate::sim::wakeups::Wakeups;
 use crate::sim::{deleted_groups, settings};
 use crate::trace::schedule::ScheduleEffect;
 use crate::trace::{Actor, Recorder, SourcedAction};
-use crate::vsr::ReplicaSet;
 
 pub use crate::sim::cluster::WireFrame;
 pub use crate::sim::cluster::node::{DurableState, INBOX_FRAMES_MAX, Node};

@@ -4,6 +4,11 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use vsr::ids::{GroupId, RequestNumber, Tick, View};
+use vsr::machine::{Genesis, codec};
+use vsr::shard::Mesh;
+use vsr::{Replica, ReplicaSet};
+
 use super::client::Client;
 use super::client::connection::{Connection, ConnectionEffect, DeferredRequest};
 use super::client_pool::{ClientPool, load_of};
@@ -12,13 +17,9 @@ use super::network::Network;
 use super::network::packet::Payload;
 use super::network::verbs::NetworkActionError;
 use super::script::links;
-use crate::ids::{GroupId, RequestNumber, Tick, View};
-use crate::machine::{Genesis, codec};
 use crate::prng::Seeds;
 use crate::scenario::{Run, Verb};
-use crate::shard::Mesh;
 use crate::trace::{Context, Event, Row, describe_with};
-use crate::vsr::{Replica, ReplicaSet};
 use crate::workload::Generator;
 
 #[must_use]

@@ -1,8 +1,9 @@
 //! Predicts when a story, supervisor or client next needs to run. Most ticks have only network and
 //! disk work, and skip the fault injection phase.
 
-use crate::ids::{ClientId, Tick};
-use crate::process_set::set_bit_indices;
+use vsr::collections::set_bit_indices;
+use vsr::ids::{ClientId, Tick};
+
 use crate::sim::client::Client;
 use crate::sim::client_pool::{ClientPool, is_blocked};
 use crate::sim::cluster::Cluster;

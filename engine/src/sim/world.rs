@@ -5,11 +5,17 @@ use std::cell::{Cell, RefCell};
 use std::ops::Range;
 use std::rc::Rc;
 
-use crate::ids::{GroupId, ReplicaId, ShardId, TICK_MICROS};
-use crate::journal::{self, Block, Sector, Zone};
-use crate::shard::TaskKind;
-use crate::shard::bus::{Admission, DiskFull, MessageBus, ReadFailed, Step, SyncFailed, Task};
-use crate::shard::observed::{Observation, Observed, SlotFinding};
+use vsr::ReplicaSet;
+use vsr::events::mark::Marks;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GroupId, ReplicaId, ShardId, TICK_MICROS};
+use vsr::journal::{self, Block, Sector, Zone};
+use vsr::message::{Frame, MessageKind};
+use vsr::shard::TaskKind;
+use vsr::shard::bus::{Admission, DiskFull, MessageBus, ReadFailed, Step, SyncFailed, Task};
+use vsr::shard::observed::{Observation, Observed, SlotFinding};
+use vsr::step::ReplicaStep;
+
 use crate::sim::disk::page_cache::Layer;
 use crate::sim::disk::{Disk, DiskOptions};
 use crate::sim::probe::{Probe, task_name};
@@ -19,11 +25,6 @@ use crate::sim::runtime::oneshot::Promise;
 use crate::sim::runtime::timer::{Clock, ReplicaClock, Sleep};
 use crate::trace::EventKind;
 use crate::trace::schedule::ScheduleEffect;
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::mark::Marks;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Frame, MessageKind};
-use crate::vsr::step::ReplicaStep;
 
 /// A message in an outbox, waiting to enter the network.
 pub struct Outgoing {

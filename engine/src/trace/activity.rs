@@ -1,9 +1,10 @@
 //! Replies and brief faults over time, in bounded memory: exact for the recent past, and coarser before.
 
+use vsr::ids::{GROUP_METADATA, GroupId, Tick};
+use vsr::machine::{codec, metadata};
+
 use super::event::{Event, EventKind, PacketOutcome};
 use super::timeouts::Timeouts;
-use crate::ids::{GROUP_METADATA, GroupId, Tick};
-use crate::machine::{codec, metadata};
 
 /// The past that is kept exactly. It is longer than the run strip's window.
 const RECENT_TICKS: u64 = 9_000;

@@ -1,11 +1,11 @@
 //! Categorises events, and selects the major ones for the timeline and screen readers.
 
 use serde::Serialize;
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::{Ignored, ProtocolEvent, SnapshotEvent};
 
 use super::event::{Actor, EventKind, SourcedAction};
 use crate::scenario::{Effect, Verb};
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::{Ignored, ProtocolEvent, SnapshotEvent};
 
 /// An event's category, for filtering and colouring the event log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -1,11 +1,12 @@
 //! Tracks the configuration of each replica, and the replicas that were booted with an explicit cluster size. A replica
 //! computes primaries and quorums from these, so the descriptions of its events must do the same.
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GroupId, Process, ReplicaId, View};
+use vsr::message::Message;
+
 use super::event::{Event, EventKind};
-use crate::ids::{GroupId, Process, ReplicaId, View};
 use crate::scenario::Verb;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::Message;
 
 /// The history of boots that overrode the cluster size, and of configurations with listed members.
 #[derive(Debug, Default)]
@@ -96,9 +97,9 @@ impl ClusterSizeOverrides {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{Incarnation, Tick};
     use crate::scenario::Action;
     use crate::trace::{Actor, SourcedAction};
+    use vsr::ids::{Incarnation, Tick};
 
     #[test]
     fn cluster_size_override_lasts_until_the_next_restart() {

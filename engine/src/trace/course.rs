@@ -2,17 +2,18 @@
 
 use std::mem::discriminant;
 
+use vsr::ReplicaSet;
+use vsr::collections::VecMap;
+use vsr::events::protocol::{
+    AbdicationCause, EnterCause, MergeOutcome, ProtocolEvent, RequestDropped, SnapshotEvent,
+};
+use vsr::ids::{ClientId, GroupId, Op, Process, ReplicaId, Tick, View};
+use vsr::message::{Message, MessageKind};
+
 use super::event::{Event, EventKind, PacketOutcome};
 use super::moment::MomentKind;
 use super::outage::Wait;
 use super::votes::{Vote, Voters, Votes};
-use crate::collections::VecMap;
-use crate::ids::{ClientId, GroupId, Op, Process, ReplicaId, Tick, View};
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::{
-    AbdicationCause, EnterCause, MergeOutcome, ProtocolEvent, RequestDropped, SnapshotEvent,
-};
-use crate::vsr::message::{Message, MessageKind};
 
 /// Of more view changes than this, the first ones and the last are kept.
 const VIEWS_MAX: usize = 3;

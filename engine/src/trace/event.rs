@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use serde::Serialize;
-
-use crate::ids::{
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{
     Checksum, ClientId, GroupId, Incarnation, Op, Process, ReplicaId, RequestNumber, Tick, View,
 };
+use vsr::message::{Frame, Header, Message, MessageKind, Reply};
+
 use crate::scenario::Action;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Frame, Header, Message, MessageKind, Reply};
 
 #[derive(Clone, Debug)]
 pub struct Event {

@@ -4,13 +4,13 @@
 use std::collections::VecDeque;
 
 use serde::Serialize;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GroupId, Op, Process, ReplicaId, Tick, View};
 
 use super::event::{Event, EventKind};
 use super::moment::MomentKind;
 use super::text::Row;
-use crate::ids::{GroupId, Op, Process, ReplicaId, Tick, View};
 use crate::process_set::ProcessSet;
-use crate::vsr::events::protocol::ProtocolEvent;
 
 const KEPT_MAX: usize = 256;
 

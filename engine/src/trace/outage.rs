@@ -5,11 +5,11 @@
 //! replaced sessions do not end a wait, unless the client then has nothing more to send. An *outage* is a wait that is longer than [`threshold_ticks`].
 
 use serde::Serialize;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{ClientId, GroupId, Process, ReplicaId, Tick, View};
 
 use super::event::{Event, EventKind};
-use crate::ids::{ClientId, GroupId, Process, ReplicaId, Tick, View};
 use crate::scenario::Values;
-use crate::vsr::events::protocol::ProtocolEvent;
 
 const SECOND_TICKS: u32 = 100;
 

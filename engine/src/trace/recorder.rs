@@ -3,17 +3,18 @@
 
 use std::collections::VecDeque;
 
+use vsr::Deployment;
+use vsr::ids::Tick;
+use vsr::kind::MessageType;
+use vsr::message::Frame;
+
 use super::class::is_major;
 use super::cluster_sizes::ClusterSizeOverrides;
 use super::event::{Event, EventKind, NO_CAUSE, PacketOutcome};
 use super::milestones::Milestones;
 use super::series::TimeSeries;
 use super::text::{Context, Row, describe_with};
-use crate::ids::Tick;
 use crate::scenario::Verb;
-use crate::vsr::Deployment;
-use crate::vsr::kind::MessageType;
-use crate::vsr::message::Frame;
 
 /// Which events a simulation retains. It does not affect event numbers or invariant checks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -325,13 +326,13 @@ impl Default for Recorder {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{ClientId, Process, ReplicaId};
     use crate::trace::PacketOutcome;
-    use crate::vsr::message::MessageKind;
+    use vsr::ids::{ClientId, Process, ReplicaId};
+    use vsr::message::MessageKind;
 
     fn packet() -> EventKind {
         EventKind::Ended {
-            group: crate::ids::GROUP_PARTITION_0,
+            group: vsr::ids::GROUP_PARTITION_0,
             from: Process::Replica(ReplicaId(0)),
             to: Process::Replica(ReplicaId(1)),
             packet: 1,
@@ -342,7 +343,7 @@ mod tests {
 
     fn other() -> EventKind {
         EventKind::SessionLost {
-            group: crate::ids::GROUP_PARTITION_0,
+            group: vsr::ids::GROUP_PARTITION_0,
             client: ClientId(0),
         }
     }

@@ -1,8 +1,7 @@
 //! The task schedule of one tick, poll by poll, for the web UI and the Perfetto export.
 
 use serde::Serialize;
-
-use crate::ids::{Checksum, Op, ReplicaId, ShardId, Tick};
+use vsr::ids::{Checksum, Op, ReplicaId, ShardId, Tick};
 
 /// Identifies a task by its executor slot and that slot's generation.
 pub type TaskKey = (u32, u32);

@@ -1,10 +1,10 @@
 //! Per-second message counts and reply latencies, excluding session registrations.
 
 use serde::Serialize;
+use vsr::ids::{ClientId, GroupId, Op, RequestNumber, Tick};
+use vsr::message::MessageKind;
 
 use super::event::{Event, EventKind, PacketOutcome};
-use crate::ids::{ClientId, GroupId, Op, RequestNumber, Tick};
-use crate::vsr::message::MessageKind;
 
 const TICKS_PER_SECOND: u64 = 100;
 

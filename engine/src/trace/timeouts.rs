@@ -1,9 +1,10 @@
 //! The timeouts that have expired in a run. They are kept for longer than events, because they explain its outages.
 
+use vsr::events::protocol::{LeaveCause, ProtocolEvent};
+use vsr::ids::{ClientId, GroupId, Process, ReplicaId, Tick, View};
+
 use super::activity::is_forgettable;
 use super::event::{Event, EventKind};
-use crate::ids::{ClientId, GroupId, Process, ReplicaId, Tick, View};
-use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
 
 /// Old, brief timeouts are forgotten at every multiple of this length.
 const THINNING_INTERVAL: usize = 1_024;

@@ -1,9 +1,9 @@
 //! Follows a group's votes, so that a view change can name its voters. Its own event has only their number.
 
-use crate::collections::sort_by_key;
-use crate::ids::{REPLICAS_MAX, ReplicaId, Tick, View};
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
+use vsr::ReplicaSet;
+use vsr::collections::sort_by_key;
+use vsr::events::protocol::{LeaveCause, ProtocolEvent};
+use vsr::ids::{REPLICAS_MAX, ReplicaId, Tick, View};
 
 /// Votes within this many ticks are told as one.
 const TOGETHER_TICKS: u64 = 15;

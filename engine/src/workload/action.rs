@@ -1,9 +1,8 @@
 //! The kinds of request that clients send, to topic partitions and to the metadata group.
 
 use serde::Serialize;
-
-use crate::machine::codec::Command as PartitionCommand;
-use crate::machine::metadata::Command as MetadataCommand;
+use vsr::machine::codec::Command as PartitionCommand;
+use vsr::machine::metadata::Command as MetadataCommand;
 
 /// A kind of client request. Add variants only at the end: weight tables and random selection use
 /// the discriminant.

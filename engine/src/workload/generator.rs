@@ -6,16 +6,17 @@
 
 use std::rc::Rc;
 
+use vsr::ids::{CLIENTS_MAX, ClientId, GROUP_METADATA, GroupId, StreamId, Tick};
+use vsr::io::Durability;
+use vsr::machine::metadata::{Command, PARTITIONS_AT_ONCE_MAX};
+
 use super::action::Action;
 use super::audit::auditors::Auditors;
 use super::ops::logins::{self, GeneratedLogin};
 use super::ops::{self, PartitionSummary, RequestBuilder};
 use super::outcome::Outcome;
-use crate::ids::{CLIENTS_MAX, ClientId, GROUP_METADATA, GroupId, StreamId, Tick};
-use crate::machine::metadata::{Command, PARTITIONS_AT_ONCE_MAX};
 use crate::prng::{Purpose, Rng, TickTrials};
 use crate::scenario::Plane;
-use crate::vsr::io::Durability;
 
 /// Settings of the random background workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

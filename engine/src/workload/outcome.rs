@@ -1,12 +1,12 @@
 //! The possible outcomes of each kind of request, and counts of which ones a run has covered.
 
 use serde::Serialize;
-
-use super::action::Action;
-use crate::machine::codec::{
+use vsr::machine::codec::{
     Answer as PartitionAnswer, Command as PartitionCommand, Refusal as PartitionRefusal,
 };
-use crate::machine::metadata::{Answer as MetadataAnswer, Refusal as MetadataRefusal};
+use vsr::machine::metadata::{Answer as MetadataAnswer, Refusal as MetadataRefusal};
+
+use super::action::Action;
 
 /// The actual or targeted outcome of a request. Add variants only at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

@@ -4,14 +4,15 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use vsr::digest::checksum_bytes;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Checksum, ClientId, GROUP_METADATA, GroupId, Op, ReplicaId, RequestNumber, View};
+use vsr::io::StateMachine;
+use vsr::machine::{Genesis, Machine};
+use vsr::message::{Header, Operation, Prepare, Reply};
+
 use super::{AuditorOptions, Auditors};
-use crate::digest::checksum_bytes;
-use crate::ids::{Checksum, ClientId, GROUP_METADATA, GroupId, Op, ReplicaId, RequestNumber, View};
-use crate::machine::{Genesis, Machine};
 use crate::trace::EventKind;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::io::StateMachine;
-use crate::vsr::message::{Header, Operation, Prepare, Reply};
 
 pub(super) struct FakeCluster {
     pub(super) auditors: Auditors,

@@ -10,7 +10,7 @@ import { mergeLink } from "../link.js";
  * @property {string} note beside the name
  * @property {string} text what the code is doing at the changed line
  * @property {[correct: string, planted: string]} diff simplified
- * @property {[file: string, text: string]} source the real line, in `engine/src/vsr/`
+ * @property {[file: string, text: string]} source the real line, in `vsr/src/protocol/`
  * @property {import("../types.js").RuleName} [writable] the rule with which a visitor can fix it
  * @property {string[]} invariants those whose violation is the bug's harm
  * @property {string} harm completes “3 of 1,000 clusters”

@@ -11,7 +11,8 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::PathBuf;
 
 /// The beginnings of the paths from which the wasm modules are built.
-const MODULE_SOURCES: [&str; 10] = [
+const MODULE_SOURCES: [&str; 11] = [
+    "vsr/",
     "engine/",
     "sim-wasm/",
     "story-wasm/",
@@ -114,7 +115,7 @@ mod tests {
     #[test]
     fn an_edit_outdates_only_what_is_built_from_it() {
         for (path, expected) in [
-            ("engine/src/vsr/gate.rs", [true, true]),
+            ("vsr/src/protocol/gate.rs", [true, true]),
             ("engine/stories/a1.md", [true, true]),
             ("Cargo.lock", [true, true]),
             ("docs/protocol.md", [false, true]),

@@ -11,7 +11,7 @@ use std::process::Command;
 const TAG: &str = "no-history: ";
 
 const NOTICE: &str = "The git history has no release, as in a copy made from a template or a ZIP. \
-    So nothing checks the earlier epochs, their URLs or their embeds. \
+    So nothing checks the earlier epochs, their URLs, their embeds or the released Rust programs. \
     A fork or a `git clone` has the history.";
 
 /// Skips a test because the commit of a release is missing.

@@ -16,7 +16,7 @@ pub(super) const PROFILE: &str = "--profile=ci";
 
 /// The programs are always selected together, so that they share one build of the engine. The other
 /// packages have no tests, and are slow to compile.
-const PACKAGES: [&str; 4] = ["-pengine", "-pcli", "-pvsr-node", "-pxtask"];
+const PACKAGES: [&str; 5] = ["-pvsr", "-pengine", "-pcli", "-pvsr-node", "-pxtask"];
 
 /// In the names of the tests that only the soak runs. They are `#[ignore]`d as well.
 pub(super) const SOAK_TESTS: &str = "soak_";
@@ -27,10 +27,10 @@ const FUZZER_TESTS: &str = "fuzz::";
 /// In the names of the long loops that the quick tier leaves to `.ci/run`.
 const CI_TESTS: &str = "::ci_";
 const GOLDEN_TESTS: &str = "golden_tests::";
-/// Every target with tests, but the engine's unit tests and doc tests.
+/// Every target with tests, but the doc tests and the unit tests of `vsr` and `engine`.
 const PROGRAM_TARGETS: [&str; 3] = ["--bins", "--examples", "--test=*"];
 
-/// The engine's unit tests, except those that `fuzzers` and `golden` run.
+/// The unit tests of `vsr` and `engine`, except those that `fuzzers` and `golden` run.
 pub(super) fn engine(project: &Project, _: &ToolPaths) -> Outcome {
     let skipped = [SOAK_TESTS, FUZZER_TESTS, CI_TESTS, GOLDEN_TESTS].map(|name| ["--skip", name]);
     unit_tests(project, skipped.as_flattened())
@@ -53,7 +53,11 @@ pub(super) fn programs(project: &Project, _: &ToolPaths) -> Outcome {
 
 /// Selects no program, because cargo would then compile the engine a second time, as a library.
 pub(super) fn unit_tests(project: &Project, filter: &[&str]) -> Outcome {
-    let command = cargo_for(project, "test", &["-pengine", "--features=encoding"]);
+    let command = cargo_for(
+        project,
+        "test",
+        &["-pvsr", "-pengine", "--features=encoding"],
+    );
     run_tests(command, &["--lib"], filter)
 }
 

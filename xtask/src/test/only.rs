@@ -86,7 +86,7 @@ fn find(name: &str, path: &str, source: &str) -> Option<Found> {
             .any(|title| title.contains(name))
             .then_some(Found::ScriptTitles);
     }
-    let kind = if path.starts_with("engine/src/") {
+    let kind = if path.starts_with("engine/src/") || path.starts_with("vsr/src/") {
         Found::Engine
     } else {
         Found::Program

@@ -251,7 +251,7 @@ fn lints(project: &Project, _: &ToolPaths) -> Outcome {
 
 fn docs(project: &Project, _: &ToolPaths) -> Outcome {
     let mut command = checking(project, "doc");
-    command.args(["--no-deps", "--package", "engine"]);
+    command.args(["--no-deps", "-pvsr", "-pengine", "--features=encoding"]);
     run("cargo doc", command.env("RUSTDOCFLAGS", "-D warnings"))?;
     Ok(Tally::ONE_PASSED)
 }

@@ -61,7 +61,7 @@ mod tests {
         "# Protocol\n\n## 1. Words\n\n## 2. Disks\n\n### 7. Not one\n\n## Pictures\n";
 
     fn missing(text: &str) -> Vec<(usize, String)> {
-        let path = "engine/src/vsr/log.rs";
+        let path = "vsr/src/protocol/log.rs";
         let findings = check(&Source { path, text }, &sections(PROTOCOL));
         findings
             .into_iter()

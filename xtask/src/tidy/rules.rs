@@ -13,19 +13,25 @@ const CLIP_BYTES_MAX: usize = 1024 * 1024;
 const IMPURE_STD_MODULES: [&str; 7] = ["env", "fs", "io", "net", "process", "thread", "time"];
 const PRINTS: [&str; 5] = ["println!", "eprintln!", "print!", "eprint!", "dbg!"];
 
+/// The layers of the `vsr` crate, lowest first, in the same order as in ARCHITECTURE.md.
+const VSR_LAYERS: [&str; 8] = [
+    "vsr/src/ids.rs",
+    "vsr/src/digest.rs",
+    "vsr/src/prng.rs",
+    "vsr/src/collections",
+    "vsr/src/protocol",
+    "vsr/src/journal",
+    "vsr/src/machine",
+    "vsr/src/shard",
+];
+
 /// The engine's layers, lowest first, in the same order as in ARCHITECTURE.md.
-const ENGINE_LAYERS: [&str; 25] = [
+const ENGINE_LAYERS: [&str; 19] = [
     "engine/src/error.rs",
-    "engine/src/ids.rs",
-    "engine/src/digest.rs",
     "engine/src/prng.rs",
     "engine/src/process_set.rs",
-    "engine/src/deployment.rs",
-    "engine/src/collections",
-    "engine/src/vsr",
-    "engine/src/journal",
-    "engine/src/machine",
-    "engine/src/shard",
+    "engine/src/regions.rs",
+    "engine/src/run_hash.rs",
     "engine/src/scenario",
     "engine/src/trace",
     "engine/src/oracle",
@@ -126,7 +132,8 @@ pub(super) fn check_text(source: &Source<'_>) -> Vec<Finding> {
         findings.extend(check_unfinished_markers(source));
     }
     if source.is_rust() {
-        findings.extend(check_engine_layers(source));
+        findings.extend(check_crate_layers(source, "vsr/src/", &VSR_LAYERS));
+        findings.extend(check_crate_layers(source, "engine/src/", &ENGINE_LAYERS));
         findings.extend(check_engine_has_no_io(source));
     }
     if source.is_script() {
@@ -137,6 +144,12 @@ pub(super) fn check_text(source: &Source<'_>) -> Vec<Finding> {
         findings.extend(check_single_wasm_loader(source));
     }
     if source.path == "ARCHITECTURE.md" {
+        findings.extend(check_documented_layers(
+            source,
+            "vsr/src/",
+            "engine layers",
+            &VSR_LAYERS,
+        ));
         findings.extend(check_documented_layers(
             source,
             "engine/src/",
@@ -202,26 +215,23 @@ fn check_unfinished_markers(source: &Source<'_>) -> Vec<Finding> {
     source.find_words(source.text, &marks, "nothing left to do", reason)
 }
 
-/// Checks that an engine module belongs to a layer and imports from no higher layer.
-fn check_engine_layers(source: &Source<'_>) -> Vec<Finding> {
-    const ROOT: &str = "engine/src/";
-    let Some(below) = source.path.strip_prefix(ROOT) else {
+/// Checks that a module in a crate's source folder belongs to a layer and imports from no higher layer.
+fn check_crate_layers(source: &Source<'_>, folder: &str, layers: &[&str]) -> Vec<Finding> {
+    let Some(below) = source.path.strip_prefix(folder) else {
         return Vec::new();
     };
-    // Tests may import any layer, except those of `vsr/`, which must not use the simulator.
-    let is_test = below == "testing.rs"
-        || ((below.ends_with("_tests.rs") || below.contains("/tests"))
-            && !below.starts_with("vsr/"));
-    if is_test || below == "lib.rs" || below == "compat.rs" {
+    // Tests may import any layer.
+    let is_test = below == "testing.rs" || below.ends_with("_tests.rs") || below.contains("/tests");
+    if is_test || below == "lib.rs" {
         return Vec::new();
     }
     let reason = "a layer may import only from the layers listed before it in ARCHITECTURE.md";
     let rank = |module: &str| {
-        let mut layers = ENGINE_LAYERS.iter();
+        let mut layers = layers.iter();
         layers.position(|layer| is_in(module, layer.trim_end_matches(".rs")))
     };
     let Some(own) = rank(source.path.trim_end_matches(".rs")) else {
-        let detail = format!("it is in none of {}", ENGINE_LAYERS.join(", "));
+        let detail = format!("it is in none of {}", layers.join(", "));
         return vec![source.finding(1, "engine layers", detail, reason)];
     };
     let code = source.code();
@@ -234,7 +244,7 @@ fn check_engine_layers(source: &Source<'_>) -> Vec<Finding> {
             let name = path[root.len()..].split("::").next().unwrap_or_default();
             // A re-export at the crate root would hide which layer a type comes from.
             let is_reexport = root == "crate::" && name.starts_with(char::is_uppercase);
-            if is_reexport || rank(&format!("{ROOT}{name}")).is_some_and(|other| other > own) {
+            if is_reexport || rank(&format!("{folder}{name}")).is_some_and(|other| other > own) {
                 findings.push(source.finding(
                     line,
                     "engine layers",
@@ -247,9 +257,9 @@ fn check_engine_layers(source: &Source<'_>) -> Vec<Finding> {
     findings
 }
 
-/// Checks that the engine uses no clock, I/O, threads or environment variables.
+/// Checks that `vsr` and `engine` use no clock, I/O, threads or environment variables.
 fn check_engine_has_no_io(source: &Source<'_>) -> Vec<Finding> {
-    if !source.path.starts_with("engine/src/") {
+    if !source.path.starts_with("engine/src/") && !source.path.starts_with("vsr/src/") {
         return Vec::new();
     }
     let code = source.code();

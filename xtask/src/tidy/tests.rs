@@ -52,23 +52,23 @@ fn files_over_300_kib_are_rejected() {
 fn engine_layers_import_only_lower_layers() {
     let uses = |path, code: &str| violations(path, &rust_file(code));
     let up = ("engine layers", 2);
-    let repair = "engine/src/vsr/repair.rs";
-    let below = "use crate::ids::{Op, View};\nuse crate::vsr::log::Log;\nuse super::io;";
+    let repair = "vsr/src/protocol/repair.rs";
+    let below = "use crate::ids::{Op, View};\nuse crate::protocol::log::Log;\nuse super::io;";
     assert_eq!(uses(repair, below), []);
     assert_eq!(uses(repair, "use crate::journal::Ring;"), [up]);
-    let group = "use crate::{digest, sim::{bus, clock}};";
+    let group = "use crate::{digest, shard::{bus, pump}};";
     assert_eq!(uses(repair, group), [up, up]);
     let inline = "fn f(at: crate::machine::Partition) {}";
     assert_eq!(uses(repair, inline), [up]);
     let words = "// crate::sim is not named here\nlet url = \"https://a/crate\";";
     assert_eq!(uses(repair, words), []);
     let ring = "use crate::journal::Ring;";
-    assert_eq!(uses("engine/src/shard/pump.rs", ring), []);
+    assert_eq!(uses("vsr/src/shard/pump.rs", ring), []);
     let simulator = "use crate::sim::simulator::World;";
     assert_eq!(uses("engine/src/oracle/agreement.rs", simulator), [up]);
     assert_eq!(uses("engine/src/run.rs", simulator), []);
     assert_eq!(
-        uses("engine/src/gates.rs", "use crate::run::Session;"),
+        uses("engine/src/gates.rs", "use crate::run::Simulation;"),
         [up]
     );
     assert_eq!(uses("engine/src/words.rs", ""), [("engine layers", 1)]);
@@ -78,18 +78,21 @@ fn engine_layers_import_only_lower_layers() {
 fn super_paths_cannot_bypass_layering() {
     let uses = |path, code: &str| violations(path, &rust_file(code));
     let up = [("engine layers", 2)];
-    assert_eq!(uses("engine/src/vsr/log.rs", "use super::super::sim;"), up);
-    assert_eq!(uses("engine/src/vsr/mod.rs", "use super::sim;"), up);
-    let merge = "engine/src/vsr/dvc/merge.rs";
+    assert_eq!(
+        uses("vsr/src/protocol/log.rs", "use super::super::shard;"),
+        up
+    );
+    assert_eq!(uses("vsr/src/protocol/mod.rs", "use super::shard;"), up);
+    let merge = "vsr/src/protocol/dvc/merge.rs";
     assert_eq!(uses(merge, "use super::super::log;"), []);
 }
 
 #[test]
-fn only_tests_outside_vsr_may_import_any_layer() {
-    let import = rust_file("use crate::run::Session;");
+fn tests_may_import_any_layer() {
+    let import = rust_file("use crate::run::Simulation;");
     assert_eq!(violations("engine/src/trace/export_tests.rs", &import), []);
     assert_eq!(violations("engine/src/testing.rs", &import), []);
-    assert_violates("engine/src/vsr/log_tests.rs", &import, "engine layers", 2);
+    assert_violates("engine/src/trace/export.rs", &import, "engine layers", 2);
 }
 
 #[test]
@@ -243,5 +246,5 @@ fn comments_are_blanked_and_strings_are_kept() {
 #[test]
 fn a_layer_cannot_import_upwards_through_the_crate_root() {
     let text = rust_file("use crate::Simulation;");
-    assert_violates("engine/src/vsr/log.rs", &text, "engine layers", 2);
+    assert_violates("vsr/src/protocol/log.rs", &text, "engine layers", 2);
 }

@@ -3,16 +3,17 @@
 //! Enabling the rules at any early hit avoids a stall, so no replay is made for one, and its marks claim no cause.
 //! For any other violation, `last_chance` chooses the mark.
 
-use super::{Departure, HistoryLine, sentence};
-use crate::collections::sort_by_key;
+use vsr::collections::sort_by_key;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GroupId, ReplicaId, Tick};
+use vsr::mutation::Mutation;
 
-use crate::ids::{GroupId, ReplicaId, Tick};
+use super::{Departure, HistoryLine, sentence};
+
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
 use crate::scenario::GroupName;
 use crate::trace::{Event, EventClass, EventKind, class_of};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::mutation::Mutation;
 
 /// A decision that a disabled rule changed.
 #[derive(Clone)]

@@ -3,15 +3,16 @@
 
 use std::rc::Rc;
 
+use vsr::digest::Field;
+use vsr::entry::Prepare;
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use vsr::ids::{GroupId, Op, REPLICAS_MAX, ReplicaId};
+use vsr::sessions::Sessions;
+
 use super::{HistoryLine, sentence};
-use crate::digest::Field;
-use crate::ids::{GroupId, Op, REPLICAS_MAX, ReplicaId};
 use crate::run::Simulation;
 use crate::scenario::duration::time_text;
 use crate::trace::{Event, EventKind};
-use crate::vsr::entry::Prepare;
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
-use crate::vsr::sessions::Sessions;
 
 pub(super) struct Divergence {
     group: GroupId,
@@ -132,10 +133,10 @@ fn first_difference(found: &[Field], expected: &[Field]) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::machine::codec::{Command, send_messages};
-    use crate::machine::{Machine, Partition};
-    use crate::vsr::entry::{Header, Operation};
-    use crate::vsr::io::StateMachine;
+    use vsr::entry::{Header, Operation};
+    use vsr::io::StateMachine;
+    use vsr::machine::codec::{Command, send_messages};
+    use vsr::machine::{Machine, Partition};
 
     /// The fields of a topic partition with two messages and these consumer offsets.
     fn partition(message: &[u8], offsets: &[(u8, u64)]) -> Vec<Field> {

@@ -4,16 +4,17 @@
 //! enabling every rule avoids the violation. A further trial enables only that hit's rule. If it does not help, the rule
 //! was a bystander, and the search goes on among the others.
 
+use vsr::ids::Tick;
+use vsr::mutation::Mutation;
+
 use super::departure::Hit;
 use super::{HistoryLine, Replay};
-use crate::ids::Tick;
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use crate::scenario::duration::duration_text;
 use crate::trace::Recording;
-use crate::vsr::mutation::Mutation;
 
 /// Enabling a rule can delay a violation without preventing it, so a trial runs this much longer.
 const DELAY_TICKS: u64 = 1_000;

@@ -17,17 +17,17 @@ mod view_starts;
 mod violation;
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GroupId, Op, Tick};
+use vsr::mutation::Mutation;
 
 use crate::error::InputError;
-use crate::ids::{GroupId, Op, Tick};
 use crate::oracle::Invariant;
 use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use crate::trace::{Event, EventKind, MomentKind, Recorder, Recording, Row};
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::mutation::Mutation;
 use op::OpHistory;
 use violation::ViolationReplay;
 pub(super) use violation::subject_op;

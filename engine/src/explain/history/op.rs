@@ -2,20 +2,21 @@
 
 use std::rc::Rc;
 
+use vsr::ReplicaSet;
+use vsr::entry::{Header, Operation};
+use vsr::events::protocol::{AckDurability, MergeOutcome, ProtocolEvent, SnapshotEvent};
+use vsr::ids::{Checksum, GroupId, Op, Process, REPLICAS_MAX, ReplicaId, View};
+use vsr::message::{Frame, Message};
+use vsr::mutation::Mutation;
+use vsr::observed::MergeResult;
+use vsr::quorum::Quorums;
+
 use super::{History, HistoryLine, sentence};
-use crate::ids::{Checksum, GroupId, Op, Process, REPLICAS_MAX, ReplicaId, View};
 use crate::oracle::BrokenAssumption;
 use crate::run::Simulation;
 use crate::scenario::{GroupName, Run, Verb};
 use crate::trace::labels::{count, handover, list, request};
 use crate::trace::{Event, EventClass, EventKind, PacketOutcome, class_of};
-use crate::vsr::ReplicaSet;
-use crate::vsr::entry::{Header, Operation};
-use crate::vsr::events::protocol::{AckDurability, MergeOutcome, ProtocolEvent, SnapshotEvent};
-use crate::vsr::message::{Frame, Message};
-use crate::vsr::mutation::Mutation;
-use crate::vsr::observed::MergeResult;
-use crate::vsr::quorum::Quorums;
 
 pub(super) const LINES_MAX: usize = 14;
 

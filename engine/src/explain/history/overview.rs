@@ -1,13 +1,14 @@
 //! The history of a violation that is not about one op: faults, view changes, and the main
 //! decisions of the replicas involved.
 
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use vsr::ids::View;
+
 use super::{History, HistoryLine, sentence};
-use crate::ids::View;
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
 use crate::scenario::Verb;
 use crate::trace::{Actor, Event, EventKind, is_major};
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 
 const LINES_MAX: usize = 9;
 

@@ -1,16 +1,17 @@
 //! Says what the primary did with a request that got no reply. That is an observation, and need not be the cause.
 
-use super::sentence;
-use crate::ids::{
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{
     CLIENTS_MAX, ClientId, GroupId, Op, Process, REPLICAS_MAX, ReplicaId, RequestNumber, Tick, View,
 };
+use vsr::message::{Message, MessageKind};
+
+use super::sentence;
 use crate::run::Simulation;
 use crate::scenario::duration::time_text;
 use crate::trace::labels::{self, count};
 use crate::trace::{Event, EventKind, PacketOutcome};
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Message, MessageKind};
 
 /// What one replica did with a request.
 #[derive(Default)]

@@ -1,10 +1,11 @@
 //! Chooses the op that the history of a stall follows, and says where its copies are. It need not be the cause.
 
+use vsr::ids::{GroupId, Op, ReplicaId};
+use vsr::io::Status;
+use vsr::{Replica, ReplicaSet};
+
 use crate::diagnosis::membership;
-use crate::ids::{GroupId, Op, ReplicaId};
 use crate::run::Simulation;
-use crate::vsr::io::Status;
-use crate::vsr::{Replica, ReplicaSet};
 
 /// Applies `inspect` to each running member of a group.
 fn inspect_running(sim: &Simulation, group: GroupId, inspect: &mut dyn FnMut(ReplicaId, &Replica)) {

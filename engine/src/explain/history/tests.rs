@@ -2,16 +2,17 @@
 
 use std::cell::Cell;
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{ClientId, GROUP_PARTITION_0, ReplicaId, View};
+
 use super::*;
 use crate::fuzz::{FuzzOptions, FuzzRun, Limit, MUTANTS, Reaches, ShrinkInput, Strategy, shrink};
-use crate::ids::{ClientId, GROUP_PARTITION_0, ReplicaId, View};
 use crate::oracle::Violation;
 use crate::run::VerdictKind;
 use crate::scenario::duration::duration_text;
 use crate::scenario::{Action, TimedAction, Verb, decode, encode};
 use crate::testing::simulation_from_run;
 use crate::trace::EventKind;
-use crate::vsr::events::protocol::ProtocolEvent;
 
 fn follow(link: &str, op: u64, until: u64) -> History {
     let replay = HistoryReplay::of_op(&decode(link).unwrap(), GROUP_PARTITION_0, Op(op));

@@ -3,12 +3,13 @@
 //! A violation often blames a view that the op's own steps do not mention: one that started before a deposed primary
 //! prepared the op, or after the op seemed settled.
 
+use vsr::ReplicaSet;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GroupId, ReplicaId, View};
+
 use super::{HistoryLine, sentence};
-use crate::ids::{GroupId, ReplicaId, View};
 use crate::run::Simulation;
 use crate::trace::{Event, EventKind};
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::ProtocolEvent;
 
 struct ViewStart {
     view: View,

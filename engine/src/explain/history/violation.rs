@@ -1,6 +1,9 @@
 //! Explains a violation, an expected stall or a permitted loss in three stages: one replay finds it, a second collects
 //! the history of its op, and further ones find the last chance to avoid it.
 
+use vsr::ReplicaSet;
+use vsr::ids::{Op, Tick};
+
 use super::departure::{Hits, is_stall};
 use super::divergence::Divergence;
 use super::last_chance::LastChance;
@@ -9,13 +12,11 @@ use super::overview::Overview;
 use super::stalled_request::Requests;
 use super::view_starts::ViewStarts;
 use super::{Departure, History, HistoryLine, Replay, sentence, stuck_op};
-use crate::ids::{Op, Tick};
 use crate::oracle::{BrokenAssumption, Invariant, Violation};
 use crate::run::monitor::Monitor;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::{Run, Verb};
 use crate::trace::{Event, EventClass, EventKind, Recording, class_of};
-use crate::vsr::ReplicaSet;
 
 /// A stuck op's history leaves room for the faults around it.
 const STUCK_OP_LINES_MAX: usize = 11;

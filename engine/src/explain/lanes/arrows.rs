@@ -1,17 +1,17 @@
 //! Pairs each send with its delivery or loss, and says what the receiver made of it.
 
 use serde::Serialize;
+use vsr::collections::VecMap;
+use vsr::events::protocol::{Ignored, ProtocolEvent, RequestDropped};
+use vsr::ids::{Op, ReplicaId, Tick, View};
+use vsr::io::Status;
+use vsr::kind::MessageType;
+use vsr::message::{Frame, MessageKind};
 
 use super::{Ticks, Topic, word_of};
-use crate::collections::VecMap;
-use crate::ids::{Op, ReplicaId, Tick, View};
 use crate::run::Simulation;
 use crate::trace::moment::refusal_label;
 use crate::trace::{Event, EventKind, MomentKind, PacketOutcome};
-use crate::vsr::events::protocol::{Ignored, ProtocolEvent, RequestDropped};
-use crate::vsr::io::Status;
-use crate::vsr::kind::MessageType;
-use crate::vsr::message::{Frame, MessageKind};
 
 /// One packet.
 #[derive(Debug, Serialize)]

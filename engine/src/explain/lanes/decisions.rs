@@ -3,18 +3,18 @@
 use std::ops::Range;
 
 use serde::Serialize;
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::{EnterCause, Ignored, LeaveCause, ProtocolEvent, SnapshotEvent};
+use vsr::ids::{Op, Tick, View};
+use vsr::io::Timer;
 
 use super::arrows::is_surplus;
 use super::{Ticks, Topic, word_of};
-use crate::ids::{Op, Tick, View};
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
 use crate::trace::labels::{count, ops};
 use crate::trace::moment::{Compared, refusal_label};
 use crate::trace::{Event, EventKind, Moment, MomentKind};
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::{EnterCause, Ignored, LeaveCause, ProtocolEvent, SnapshotEvent};
-use crate::vsr::io::Timer;
 
 /// A lighter decision is implied by the arrows and waits around it, and only labels a poll.
 const DRAWN_WEIGHT_MIN: u8 = 4;

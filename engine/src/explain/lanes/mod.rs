@@ -10,13 +10,13 @@ mod waits;
 use std::ops::RangeInclusive;
 
 use serde::Serialize;
+use vsr::collections::sort_by_key;
+use vsr::ids::{ClientId, Tick};
+use vsr::machine::codec::pinned_text;
+use vsr::message::MessageKind;
 
-use crate::collections::sort_by_key;
-use crate::ids::{ClientId, Tick};
-use crate::machine::codec::pinned_text;
 use crate::run::Simulation;
 use crate::sim::requests::TrackedRequest;
-use crate::vsr::message::MessageKind;
 pub use decisions::{LaneDecision, main_decision};
 pub(super) use timeouts::timeouts;
 pub(super) use waits::{LaneWait, transfer_loops};

@@ -1,11 +1,12 @@
 //! The lanes of known runs, and that they leave no part of a view change unexplained.
 
+use vsr::ids::ReplicaId;
+use vsr::io::Status;
+
 use super::arrows::ArrowEffect;
 use super::waits::WaitKind;
 use super::*;
-use crate::ids::ReplicaId;
 use crate::testing::{simulate, simulation_from_url};
-use crate::vsr::io::Status;
 
 const FAILOVER: &str = "seed=4&act=200.crash.0_900.restart.0";
 

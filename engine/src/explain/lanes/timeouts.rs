@@ -1,11 +1,12 @@
 //! Words the timeouts that have expired, and those that are running out.
 
+use vsr::ids::{ReplicaId, Tick};
+use vsr::io::Timer;
+
 use super::Topic;
 use super::waits::{LaneWait, WaitKind, Wording};
-use crate::ids::{ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::trace::timeouts::{Timeout, TimeoutKind};
-use crate::vsr::io::Timer;
 
 /// The selected group's timeouts whose first and last tick are wanted.
 pub(crate) fn timeouts(sim: &Simulation, is_wanted: &dyn Fn(Tick, Tick) -> bool) -> Vec<LaneWait> {

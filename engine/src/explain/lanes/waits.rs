@@ -1,16 +1,16 @@
 //! Words the time that a replica spent waiting for its disk or its peers, and a client for its reply.
 
 use serde::Serialize;
+use vsr::awaited::PeerWait;
+use vsr::ids::{Op, Process, Tick, View};
+use vsr::shard::observed::DiskWork;
 
 use super::{Ticks, Topic, overlaps, word_of};
-use crate::ids::{Op, Process, Tick, View};
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
-use crate::shard::observed::DiskWork;
 use crate::sim::record::waits::{WaitSpan, Waited};
 use crate::trace::labels::{self, ops, process};
 use crate::trace::{Event, EventKind};
-use crate::vsr::awaited::PeerWait;
 
 /// A span of time in which a process waited for one thing.
 #[derive(Debug, Serialize)]

@@ -1,5 +1,8 @@
 //! A sentence that could be told, and how it is ranked against the others.
 
+use vsr::collections::sort_by_key;
+use vsr::ids::{ReplicaId, Tick};
+
 use super::cells::ReplicaHistory;
 use super::follow::SubjectReplay;
 use super::requests::Stamp;
@@ -7,8 +10,6 @@ use super::subject::{FollowedEntry, Subject};
 use super::survey::{Survey, ViewStart};
 use super::types::SentenceKind;
 use super::words::Words;
-use crate::collections::sort_by_key;
-use crate::ids::{ReplicaId, Tick};
 use crate::sim::roles::Role;
 
 /// Events that come within this many ticks share a step.

@@ -1,11 +1,12 @@
 //! Each replica's role and copy of the subject, over time.
 
+use vsr::ids::{GroupId, Process, ReplicaId, Tick, View};
+use vsr::{Replica, ReplicaSet};
+
 use super::subject::FollowedEntry;
 use super::types::{CellEntry, Holding, ReplicaCell};
-use crate::ids::{GroupId, Process, ReplicaId, Tick, View};
 use crate::run::Simulation;
 use crate::sim::roles::{Role, role_of};
-use crate::vsr::{Replica, ReplicaSet};
 
 /// An index among the followed entries, and whether the replica has executed that entry.
 pub(super) type Held = (usize, bool);

@@ -1,21 +1,22 @@
 //! The closing sentences: what the clients saw in all, other harms, and the state at the end.
 
+use vsr::ReplicaSet;
+use vsr::collections::sort_by_key;
+use vsr::ids::{Process, Tick};
+
 use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
 use super::harm::Harm;
 use super::requests::Request;
 use super::types::{SentenceKind, WaitPartKind};
 use super::waits::LONG_TICKS;
-use crate::collections::sort_by_key;
 use crate::diagnosis::membership::inspect_running;
 use crate::diagnosis::{Blocker, Obstacle};
-use crate::ids::{Process, Tick};
 use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
 use crate::scenario::duration::time_text;
 use crate::scenario::words::join_with_and;
 use crate::trace::labels::process;
 use crate::trace::outage::Wait;
-use crate::vsr::ReplicaSet;
 
 /// The lagging replicas whose waits the closing step quotes.
 const BLOCKERS_MAX: usize = 2;

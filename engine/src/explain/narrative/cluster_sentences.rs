@@ -1,5 +1,9 @@
 //! What happened around the subject: changes of view, replicas that caught up, and violations.
 
+use vsr::ReplicaSet;
+use vsr::events::protocol::LeaveCause;
+use vsr::ids::{Tick, View};
+
 use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank, count_repeats, merged};
 use super::harm::{Fate, Harm};
 use super::requests::Stamp;
@@ -7,13 +11,10 @@ use super::survey::ViewStart;
 use super::types::SentenceKind;
 use super::waits::LONG_TICKS;
 use super::words::Words;
-use crate::ids::{Tick, View};
 use crate::oracle::{Invariant, Violation};
 use crate::scenario::duration::duration_text;
 use crate::sim::roles::Role;
 use crate::trace::leave_cause_in;
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::LeaveCause;
 
 /// The text of a search for a linearization lists a whole history.
 const OBSERVATION_BYTES_MAX: usize = 160;

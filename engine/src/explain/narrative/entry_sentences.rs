@@ -1,5 +1,8 @@
 //! What became of the subject's log entries, and of their rivals.
 
+use vsr::ReplicaSet;
+use vsr::written::RuleName;
+
 use super::candidate::{Candidate, Findings, Rank, merged};
 use super::follow::Commit;
 use super::subject::FollowedEntry;
@@ -8,8 +11,6 @@ use super::waits::LONG_TICKS;
 use super::words::Words;
 use crate::sim::roles::Role;
 use crate::trace::labels::count;
-use crate::vsr::ReplicaSet;
-use crate::vsr::written::RuleName;
 
 impl Findings<'_> {
     pub(super) fn entry_sentences(&self) -> Vec<Candidate> {

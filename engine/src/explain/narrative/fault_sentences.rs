@@ -1,17 +1,18 @@
 //! Ranks the faults of a run by how they bear on the subject. That is an overlap in time and place, and no proof.
 
+use vsr::ReplicaSet;
+use vsr::ids::{Process, Tick};
+
 use super::candidate::{Candidate, Findings, Rank, count_repeats, merged};
 use super::fault_words::{duration_clause, ending_words};
 use super::faults::is_scripted;
 use super::types::{SentenceKind, WaitPartKind};
 use super::waits::LONG_TICKS;
 use crate::explain::footprint::Footprint;
-use crate::ids::{Process, Tick};
 use crate::scenario::fault::Impact;
 use crate::scenario::{Effect, Verb};
 use crate::sim::faults::incidents::Incident;
 use crate::sim::roles::Role;
-use crate::vsr::ReplicaSet;
 
 /// A fault that overlaps an interval of waiting for less is a coincidence.
 const OVERLAP_TICKS_MIN: u64 = 10;

@@ -1,8 +1,11 @@
 //! Words the beginning and the end of each kind of fault. A kind without words of its own uses those of its row.
 
+use vsr::ReplicaSet;
+use vsr::collections::sort_by_key;
+use vsr::kind::MessageKind;
+
 use super::faults::{Ending, is_down, replicas};
 use super::words::Words;
-use crate::collections::sort_by_key;
 use crate::diagnosis::faults::{Extent, link_extents, names};
 use crate::explain::footprint::past_label;
 use crate::scenario::duration::duration_text;
@@ -11,8 +14,6 @@ use crate::scenario::words::join_with_and;
 use crate::sim::faults::incidents::Incident;
 use crate::sim::faults::spans::{Fault, Target};
 use crate::trace::group_label;
-use crate::vsr::ReplicaSet;
-use crate::vsr::kind::MessageKind;
 
 /// A longer list of message types, or of all other replicas, is not spelled out.
 const NAMES_MAX: u32 = 3;

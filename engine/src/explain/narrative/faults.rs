@@ -1,18 +1,19 @@
 //! Keeps every fault of a run, with the events that began and ended it.
 
+use vsr::ReplicaSet;
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Process, ReplicaId, Tick};
+
 use super::fault_words::beginning_words;
 use super::words::Words;
 use crate::explain::footprint::packet_fate;
-use crate::ids::{Process, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::scenario::fault::{FaultKind, Impact};
 use crate::scenario::{Action, Effect, PacketName};
 use crate::sim::faults::incidents::Incident;
 use crate::sim::faults::spans::{Fault, Target};
 use crate::trace::{Actor, Event, EventKind, labels};
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::ProtocolEvent;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Change {
@@ -51,7 +52,7 @@ impl FaultHistory {
                 None => new.push(incident.clone()),
             }
         }
-        crate::collections::sort_by_key(&mut new, |it| it.id);
+        vsr::collections::sort_by_key(&mut new, |it| it.id);
         self.incidents.extend(new);
         for event in events {
             let what = match event.kind {

@@ -2,6 +2,13 @@
 
 use std::ops::Range;
 
+use vsr::ReplicaSet;
+use vsr::events::protocol::{LeaveCause, MergeOutcome, ProtocolEvent, RequestDropped};
+use vsr::ids::{ClientId, Op, Process, ReplicaId, RequestNumber, Tick, View};
+use vsr::kind::MessageKind;
+use vsr::message::Rejection;
+use vsr::written::RuleName;
+
 use super::cells::{Followed, ReplicaHistory, ReplicaState};
 use super::harm::SubjectRef;
 use super::hit_context::HitContexts;
@@ -11,15 +18,9 @@ use super::subject::{FollowedEntry, Subject};
 use super::survey::Survey;
 use super::waits::Waits;
 use crate::explain::history::departure::Hits;
-use crate::ids::{ClientId, Op, Process, ReplicaId, RequestNumber, Tick, View};
 use crate::run::Simulation;
 use crate::trace::moment::checksum_in;
 use crate::trace::{Event, EventKind, PacketOutcome, Recorder, Recording};
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::{LeaveCause, MergeOutcome, ProtocolEvent, RequestDropped};
-use crate::vsr::kind::MessageKind;
-use crate::vsr::message::Rejection;
-use crate::vsr::written::RuleName;
 
 /// The first execution of a followed entry.
 pub(super) struct Commit {

@@ -1,14 +1,15 @@
 //! Finds the request or entry that each violation or permitted loss is about, at the tick in which it shows.
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GroupId, Op, Tick};
+
 use super::requests::{Purpose, Request, Requests};
 use super::subject::Question;
 use super::survey::ViewStart;
 use crate::explain::history::subject_op;
-use crate::ids::{GroupId, Op, Tick};
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
 use crate::trace::{Event, EventKind};
-use crate::vsr::events::protocol::ProtocolEvent;
 
 /// What a subject follows, as an index among the survey's requests or entries.
 #[derive(Clone, Copy, PartialEq, Eq)]

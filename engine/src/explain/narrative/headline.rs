@@ -1,11 +1,13 @@
 //! What is said above the steps: the headline, the setup and the caption.
 
+use vsr::ReplicaSet;
+use vsr::ids::{GROUP_METADATA, Tick};
+
 use super::candidate::Findings;
 use super::cells::{ReplicaHistory, ReplicaState};
 use super::harm::{Fate, Harm};
 use super::requests::Request;
 use super::types::WaitPartKind;
-use crate::ids::{GROUP_METADATA, Tick};
 use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
 use crate::scenario::words::join_with_and;
@@ -13,7 +15,6 @@ use crate::scenario::{GroupName, Profile, fault_sources};
 use crate::sim::roles::Role;
 use crate::trace::labels::{capitalised, count};
 use crate::trace::rule_summary;
-use crate::vsr::ReplicaSet;
 
 /// The disabled rules that the setup spells out.
 const RULES_MAX: usize = 3;

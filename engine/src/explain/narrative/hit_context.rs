@@ -3,13 +3,14 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Op, Process, ReplicaId, Tick};
+use vsr::message::Frame;
+
 use super::candidate::MOMENT_TICKS;
-use crate::ids::{Op, Process, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::scenario::duration::time_text;
 use crate::trace::{Event, EventKind, PacketOutcome, labels};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::Frame;
 
 /// A replica handles a message soon after its delivery, unless it is paused.
 const DELIVERIES_KEPT: usize = 256;

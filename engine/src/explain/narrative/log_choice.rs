@@ -2,19 +2,20 @@
 
 use std::rc::Rc;
 
+use vsr::ReplicaSet;
+use vsr::ids::{GroupId, ReplicaId, Tick, View};
+use vsr::message::DoViewChange;
+use vsr::view_change::dvc_merge::written_winner;
+use vsr::written::expression::Expression;
+use vsr::written::{RuleName, log_values};
+
 use super::candidate::{Candidate, Findings, Rank};
 use super::requests::Stamp;
 use super::subject::FollowedEntry;
 use super::types::SentenceKind;
-use crate::ids::{GroupId, ReplicaId, Tick, View};
 use crate::run::Simulation;
 use crate::scenario::words::join_with_and;
 use crate::trace::labels::count;
-use crate::vsr::ReplicaSet;
-use crate::vsr::message::DoViewChange;
-use crate::vsr::view_change::dvc_merge::written_winner;
-use crate::vsr::written::expression::Expression;
-use crate::vsr::written::{RuleName, log_values};
 
 /// A merge that chose a log, or in which the primary halted.
 pub(super) struct LogChoice {

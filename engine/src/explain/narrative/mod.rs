@@ -30,8 +30,9 @@ mod wait_lines;
 mod waits;
 mod words;
 
+use vsr::ids::{GroupId, Tick};
+
 use crate::error::InputError;
-use crate::ids::{GroupId, Tick};
 use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use candidate::Findings;

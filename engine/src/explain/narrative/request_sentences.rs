@@ -1,15 +1,16 @@
 //! What the clients sent and got back.
 
+use vsr::ids::Process;
+use vsr::kind::MessageKind;
+use vsr::message::Rejection;
+
 use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
 use super::harm::Fate;
 use super::requests::{Purpose, Request, Stamp};
 use super::types::SentenceKind;
 use super::words::Words;
-use crate::ids::Process;
 use crate::scenario::duration::duration_text;
 use crate::trace::{PacketOutcome, loss_reason_in};
-use crate::vsr::kind::MessageKind;
-use crate::vsr::message::Rejection;
 
 /// With deduplication disabled, every retry becomes an entry.
 const RETRIES_MAX: usize = 2;

@@ -1,14 +1,15 @@
 //! Lists every request of a run, across its retries, and the log entries that primaries made of them.
 
+use vsr::digest::checksum_bytes;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick, View};
+use vsr::machine::Command;
+use vsr::machine::codec::{self, Refusal, pinned_text, quoted};
+
 use crate::diagnosis::connections;
-use crate::digest::checksum_bytes;
-use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick, View};
-use crate::machine::Command;
-use crate::machine::codec::{self, Refusal, pinned_text, quoted};
 use crate::run::Simulation;
 use crate::trace::labels::messages_read;
 use crate::trace::{Event, EventKind};
-use crate::vsr::events::protocol::ProtocolEvent;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Purpose {
@@ -31,7 +32,7 @@ impl Purpose {
 
     fn of(body: &[u8], group: GroupId) -> Self {
         match Command::decode(body) {
-            _ if group == crate::ids::GROUP_METADATA => Self::Other,
+            _ if group == vsr::ids::GROUP_METADATA => Self::Other,
             Ok(Command::SendMessages { .. }) => Self::Write,
             Ok(
                 Command::Poll { .. }

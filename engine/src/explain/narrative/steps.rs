@@ -2,6 +2,9 @@
 
 use std::cmp::Reverse;
 
+use vsr::collections::sort_by_key;
+use vsr::ids::Tick;
+
 use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
 use super::faults::is_scripted;
 use super::harm::Fate;
@@ -12,8 +15,6 @@ use super::types::{
 use super::wait_lines;
 use super::waits::Interval;
 use super::words::with_curly_apostrophes;
-use crate::collections::sort_by_key;
-use crate::ids::Tick;
 use crate::trace::labels::count;
 
 const STEPS_MAX: usize = 8;

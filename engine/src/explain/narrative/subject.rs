@@ -2,12 +2,13 @@
 
 use std::ops::Range;
 
+use vsr::ids::{ClientId, GROUP_PARTITION_0, GroupId, Tick};
+use vsr::machine::codec::escaped;
+
 use super::harm::{Harm, SubjectRef};
 use super::requests::{Entry, Purpose, Request};
 use super::survey::Survey;
 use crate::error::InputError;
-use crate::ids::{ClientId, GROUP_PARTITION_0, GroupId, Tick};
-use crate::machine::codec::escaped;
 use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
 use crate::trace::outage::Wait;

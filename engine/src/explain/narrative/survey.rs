@@ -2,17 +2,18 @@
 
 use std::rc::Rc;
 
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Checksum, GroupId, Op, ReplicaId, Tick, View};
+use vsr::message::Header;
+
 use super::faults::FaultHistory;
 use super::harm::Harms;
 use super::requests::Requests;
 use crate::diagnosis::{Obstacle, has_settled};
-use crate::ids::{Checksum, GroupId, Op, ReplicaId, Tick, View};
 use crate::run::Simulation;
 use crate::scenario::Run;
 use crate::trace::{Actor, EventKind, Recorder, Recording};
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::Header;
 
 /// A replay does not look ahead for actions that are later than this.
 const AHEAD_TICKS_MAX: u64 = 100_000;

@@ -1,7 +1,8 @@
 //! Runs that were hard to follow, and the facts that each must tell. `web/test/truth/` checks generated runs.
 
+use vsr::ids::GROUP_PARTITION_0;
+
 use super::*;
-use crate::ids::GROUP_PARTITION_0;
 use crate::scenario::decode;
 use crate::sim::roles::Role;
 use crate::testing::{hashes, simulate};

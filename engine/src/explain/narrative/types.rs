@@ -1,8 +1,8 @@
 //! What happened in a run, as the page, the CLI and the library show it. Unstable.
 
 use serde::Serialize;
+use vsr::ids::{ClientId, GroupId, Op, Tick, View};
 
-use crate::ids::{ClientId, GroupId, Op, Tick, View};
 use crate::sim::roles::Role;
 
 /// A run, told as the life of one request, op or replica.

@@ -2,11 +2,12 @@
 
 use std::ops::Range;
 
+use vsr::ids::Tick;
+
 use super::candidate::MOMENT_TICKS;
 use super::types::WaitPartKind;
 use super::waits::{Interval, LONG_TICKS};
 use super::words::with_curly_apostrophes;
-use crate::ids::Tick;
 use crate::scenario::duration::duration_text;
 use crate::scenario::duration::time_text;
 

@@ -2,16 +2,17 @@
 
 use std::ops::Range;
 
+use vsr::events::protocol::{LeaveCause, ProtocolEvent};
+use vsr::ids::{ClientId, GroupId, Process, Tick};
+use vsr::io::Timer;
+
 use super::types::{WaitPart, WaitPartKind};
 use crate::diagnosis::{Kind, Obstacle};
-use crate::ids::{ClientId, GroupId, Process, Tick};
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
 use crate::scenario::fault::{FaultKind, Impact};
 use crate::trace::labels::process;
 use crate::trace::{Actor, Event, EventKind, PacketOutcome};
-use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
-use crate::vsr::io::Timer;
 
 /// A longer part of a wait gets a line, and needs more of an explanation than that work takes time.
 pub(super) const LONG_TICKS: u64 = 100;

@@ -1,8 +1,9 @@
 //! Sentences that several replicas can share.
 
-use crate::ids::ReplicaId;
+use vsr::ReplicaSet;
+use vsr::ids::ReplicaId;
+
 use crate::trace::labels::capitalised;
-use crate::vsr::ReplicaSet;
 
 /// A sentence without its full stop. Those that differ only in their replicas can be merged.
 #[derive(Clone, PartialEq, Eq)]

@@ -1,12 +1,12 @@
 //! The web UI's lists of protocol rules, settings and invariants. Tests compare them with the docs.
 
 use serde::Serialize;
+use vsr::collections::sort_by_key;
+use vsr::mutation::Mutation;
 
-use crate::collections::sort_by_key;
 use crate::oracle::Invariant;
 use crate::scenario::{Setting, Syntax, Topic, Values};
 use crate::trace::rule_summary;
-use crate::vsr::mutation::Mutation;
 
 /// Section headings in display order, each with the ids of its protocol rules.
 const RULE_TOPICS: &[(&str, &str)] = &[

@@ -73,3 +73,12 @@ fn the_invariants_page_matches_the_table() {
         assert!(page.contains(&section), "missing:\n{section}");
     }
 }
+
+#[test]
+fn protocol_docs_mention_every_mutation() {
+    let pages = ["protocol", "replicated", "membership"];
+    let page = pages.map(crate::testing::manual_page).concat();
+    for mutation in Mutation::all() {
+        assert!(page.contains(mutation.name()), "{}", mutation.name());
+    }
+}

@@ -1,8 +1,9 @@
 //! A client's card: the reply that it is waiting for, and why it has not come.
 
+use vsr::machine::codec::pinned_text;
+
 use super::{Countdown, Details, fields::body_text, latest_moments, reported, time_since};
 use crate::diagnosis::client_wait;
-use crate::machine::codec::pinned_text;
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
 use crate::sim::client::Client;

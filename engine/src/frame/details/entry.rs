@@ -2,14 +2,15 @@
 
 use std::rc::Rc;
 
+use vsr::ReplicaSet;
+use vsr::entry::Prepare;
+use vsr::ids::{Op, ReplicaId};
+use vsr::machine::codec::pinned_text;
+
 use super::fields::Contents;
 use super::{Details, latest_moments};
-use crate::ids::{Op, ReplicaId};
-use crate::machine::codec::pinned_text;
 use crate::run::Simulation;
 use crate::trace::moment::checksum_in;
-use crate::vsr::ReplicaSet;
-use crate::vsr::entry::Prepare;
 
 /// Describes the holder's entry at `op`. Without one, it is the entry from the latest view.
 pub(super) fn describe(sim: &Simulation, op: Op, holder: Option<ReplicaId>) -> Option<Details> {
@@ -105,11 +106,7 @@ fn entry_of(sim: &Simulation, id: ReplicaId, op: Op) -> Option<Rc<Prepare>> {
 }
 
 /// A sentence on the acks of an entry, if a primary is counting them.
-pub(super) fn ack_tally(
-    sim: &Simulation,
-    op: Op,
-    checksum: crate::ids::Checksum,
-) -> Option<String> {
+pub(super) fn ack_tally(sim: &Simulation, op: Op, checksum: vsr::ids::Checksum) -> Option<String> {
     let (simulator, group) = (sim.simulator(), sim.selected_group());
     sim.replicas()
         .filter(|it| it.is_primary)

@@ -3,14 +3,14 @@
 use std::rc::Rc;
 
 use serde::Serialize;
+use vsr::entry::{Header, Operation, Prepare};
+use vsr::ids::{Op, Process, ReplicaId, View};
+use vsr::machine::codec::pinned_text;
+use vsr::machine::{describe, describe_answer};
+use vsr::message::{DoViewChange, Frame, Message, MinIncarnations, StartView, Vote};
 
 use super::Fields;
-use crate::ids::{Op, Process, ReplicaId, View};
-use crate::machine::codec::pinned_text;
-use crate::machine::{describe, describe_answer};
 use crate::trace::labels::{self, chunks, count, handover, ops, process};
-use crate::vsr::entry::{Header, Operation, Prepare};
-use crate::vsr::message::{DoViewChange, Frame, Message, MinIncarnations, StartView, Vote};
 
 /// The fields that tell what a message means, and the rest.
 #[derive(Default)]

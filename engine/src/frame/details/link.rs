@@ -1,14 +1,15 @@
 //! A link's card: its faults in each direction, and the packets on it.
 
+use vsr::ids::Process;
+use vsr::kind::KindSet;
+
 use super::{Countdown, Details, latest_moments, reported};
 use crate::diagnosis::describe_faults;
-use crate::ids::Process;
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
 use crate::sim::network::LinkView;
 use crate::trace::EventKind;
 use crate::trace::labels::{count, message, process};
-use crate::vsr::kind::KindSet;
 
 /// In each direction. A clogged link can hold thousands.
 const PACKETS_MAX: usize = 8;

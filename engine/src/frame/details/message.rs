@@ -1,5 +1,8 @@
 //! A message's card: why it was sent, what it carries, and what its receiver did with it.
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::message::Frame;
+
 use super::fields::{Contents, purpose};
 use super::{Details, MOMENTS_MAX, details, ends, reported};
 use crate::diagnosis::describe_faults;
@@ -9,8 +12,6 @@ use crate::scenario::duration::duration_text;
 use crate::sim::record::packets::{Name, end_of};
 use crate::trace::labels::{ops, process};
 use crate::trace::{Event, EventKind, MomentKind, PacketOutcome, loss_reason};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::Frame;
 
 /// How far [`arrival`] runs ahead: ten seconds.
 const ARRIVAL_TICKS_MAX: u32 = 1_000;

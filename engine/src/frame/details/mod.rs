@@ -16,9 +16,9 @@ mod write;
 use std::fmt::Display;
 
 use serde::Serialize;
+use vsr::ids::{ClientId, Op, Process, ReplicaId};
 
 use crate::diagnosis::faults::{FaultSpan, report};
-use crate::ids::{ClientId, Op, Process, ReplicaId};
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
 use crate::sim::faults::spans::Span;
@@ -159,6 +159,6 @@ fn latest_moments(sim: &Simulation, is_chosen: &dyn Fn(&Event) -> bool) -> Vec<M
 }
 
 /// Formats the time since a tick.
-fn time_since(sim: &Simulation, tick: crate::ids::Tick) -> String {
+fn time_since(sim: &Simulation, tick: vsr::ids::Tick) -> String {
     duration_text(sim.now().0.saturating_sub(tick.0))
 }

@@ -1,15 +1,16 @@
 //! A replica's card: what it is waiting for, what it stores where, and its sessions.
 
+use vsr::ReplicaSet;
+use vsr::ids::{ReplicaId, RequestNumber};
+use vsr::io::Timer;
+
 use super::{Countdown, Details, Fields, latest_moments, reported, storage};
 use crate::diagnosis::waiting::Waiting;
 use crate::frame::decisions::decisions;
 use crate::frame::replicas::{ReplicaFrame, ReplicaStatus, replica_frame};
-use crate::ids::{ReplicaId, RequestNumber};
 use crate::run::Simulation;
 use crate::scenario::duration::duration_text;
 use crate::trace::{EventKind, MomentKind};
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Timer;
 
 /// For how long a card mentions that its replica skipped a disabled rule.
 const MUTATION_TICKS: u64 = 200;

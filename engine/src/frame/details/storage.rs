@@ -1,18 +1,18 @@
 //! A replica's memory, page cache and disk, apart, so that one sees what a kill or a power cut would leave.
 
 use serde::Serialize;
+use vsr::Replica;
+use vsr::collections::sort_by_key;
+use vsr::entry::{Header, Prepare};
+use vsr::ids::{Checksum, Op, ReplicaId, View};
+use vsr::io::Superblock;
+use vsr::journal::{COPIES, Zone};
+use vsr::machine::codec::pinned_text;
 
-use crate::collections::sort_by_key;
 use crate::frame::disk::{damaged_ops, superblock_copy_view};
-use crate::ids::{Checksum, Op, ReplicaId, View};
-use crate::journal::{COPIES, Zone};
-use crate::machine::codec::pinned_text;
 use crate::run::Simulation;
 use crate::scenario::fault::FaultKind;
 use crate::sim::disk::page_cache::Layer;
-use crate::vsr::Replica;
-use crate::vsr::entry::{Header, Prepare};
-use crate::vsr::io::Superblock;
 
 const ENTRIES_MAX: usize = 12;
 

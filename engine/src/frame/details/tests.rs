@@ -2,14 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use vsr::ids::Op;
+use vsr::message::Frame;
+
 use super::{Details, arrival, details};
 use crate::explain::history::{HistoryReplay, recent_history};
 use crate::frame::{decisions::decisions, event_detail};
-use crate::ids::Op;
 use crate::run::{MomentFilter, Simulation};
 use crate::scenario::decode;
 use crate::trace::{EventKind, MomentKind, Recorder, Recording};
-use crate::vsr::message::Frame;
 
 const SPLIT: &str =
     "clients=2&own-client=yes&load=0.1&retry=50&act=100.cut.0c0-12c1_120.send.c0.hi_800.heal";
@@ -153,7 +154,7 @@ fn a_refusal_shows_both_views_and_leads_to_the_gate() {
     };
     assert!(sim.run_until(20, |sim| refusal(sim).is_some()));
     let detail = event_detail(&sim, refusal(&sim).unwrap().event.unwrap()).unwrap();
-    assert_eq!(detail.source.path, "engine/src/vsr/gate.rs");
+    assert_eq!(detail.source.path, "vsr/src/protocol/gate.rs");
 }
 
 #[test]

@@ -1,15 +1,16 @@
 //! The card of a scripted write: whether it is safe, and its course through every entry that was made of it.
 
+use vsr::ReplicaSet;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::machine::codec::{Answer, Refusal, pinned_text};
+
 use super::client::{awaited, explain_wait};
 use super::entry::ack_tally;
 use super::{Details, MOMENTS_MAX};
-use crate::machine::codec::{Answer, Refusal, pinned_text};
 use crate::run::Simulation;
 use crate::sim::requests::TrackedRequest;
 use crate::sim::requests::progress::WriteStage;
 use crate::trace::{Actor, Event, EventKind, Moment, MomentKind};
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::ProtocolEvent;
 
 /// A long course keeps this many moments from its start, and the rest from its end.
 const FIRST_MOMENTS: usize = 3;

@@ -1,8 +1,9 @@
 //! The disk view shows damage in exactly the affected slots.
 
+use vsr::ids::GROUP_PARTITION_0;
+
 use super::*;
 use crate::frame::frame;
-use crate::ids::GROUP_PARTITION_0;
 use crate::testing::simulate;
 
 /// Runs a cluster in which every replica has written ops 1 to 6, with `acts` applied from tick 400.

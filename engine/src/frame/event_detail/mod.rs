@@ -10,14 +10,14 @@ mod tests;
 use std::collections::VecDeque;
 
 use serde::Serialize;
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use vsr::ids::{Process, ReplicaId};
+use vsr::mutation::Mutation;
+use vsr::written::RuleName;
 
-use crate::ids::{Process, ReplicaId};
 use crate::run::Simulation;
 use crate::scenario::written::WrittenRule;
 use crate::trace::{Event, EventKind, PacketOutcome, Row};
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
-use crate::vsr::mutation::Mutation;
-use crate::vsr::written::RuleName;
 pub use source::SourceLine;
 
 /// What an event followed, and where to read more about it.

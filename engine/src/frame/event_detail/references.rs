@@ -1,15 +1,16 @@
 //! For each kind of event: the rule that applies, the manual's section and the code. Tests check
 //! that every section and every piece of code exists.
 
+use vsr::events::host::HostEvent as Host;
+use vsr::events::protocol::{
+    AckDurability, EnterCause, Ignored, MergeOutcome, ProtocolEvent as E, SnapshotEvent as Snapshot,
+};
+use vsr::kind::MessageType;
+use vsr::mutation::Mutation;
+
 use super::source::{self, SourceLine};
 use crate::oracle::Invariant;
 use crate::trace::EventKind;
-use crate::vsr::events::host::HostEvent as Host;
-use crate::vsr::events::protocol::{
-    AckDurability, EnterCause, Ignored, MergeOutcome, ProtocolEvent as E, SnapshotEvent as Snapshot,
-};
-use crate::vsr::kind::MessageType;
-use crate::vsr::mutation::Mutation;
 
 /// A page of the manual, and a heading on it.
 type Section = (&'static str, &'static str);

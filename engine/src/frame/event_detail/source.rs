@@ -1,9 +1,9 @@
-//! Finds lines of the engine's own source at compile time, so that a line number is always that of
+//! Finds lines of the source of `vsr` and `engine` at compile time, so that a line number is always that of
 //! the build. Only paths and numbers reach the binary.
 
 use serde::Serialize;
 
-/// A line of the engine's source.
+/// A line of the Rust source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
@@ -51,57 +51,57 @@ const fn starts_with(mut text: &[u8], mut prefix: &[u8]) -> bool {
 macro_rules! source_files {
     ($($name:ident $path:literal;)+) => {
         $(pub(super) const $name: SourceFile = SourceFile {
-            path: concat!("engine/src/", $path),
-            text: include_str!(concat!("../../", $path)),
+            path: $path,
+            text: include_str!(concat!("../../../../", $path)),
         };)+
     };
 }
 
 source_files! {
-    BOOT "shard/boot.rs";
-    GROUP "shard/group.rs";
-    LOGIN "shard/login.rs";
-    HOST "shard/host.rs";
-    MAILBOX "shard/mailbox.rs";
-    CLIENT_POOL "sim/client_pool.rs";
-    PUMP "shard/pump.rs";
-    START "shard/start.rs";
-    STORAGE "shard/storage.rs";
-    CLIENT "sim/client/connection.rs";
-    LIFECYCLE "sim/cluster/lifecycle.rs";
-    ACTIONS "sim/script/actions.rs";
-    ABDICATION "vsr/normal/abdication.rs";
-    ACKS "vsr/normal/acks.rs";
-    COMMIT "vsr/normal/commit.rs";
-    NORMAL "vsr/normal/mod.rs";
-    NORMAL_MUTATIONS "vsr/normal/mutations.rs";
-    LOG "vsr/log.rs";
-    SESSION_TABLE "vsr/sessions/mod.rs";
-    FORWARDING "vsr/normal/forwarding.rs";
-    QUEUE "vsr/normal/queue.rs";
-    GATE "vsr/gate.rs";
-    REPLICATED "vsr/replicated/mod.rs";
-    INVENTORY "vsr/replicated/inventory.rs";
-    CONFIGURATION "vsr/membership/configuration.rs";
-    ENTERING "vsr/membership/entering.rs";
-    HANDOVER "vsr/membership/handover.rs";
-    MEMBERS_GATE "vsr/membership/gate.rs";
-    SEAL "vsr/membership/seal.rs";
-    CLAIM "vsr/recovery/rebuilding/claim.rs";
-    PINGS "vsr/membership/pings.rs";
-    STEP_DOWN "vsr/membership/step_down.rs";
-    IDENTITY "vsr/recovery/identity.rs";
-    RECOVERY "vsr/recovery/mod.rs";
-    STABLE_COMMIT "vsr/normal/stable_commit.rs";
-    REBUILDING "vsr/recovery/rebuilding/mod.rs";
-    REPLICA "vsr/replica.rs";
-    TRANSITIONS "vsr/replica/transitions.rs";
-    CHECKPOINT "vsr/sync/checkpoint.rs";
-    REPAIR "vsr/sync/repair.rs";
-    STATE_SERVER "vsr/sync/state_server.rs";
-    TRANSFER "vsr/sync/state_transfer.rs";
-    MERGE "vsr/view_change/dvc_merge/mod.rs";
-    FORFEIT "vsr/view_change/forfeit.rs";
-    VIEW_CHANGE "vsr/view_change/mod.rs";
-    START_VIEW "vsr/view_change/start_view.rs";
+    BOOT "vsr/src/shard/boot.rs";
+    GROUP "vsr/src/shard/group.rs";
+    LOGIN "vsr/src/shard/login.rs";
+    HOST "vsr/src/shard/host.rs";
+    MAILBOX "vsr/src/shard/mailbox.rs";
+    CLIENT_POOL "engine/src/sim/client_pool.rs";
+    PUMP "vsr/src/shard/pump.rs";
+    START "vsr/src/shard/start.rs";
+    STORAGE "vsr/src/shard/storage.rs";
+    CLIENT "engine/src/sim/client/connection.rs";
+    LIFECYCLE "engine/src/sim/cluster/lifecycle.rs";
+    ACTIONS "engine/src/sim/script/actions.rs";
+    ABDICATION "vsr/src/protocol/normal/abdication.rs";
+    ACKS "vsr/src/protocol/normal/acks.rs";
+    COMMIT "vsr/src/protocol/normal/commit.rs";
+    NORMAL "vsr/src/protocol/normal/mod.rs";
+    NORMAL_MUTATIONS "vsr/src/protocol/normal/mutations.rs";
+    LOG "vsr/src/protocol/log.rs";
+    SESSION_TABLE "vsr/src/protocol/sessions/mod.rs";
+    FORWARDING "vsr/src/protocol/normal/forwarding.rs";
+    QUEUE "vsr/src/protocol/normal/queue.rs";
+    GATE "vsr/src/protocol/gate.rs";
+    REPLICATED "vsr/src/protocol/replicated/mod.rs";
+    INVENTORY "vsr/src/protocol/replicated/inventory.rs";
+    CONFIGURATION "vsr/src/protocol/membership/configuration.rs";
+    ENTERING "vsr/src/protocol/membership/entering.rs";
+    HANDOVER "vsr/src/protocol/membership/handover.rs";
+    MEMBERS_GATE "vsr/src/protocol/membership/gate.rs";
+    SEAL "vsr/src/protocol/membership/seal.rs";
+    CLAIM "vsr/src/protocol/recovery/rebuilding/claim.rs";
+    PINGS "vsr/src/protocol/membership/pings.rs";
+    STEP_DOWN "vsr/src/protocol/membership/step_down.rs";
+    IDENTITY "vsr/src/protocol/recovery/identity.rs";
+    RECOVERY "vsr/src/protocol/recovery/mod.rs";
+    STABLE_COMMIT "vsr/src/protocol/normal/stable_commit.rs";
+    REBUILDING "vsr/src/protocol/recovery/rebuilding/mod.rs";
+    REPLICA "vsr/src/protocol/replica.rs";
+    TRANSITIONS "vsr/src/protocol/replica/transitions.rs";
+    CHECKPOINT "vsr/src/protocol/sync/checkpoint.rs";
+    REPAIR "vsr/src/protocol/sync/repair.rs";
+    STATE_SERVER "vsr/src/protocol/sync/state_server.rs";
+    TRANSFER "vsr/src/protocol/sync/state_transfer.rs";
+    MERGE "vsr/src/protocol/view_change/dvc_merge/mod.rs";
+    FORFEIT "vsr/src/protocol/view_change/forfeit.rs";
+    VIEW_CHANGE "vsr/src/protocol/view_change/mod.rs";
+    START_VIEW "vsr/src/protocol/view_change/start_view.rs";
 }

@@ -1,7 +1,8 @@
 //! Every link of an expanded event leads somewhere, and its cause is the right event.
 
+use vsr::ids::GROUP_METADATA;
+
 use super::*;
-use crate::ids::GROUP_METADATA;
 use crate::oracle::Invariant;
 use crate::testing::{manual_page, simulate};
 use crate::trace::{EventClass, is_routine};
@@ -65,8 +66,8 @@ fn an_event_names_its_cause_rule_and_line() {
     let ack = expand(&sim, "R1 acked op 2");
     assert_eq!(ack.rule, Some(Mutation::AckBeforeSync.rule()));
     assert_eq!(ack.manual.anchor, "2-durable-state");
-    assert_eq!(ack.source.path, "engine/src/vsr/normal/acks.rs");
-    let mut lines = include_str!("../../vsr/normal/acks.rs").lines();
+    assert_eq!(ack.source.path, "vsr/src/protocol/normal/acks.rs");
+    let mut lines = include_str!("../../../../vsr/src/protocol/normal/acks.rs").lines();
     let line = lines.nth(ack.source.line as usize - 1).unwrap();
     assert!(line.contains("ProtocolEvent::Acked"), "{line}");
 }

@@ -1,14 +1,14 @@
 //! The quorums that the drawing shows: the acks and the DoViewChange messages that primaries counted.
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::ids::{ReplicaId, Tick};
 
 use super::is_current;
 use crate::frame::data::DataFrame;
-use crate::ids::{ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::sim::record::commits::CountedAcks;
 use crate::sim::record::mechanisms::ViewChange;
-use crate::vsr::ReplicaSet;
 
 /// How many of the newest commits and of the newest scripted writes are listed.
 const LISTED: usize = 4;
@@ -66,8 +66,8 @@ fn counted_logs(change: &ViewChange) -> Option<CountedLogs> {
 mod tests {
     use super::*;
     use crate::frame::frame;
-    use crate::ids::Op;
     use crate::testing::simulate;
+    use vsr::ids::Op;
 
     /// The acks of op 2, and the senders of the latest view change.
     fn counted(url: &str, ticks: u32) -> [Option<String>; 2] {

@@ -1,17 +1,17 @@
 //! The disk table: where each replica holds each WAL entry, and what its last recovery decided.
 
 use serde::Serialize;
+use vsr::collections::VecSet;
+use vsr::entry::Header;
+use vsr::ids::{Checksum, Op, ReplicaId, Tick, View};
+use vsr::journal::{self, Block, Sector, Window, Zone};
+use vsr::log::SlotState;
+use vsr::shard::observed::RecoveredSlot;
 
-use crate::collections::VecSet;
 use crate::frame::disk::{DiskView, disk};
-use crate::ids::{Checksum, Op, ReplicaId, Tick, View};
-use crate::journal::{self, Block, Sector, Window, Zone};
 use crate::run::Simulation;
-use crate::shard::observed::RecoveredSlot;
 use crate::sim::disk::Disk;
 use crate::sim::disk::page_cache::Layer;
-use crate::vsr::entry::Header;
-use crate::vsr::log::SlotState;
 
 /// Maximum number of WAL slots listed per replica: those of the newest ops.
 const SLOTS_SHOWN: usize = 1_024;

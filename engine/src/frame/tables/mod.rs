@@ -13,17 +13,17 @@ pub use view_change::{ViewChangeTable, view_change_table};
 pub(super) use view_change::{received_log, winning_log};
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::digest::checksum_bytes;
+use vsr::entry::Header;
+use vsr::ids::{Checksum, ClientId, Op, ReplicaId, RequestNumber, Tick, View};
+use vsr::io::Status;
+use vsr::machine::codec::pinned_text;
 
 use super::data::{next_members, request_of};
-use crate::digest::checksum_bytes;
-use crate::ids::{Checksum, ClientId, Op, ReplicaId, RequestNumber, Tick, View};
-use crate::machine::codec::pinned_text;
 use crate::run::Simulation;
 use crate::sim::record::Record;
 use crate::sim::record::mechanisms::{Fetch, ViewChange};
-use crate::vsr::ReplicaSet;
-use crate::vsr::entry::Header;
-use crate::vsr::io::Status;
 
 /// How long a view change stays current after its StartView, unless a new op commits first.
 const VIEW_CHANGE_TICKS: u64 = 100;

@@ -1,15 +1,16 @@
 //! The tables against the replicas' real logs and disks.
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::GROUP_PARTITION_0;
+use vsr::shard::observed::{SlotAction, SlotFinding};
+use vsr::view_change::dvc_merge::explain::{MergeBasis, OpVerdict};
+
 use super::disks::Stored;
 use super::view_change::{LogStanding, MergeFrame, ViewChangeProgress};
 use super::*;
-use crate::ids::GROUP_PARTITION_0;
 use crate::scenario::decode;
-use crate::shard::observed::{SlotAction, SlotFinding};
 use crate::testing::{hashes, simulate};
 use crate::trace::{EventKind, Recorder, Recording};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::view_change::dvc_merge::explain::{MergeBasis, OpVerdict};
 
 fn verdicts(merge: &MergeFrame) -> Vec<OpVerdict> {
     merge.verdicts.iter().map(|cell| cell.verdict).collect()
@@ -289,7 +290,7 @@ fn timestamps_are_listed_only_while_a_clock_is_skewed() {
 fn a_page_that_the_kernel_flushed_is_not_called_fsynced() {
     let stored = |mutations: &str, ticks| {
         let sim = simulate(&format!("v=1&load=0&do=0.warm.1{mutations}"), ticks);
-        let table = disk_table(&sim, crate::ids::ReplicaId(1));
+        let table = disk_table(&sim, vsr::ids::ReplicaId(1));
         table.wal.iter().find(|it| it.op.0 == 2).unwrap().prepare
     };
     assert_eq!(stored("&mutations=M74", 100), Stored::Cached);

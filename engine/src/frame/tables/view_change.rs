@@ -3,22 +3,22 @@
 use std::rc::Rc;
 
 use serde::Serialize;
+use vsr::collections::VecSet;
+use vsr::entry::Header;
+use vsr::events::reason::MergeOutcome;
+use vsr::ids::{Checksum, GroupId, Op, ReplicaId, View};
+use vsr::message::{DoViewChange, Vote};
+use vsr::mutation::Mutation;
+use vsr::observed::{MergeAttempt, MergeResult, Received};
+use vsr::quorum::Quorums;
+use vsr::view_change::dvc_merge::explain::{Explanation, MergeBasis, OpVerdict, explain};
+use vsr::view_change::dvc_merge::{Merge, MergeRules, merge_for, written_winner};
+use vsr::written::{RuleName, log_values};
 
 use super::{TableEntry, is_current, table_entry};
-use crate::collections::VecSet;
-use crate::ids::{Checksum, GroupId, Op, ReplicaId, View};
 use crate::run::Simulation;
 use crate::sim::record::Record;
 use crate::sim::record::mechanisms::ViewChange;
-use crate::vsr::entry::Header;
-use crate::vsr::events::reason::MergeOutcome;
-use crate::vsr::message::{DoViewChange, Vote};
-use crate::vsr::mutation::Mutation;
-use crate::vsr::observed::{MergeAttempt, MergeResult, Received};
-use crate::vsr::quorum::Quorums;
-use crate::vsr::view_change::dvc_merge::explain::{Explanation, MergeBasis, OpVerdict, explain};
-use crate::vsr::view_change::dvc_merge::{Merge, MergeRules, merge_for, written_winner};
-use crate::vsr::written::{RuleName, log_values};
 
 /// One view change, as its new primary saw it.
 #[derive(Debug, Serialize)]

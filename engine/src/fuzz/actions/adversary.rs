@@ -1,20 +1,21 @@
 //! The adversary, which plays in rounds. A round injects faults around
 //! the current primary, sends a few writes, and ends when the protocol takes its next step.
 
+use vsr::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, ReplicaId, View};
+use vsr::io::Status;
+use vsr::kind::{KindSet, MessageKind};
+use vsr::{Replica, ReplicaSet};
+
 use super::fault_mix::{COMMITS_AND_VIEWS, ENTRIES, Fault, FaultMix, Step, VOTES};
 use super::random::undo;
 use super::sampler::Sampler;
 use super::{general, operator};
-use crate::digest::RunHash;
-use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, ReplicaId, View};
 use crate::process_set::ProcessSet;
+use crate::run_hash::RunHash;
 use crate::scenario::{
     Action, GroupName, Links, MILLION, ObservedCluster, Run, Setting, Verb, WalPart,
 };
 use crate::sim::Simulator;
-use crate::vsr::io::Status;
-use crate::vsr::kind::{KindSet, MessageKind};
-use crate::vsr::{Replica, ReplicaSet};
 
 /// Time for the clients to register before the first fault.
 const WARM_UP_TICKS: u64 = 30;

@@ -1,7 +1,11 @@
 //! Draws the arguments of any verb by their types. A verb with a new argument type needs one row here.
 
+use vsr::ReplicaSet;
+use vsr::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, REPLICAS_MAX, ReplicaId};
+use vsr::kind::{KindSet, MessageKind};
+use vsr::mutation::Mutation;
+
 use super::sampler::Sampler;
-use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, REPLICAS_MAX, ReplicaId};
 use crate::prng::Stream;
 use crate::process_set::ProcessSet;
 use crate::regions::Region;
@@ -10,9 +14,6 @@ use crate::scenario::{
     MessageText, OFFSET_MS_MAX, PacketName, Profile, Setting, Skew, Verb, WalPart,
 };
 use crate::sim::Simulator;
-use crate::vsr::ReplicaSet;
-use crate::vsr::kind::{KindSet, MessageKind};
-use crate::vsr::mutation::Mutation;
 
 /// Arguments are drawn independently, so some combinations are invalid and drawn again.
 const ATTEMPTS: u32 = 32;

@@ -1,7 +1,7 @@
 //! Which faults the adversary combines in one run. Each mix aims at one class of consensus bug, because
 //! all faults at once leave the cluster too broken to reach any.
 
-use crate::vsr::kind::MessageKind::{
+use vsr::kind::MessageKind::{
     self, Commit, DoViewChange, Prepare, RepairPrepare, StartView, StartViewChange,
 };
 

@@ -1,19 +1,20 @@
 //! The general generator, which is aimed at no bug. As in swarm testing, each run enables a random subset of all faults and of the
 //! protocol steps that time them. Each fault's victims and duration, and the load, are drawn independently.
 
+use vsr::ReplicaSet;
+use vsr::ids::{GroupId, Process, ReplicaId, View};
+use vsr::kind::{KindSet, MessageKind};
+
 use super::arguments::{Aim, draw_aimed_action};
 use super::fault_mix::Fault::{self, *};
 use super::fault_mix::Step::{self, *};
 use super::fault_mix::{ENTRIES, FaultMix, VOTES};
 use super::operator::{draw_among, in_transition, machines};
 use super::sampler::Sampler;
-use crate::ids::{GroupId, Process, ReplicaId, View};
 use crate::process_set::ProcessSet;
 use crate::scenario::fault::FaultKind;
 use crate::scenario::{self, Action, Effect, GroupName, Links, MILLION, Run};
 use crate::sim::Simulator;
-use crate::vsr::ReplicaSet;
-use crate::vsr::kind::{KindSet, MessageKind};
 
 /// The faults that take several actions. Every other comes from the verb table.
 #[rustfmt::skip]

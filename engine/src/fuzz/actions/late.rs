@@ -4,12 +4,13 @@
 //! It plays on top of any strategy. A packet is kept with `delay-packet`, and each delivery is a `dup`. In some runs it
 //! also respawns a client, whose new process then gets the replies to its predecessors.
 
+use vsr::ids::{ClientId, GroupId, Process};
+use vsr::kind::{KindSet, MessageKind};
+
 use super::adversary::recovery_state;
 use super::sampler::Sampler;
-use crate::ids::{ClientId, GroupId, Process};
 use crate::scenario::{Action, ObservedCluster, PacketName, Verb};
 use crate::sim::Simulator;
-use crate::vsr::kind::{KindSet, MessageKind};
 
 /// Longer than any run, so that the kept packet itself never arrives.
 pub(super) const KEPT_TICKS: u32 = 2_000_000;

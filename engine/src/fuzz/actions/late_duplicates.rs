@@ -2,12 +2,13 @@
 //! unreplicated offsets. It keeps a copy of some in flight, and delivers one soon after its client's next at that
 //! replica. Both are so rare that one which is merely slow never arrives after a newer one.
 
+use vsr::machine::codec::Command;
+use vsr::message::Message;
+
 use super::late::KEPT_TICKS;
 use super::sampler::Sampler;
-use crate::machine::codec::Command;
 use crate::scenario::{Action, MILLION, PacketName, Run, Verb};
 use crate::sim::Simulator;
-use crate::vsr::message::Message;
 
 const KEPT_PER_LINK_MAX: usize = 2;
 /// The most messages to keep, and the most to deliver, so that the run's URL stays short.

@@ -20,7 +20,8 @@ mod table_tests;
 mod tests;
 mod view_change;
 
-use crate::ids::{ClientId, GROUP_METADATA, GROUP_PARTITION_0};
+use vsr::ids::{ClientId, GROUP_METADATA, GROUP_PARTITION_0};
+
 use crate::run::Simulation;
 use crate::scenario::link_size::{CLOSING_BYTES, free_bytes};
 use crate::scenario::{Action, LINK_BYTES_MAX, Plane, Run, Verb};

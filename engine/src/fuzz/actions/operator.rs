@@ -1,12 +1,13 @@
 //! An operator who believes the product: they ask for changes without waiting for earlier ones, and destroy every machine
 //! that is declared safe to switch off.
 
+use vsr::ReplicaSet;
+use vsr::ids::{GROUP_METADATA, Process, REPLICAS_MAX, ReplicaId};
+
 use super::adversary::change_digest;
 use super::sampler::Sampler;
-use crate::ids::{GROUP_METADATA, Process, REPLICAS_MAX, ReplicaId};
 use crate::scenario::{Action, Links, ObservedCluster, Run, Setting, Verb, WalPart};
 use crate::sim::Simulator;
-use crate::vsr::ReplicaSet;
 
 /// Turns a run's replicas into the first members, at random ids among up to three more machines.
 pub(in crate::fuzz) fn add_spares(run: &mut Run, is_size_given: bool, sampler: &mut Sampler) {

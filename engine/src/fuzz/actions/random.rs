@@ -1,9 +1,10 @@
 //! The `random` strategy: each seed enables a subset of the verb table and draws actions from it. Most faults are
 //! undone after a while, because a cluster that stays broken exercises little.
 
+use vsr::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
+
 use super::arguments::draw_action;
 use super::sampler::Sampler;
-use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
 use crate::scenario::{Action, Run, Setting, Verb};
 use crate::sim::Simulator;
 

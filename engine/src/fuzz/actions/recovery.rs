@@ -3,12 +3,13 @@
 //! Recovery bugs need a write that is still queued or in flight when its slot is reused or the
 //! power fails, or a replica that is about one WAL behind. At default sizes, both are rare.
 
+use vsr::io::Durability;
+
 use super::fault_mix::{Fault, FaultMix, Step};
 use super::general::draw_faults;
 use super::sampler::Sampler;
 use super::view_change;
 use crate::scenario::Run;
-use crate::vsr::io::Durability;
 
 /// The failure scenario that a run's settings and faults are chosen to provoke.
 #[derive(Clone, Copy)]

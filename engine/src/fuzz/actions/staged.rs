@@ -1,16 +1,17 @@
 //! The strategies that aim at one class of bug. Each favours a few faults of the general generator, or plays a cycle of
 //! fixed rounds. A cycle is kept only for a disabled rule that the general generator is much slower to find.
 
+use vsr::io::Durability::Replicated;
+use vsr::kind::MessageKind::{
+    Commit, Prepare, PrepareOk, RequestStateTransfer, StartView, StateChunk,
+};
+
 use super::fault_mix::Fault::{self, *};
 use super::fault_mix::Step::{self, *};
 use super::fault_mix::{ENTRIES, FaultMix};
 use super::general;
 use super::sampler::Sampler;
 use crate::scenario::Run;
-use crate::vsr::io::Durability::Replicated;
-use crate::vsr::kind::MessageKind::{
-    Commit, Prepare, PrepareOk, RequestStateTransfer, StartView, StateChunk,
-};
 
 #[derive(Clone, Copy, Debug)]
 pub(in crate::fuzz) enum Staged {

@@ -1,12 +1,13 @@
 //! Walks the tables of faults and settings, so that a new row must work in every feature.
 
+use vsr::ids::GROUP_PARTITION_0;
+
 use super::arguments::draw_action;
 use super::{Sampler, Strategy};
 use crate::diagnosis::faults::{FaultKind, active_faults};
 use crate::diagnosis::{GroupPhase, diagnose};
 use crate::fuzz::compare::{Experiment, Results};
 use crate::fuzz::rotation::SweepStrategy;
-use crate::ids::GROUP_PARTITION_0;
 use crate::run::Simulation;
 use crate::scenario::challenge::Challenge;
 use crate::scenario::fault::Impact;

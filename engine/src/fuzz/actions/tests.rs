@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use vsr::mutation::Mutation;
+
 use super::arguments::draw_action;
 use super::*;
 use crate::fuzz::{FuzzOptions, FuzzRun, Limit, Reaches, ShrinkInput, shrink};
@@ -9,7 +11,6 @@ use crate::run::VerdictKind;
 use crate::scenario::{Setting, decode};
 use crate::testing::{hashes, simulate, simulation_from_url};
 use crate::trace::{Recorder, Recording};
-use crate::vsr::mutation::Mutation;
 
 fn fuzzed(strategy: Strategy, run: Run) -> FuzzRun {
     let options = FuzzOptions {

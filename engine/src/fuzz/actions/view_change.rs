@@ -3,11 +3,12 @@
 //! Log-selection bugs need several views in a row that compete for one op. Steady load settles that op at once, and
 //! faults at random times rarely hit the few ticks between a vote and the start of a view.
 
+use vsr::ids::CLIENTS_MAX;
+
 use super::fault_mix::{Fault, FaultMix, Step};
 use super::general::draw_faults;
 use super::random::shorten_timeouts;
 use super::sampler::Sampler;
-use crate::ids::CLIENTS_MAX;
 use crate::scenario::Run;
 
 pub(super) fn configure(run: &mut Run, sampler: &mut Sampler) {

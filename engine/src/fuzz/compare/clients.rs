@@ -4,10 +4,11 @@
 //! fast ones (coordinated omission). As in HdrHistogram, the requests that it would have sent at its
 //! usual rate are added, each with the rest of the wait.
 
+use vsr::collections::sort_by_key;
+use vsr::ids::{ClientId, Process};
+
 use super::measurement::Measurement;
 use super::stats::{NEVER, narrow};
-use crate::collections::sort_by_key;
-use crate::ids::{ClientId, Process};
 use crate::process_set::ProcessSet;
 use crate::run::Simulation;
 use crate::trace::Wait;
@@ -65,7 +66,7 @@ pub(super) fn measure(
         demand.steady.len() + u32::from(waits.iter().any(|it| is_occasional(it) && is_outage(it)));
     result.client_ticks = narrow(length * u64::from(clients));
     // A client can wait for several groups at once, and that time counts once.
-    let mut counted_from = [length; crate::ids::CLIENTS_MAX as usize];
+    let mut counted_from = [length; vsr::ids::CLIENTS_MAX as usize];
     for wait in waits.iter().rev().filter(|it| is_outage(it)) {
         let limit = &mut counted_from[usize::from(wait.client.0)];
         let end = (wait.from.0 + wait.ticks).min(*limit);

@@ -2,22 +2,23 @@
 //!
 //! If the primary keeps serving after a fault, the failover is timed from the first request that it leaves unanswered.
 
-use super::clients::{self, Demand};
-use super::measurement::Measurement;
-use super::stats::{NEVER, narrow};
-use crate::collections::VecSet;
-use crate::ids::{
+use vsr::ReplicaSet;
+use vsr::collections::VecSet;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{
     CLIENTS_MAX, Checksum, ClientId, GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, Process,
     ReplicaId, Tick, View,
 };
+
+use super::clients::{self, Demand};
+use super::measurement::Measurement;
+use super::stats::{NEVER, narrow};
 use crate::oracle::Invariant;
 use crate::run::Simulation;
 use crate::scenario::fault::Impact;
 use crate::scenario::{Effect, Plane, Run, Verb};
 use crate::trace::outage::{OutageTracker, Wait};
 use crate::trace::{Actor, Event, EventKind, Recorder, SourcedAction};
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::ProtocolEvent;
 
 /// A fault on the primary, or a planned end of its view, that clients have not got over yet.
 struct Fault {

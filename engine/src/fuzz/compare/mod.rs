@@ -31,15 +31,15 @@ pub use crate::scenario::duration::duration_text;
 use std::ops::RangeInclusive;
 
 use serde::Serialize;
+use vsr::ids::Tick;
 
 use crate::error::InputError;
-use crate::ids::Tick;
 use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::duration::to_ticks;
+use crate::scenario::written::rule_of_key;
 use crate::scenario::{Run, Story, decode, encode, excerpt_for_error, seeds_from_text};
 use crate::trace::outage::threshold_ticks;
-use crate::vsr::written::RuleName;
 use meter::Meter;
 use script::{Player, Script};
 use vary::{FIXED_KEYS, Variant};
@@ -329,7 +329,7 @@ impl Experiment {
             link = format!("{link}&{pair}");
         }
         for (key, value) in &variant.settings {
-            let is_of_rules = *key == "mutations" || RuleName::from_key(key).is_some();
+            let is_of_rules = *key == "mutations" || rule_of_key(key).is_some();
             let is_built_in = is_of_rules && value == "none";
             if !is_built_in && *key != vary::OMIT {
                 link = format!("{link}&{key}={value}");

@@ -1,14 +1,14 @@
 //! Collects an experiment's measurements, in any order, and summarises each variant.
 
 use serde::Serialize;
+use vsr::collections::sort_by_key;
+use vsr::ids::Tick;
 
 use super::Experiment;
 use super::measurement::{Measurement, RunFigures, availability_ppm, invariant_codes};
 use super::metric::Metric;
 use super::stats::{Difference, Histogram, NEVER, Percentiles, narrow};
 use super::table::Table;
-use crate::collections::sort_by_key;
-use crate::ids::Tick;
 use crate::scenario::{Cursor, decode, encode};
 
 /// How long before its fault a run is opened.

@@ -6,19 +6,20 @@
 //! A story's actions wait for their triggers. In a run where the story would miss the primary or get stuck, they run
 //! at their original ticks instead, and the results say how often that happened.
 
+use vsr::ReplicaSet;
+use vsr::ids::{Process, ReplicaId, Tick};
+
 use super::duration_text;
 use super::meter::{Meter, disrupts};
 use super::stats::narrow;
 use super::vary::Variant;
 use crate::error::InputError;
-use crate::ids::{Process, ReplicaId, Tick};
 use crate::process_set::ProcessSet;
 use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::fault::FaultKind;
 use crate::scenario::{Action, Effect, Links, Run, Target, TimedAction, Verb};
 use crate::trace::{Actor, Event, EventKind, describe_action, labels};
-use crate::vsr::ReplicaSet;
 
 /// How long the original run may take to finish its story.
 const STORY_TICKS_MAX: u64 = 50_000;

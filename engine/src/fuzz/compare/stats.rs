@@ -1,8 +1,7 @@
 //! Percentiles and a significance test, in integers.
 
 use serde::Serialize;
-
-use crate::collections::VecMap;
+use vsr::collections::VecMap;
 
 /// The duration of a failover or a wait that did not end. It sorts after every other.
 pub(super) const NEVER: u32 = u32::MAX;

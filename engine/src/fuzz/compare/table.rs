@@ -1,12 +1,12 @@
 //! The table of an experiment's main figures, in the words and order that the CLI, the page and posters show.
 
 use serde::Serialize;
+use vsr::collections::sort_by_key;
 
 use super::duration_text;
 use super::metric::Metric;
 use super::results::VariantSummary;
 use super::stats::{Difference, NEVER, narrow};
-use crate::collections::sort_by_key;
 use crate::oracle::Invariant;
 use crate::scenario::millionths_to_text;
 use crate::trace::labels::count;

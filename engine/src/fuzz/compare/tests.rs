@@ -440,9 +440,7 @@ fn the_wait_per_fault_does_not_lead_against_availability() {
 #[test]
 fn table_leads_with_lost_ops_and_names_the_rule_and_the_settings() {
     let table = run_all("v=1&story=a9", "mutations=none,M02", "1").table();
-    let rule = crate::vsr::mutation::Mutation::from_name("M02")
-        .unwrap()
-        .rule();
+    let rule = vsr::mutation::Mutation::from_name("M02").unwrap().rule();
     assert_eq!((table.lead, table.rows[0].label), (0, "Lost ops"));
     assert!(table.rows[0].cells[1].text.ends_with("in 1 of 1 run"));
     assert!(

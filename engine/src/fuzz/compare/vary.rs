@@ -2,12 +2,13 @@
 //!
 //! `a/b=1/2,3/4` varies two keys together, and `a=1,2;b=3,4` takes every combination.
 
+use vsr::mutation::Mutation;
+
 use crate::error::InputError;
 use crate::scenario::duration::{duration_text, ticks_per_unit};
 use crate::scenario::seeds::parse_range;
+use crate::scenario::written::{read_rule, rule_of_key};
 use crate::scenario::{Setting, Syntax, excerpt_for_error, millionths_to_text, suggest, url_keys};
-use crate::vsr::mutation::Mutation;
-use crate::vsr::written::RuleName;
 
 const VARIANTS_MAX: usize = 12;
 
@@ -77,7 +78,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<Variant>, InputError> {
     for axis in split_axes(text) {
         let (keys, list) = axis.split_once('=').ok_or_else(|| wrong(axis))?;
         let keys: Vec<_> = keys.split('/').map(parse_key).collect::<Result<_, _>>()?;
-        let is_rule = matches!(keys[..], [key] if RuleName::from_key(key).is_some());
+        let is_rule = matches!(keys[..], [key] if rule_of_key(key).is_some());
         // Rules in the words of a URL are listed like any other values.
         let is_typed = list.contains(|c: char| !c.is_ascii_alphanumeric() && !"., ".contains(c));
         let items = if is_rule && is_typed {
@@ -126,7 +127,7 @@ fn split_axes(text: &str) -> Vec<&str> {
     for (at, _) in text.match_indices([';', '&']) {
         let key = text[start..at].split('=').next().unwrap_or_default();
         let is_doubled = text[at..].starts_with("&&") || text[..=at].ends_with("&&");
-        if !is_doubled || RuleName::from_key(key.trim()).is_none() {
+        if !is_doubled || rule_of_key(key.trim()).is_none() {
             axes.push(&text[start..at]);
             start = at + 1;
         }
@@ -204,8 +205,8 @@ fn parse_value(key: &str, text: &str) -> Result<String, InputError> {
     if value.is_empty() {
         return Err(wrong("an empty value".into(), "values between the commas"));
     }
-    if let Some(rule) = RuleName::from_key(key).filter(|_| value != "none") {
-        return Ok(rule.read(text)?.url_value());
+    if let Some(rule) = rule_of_key(key).filter(|_| value != "none") {
+        return Ok(read_rule(rule, text)?.url_value());
     }
     if key == "mutations" && value != "none" {
         let rules = text.split(['-', '+', ' ']).filter(|rule| !rule.is_empty());
@@ -223,9 +224,9 @@ fn parse_value(key: &str, text: &str) -> Result<String, InputError> {
 }
 
 pub(super) fn label_of(key: &str, value: &str) -> String {
-    if let Some(rule) = RuleName::from_key(key) {
+    if let Some(rule) = rule_of_key(key) {
         let built_in = |_| format!("built-in {} rule", rule.name());
-        return rule.read(value).map_or_else(built_in, |it| it.text());
+        return read_rule(rule, value).map_or_else(built_in, |it| it.text());
     }
     let setting = Setting::from_name(key);
     match (key, setting, value.parse::<u64>()) {

@@ -1,16 +1,16 @@
 //! Maps each protocol event to a named coverage point. The table expands to one `match` without a
 //! wildcard, so a new event or reason does not compile until it has a row.
 
-use crate::vsr::events::host::{Allocation, HostEvent as H};
-use crate::vsr::events::protocol::ProtocolEvent as E;
-use crate::vsr::events::reason::{
+use vsr::events::host::{Allocation, HostEvent as H};
+use vsr::events::protocol::ProtocolEvent as E;
+use vsr::events::reason::{
     AbdicationCause, AckDurability, EnterCause, Ignored, LeaveCause, MergeOutcome, RequestDropped,
     TransferCause, TransferEnd,
 };
-use crate::vsr::events::snapshot::SnapshotEvent as S;
-use crate::vsr::kind::MessageKind::DoViewChange;
-use crate::vsr::message::{Rejection, Vote};
-use crate::vsr::timeout::Timer;
+use vsr::events::snapshot::SnapshotEvent as S;
+use vsr::kind::MessageKind::DoViewChange;
+use vsr::message::{Rejection, Vote};
+use vsr::timeout::Timer;
 
 macro_rules! decisions {
     ($($name:literal => $event:pat $(if $guard:expr)?,)+ else $($excluded:pat,)+) => {

@@ -9,8 +9,9 @@ mod events;
 #[cfg(test)]
 mod tests;
 
+use vsr::events::mark::Mark;
+
 use crate::run::Simulation;
-use crate::vsr::events::mark::Mark;
 
 /// The protocol decisions that one run reached.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,10 +3,11 @@
 
 use std::ops::Range;
 
+use vsr::ids::{ReplicaId, TICK_MAX, Tick};
+
 use super::ways::{self, Victim, Way};
 use super::{CrashPoints, DiskOperation, ListError, Scope, count};
 use crate::error::InputError;
-use crate::ids::{ReplicaId, TICK_MAX, Tick};
 use crate::run::Simulation;
 use crate::scenario::Run;
 use crate::sim::Simulator;

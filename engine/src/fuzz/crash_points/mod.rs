@@ -15,11 +15,11 @@ use std::ops::RangeInclusive;
 
 use serde::Serialize;
 use thiserror::Error;
+use vsr::ids::{ClientId, ReplicaId, Tick};
 
 use super::{FuzzOptions, FuzzRun};
 use crate::error::InputError;
 use crate::gates::Gates;
-use crate::ids::{ClientId, ReplicaId, Tick};
 use crate::oracle::Invariant;
 use crate::run::monitor::Monitor;
 use crate::run::{Simulation, VerdictKind};

@@ -11,9 +11,10 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
+use vsr::ids::{GROUP_PARTITION_0, ReplicaId};
+
 use super::{CaseResult, CrashKind, CrashPoints, ListError, Scope};
 use crate::Totals;
-use crate::ids::{GROUP_PARTITION_0, ReplicaId};
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::decode;
 use crate::testing::{filter_map_events, simulate, simulation_from_url};

@@ -1,9 +1,9 @@
 //! The ways to crash at one point, and the script verbs of each.
 
 use serde::Serialize;
+use vsr::ids::{ReplicaId, Tick};
 
 use super::count;
-use crate::ids::{ReplicaId, Tick};
 use crate::prng::{Seeds, Stream};
 use crate::scenario::Verb;
 use crate::scenario::duration::time_text;

@@ -2,8 +2,9 @@
 
 use std::cmp::Ordering;
 
+use vsr::quorum::Quorums;
+
 use crate::scenario::{Run, Setting};
-use crate::vsr::quorum::Quorums;
 
 /// One aspect of a run's configuration. Each run is in exactly one of its classes.
 pub struct Dimension {

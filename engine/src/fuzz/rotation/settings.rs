@@ -1,12 +1,13 @@
 //! The settings of a run of `sweep --all`. A strategy starts from those that suit its faults. Then
 //! each group of settings is drawn again by chance, independently of the strategy and of the others.
 
+use vsr::ids::CLIENTS_MAX;
+use vsr::io::Durability;
+use vsr::knobs::SLOTS_PER_PIPELINE;
+
 use crate::fuzz::actions::{Sampler, Strategy, draw_load};
-use crate::ids::CLIENTS_MAX;
 use crate::regions::{Latencies, Placement, Region};
 use crate::scenario::{MILLION, Plane, Profile, Run, Setting, Values};
-use crate::vsr::io::Durability;
-use crate::vsr::knobs::SLOTS_PER_PIPELINE;
 
 /// The weights of 1 to 9 replicas. Small clusters reach more states per CPU second, and only a single
 /// replica has no peer to mask a write that it lost.

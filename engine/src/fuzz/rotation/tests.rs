@@ -2,18 +2,19 @@
 
 use std::ops::RangeInclusive;
 
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use vsr::events::reason::Ignored;
+use vsr::ids::{GroupId, Process, ReplicaId};
+use vsr::kind::MessageKind;
+use vsr::machine::metadata::Command;
+use vsr::message::{Message, Operation, Rejection};
+
 use super::*;
 use crate::command::{Flag, RunFlags};
 use crate::fuzz::FuzzRun;
-use crate::ids::{GroupId, Process, ReplicaId};
-use crate::machine::metadata::Command;
 use crate::scenario::{Plane, Setting, Verb, decode, encode};
 use crate::testing::{PlantedBug, filter_map_events, simulation_from_url};
 use crate::trace::{EventKind, Recorder, Recording};
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
-use crate::vsr::events::reason::Ignored;
-use crate::vsr::kind::MessageKind;
-use crate::vsr::message::{Message, Operation, Rejection};
 
 fn flags(given: &[(Flag, &str)]) -> RunFlags {
     let mut flags = RunFlags::default();
@@ -291,7 +292,7 @@ fn a_user_is_deleted_while_a_client_is_logged_in_as_that_user() {
                 ProtocolEvent::Executed { prepare, .. } => {
                     if let Ok(Command::DeleteUser { user }) = Command::decode(&prepare.body) {
                         // Root cannot be deleted.
-                        deleted.extend((user != crate::machine::metadata::ROOT).then_some(user));
+                        deleted.extend((user != vsr::machine::metadata::ROOT).then_some(user));
                     }
                 }
                 ProtocolEvent::RequestRejected {

@@ -3,21 +3,22 @@
 //! The suspects are the decisions that the built-in rules would have made otherwise. Many are harmless, so none fails a
 //! rule, and the report does not call the chosen one a cause.
 
+use vsr::entry::Header;
+use vsr::ids::{ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick};
+use vsr::message::DoViewChange;
+use vsr::observed::{MergeResult, Received};
+use vsr::quorum::Quorums;
+use vsr::view_change::dvc_merge::{rank_log, written_winner};
+use vsr::written::expression::{ArithmeticError, Expression, Operator, Term};
+use vsr::written::{Asked, RuleName, log_values};
+
 use super::report::{RuleDecision, RuleRead, RuleRow, RuleTile};
 use crate::frame::message_text;
-use crate::ids::{ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick};
 use crate::oracle::Violation;
 use crate::run::Simulation;
 use crate::sim::record::Record;
 use crate::sim::record::mechanisms::ViewChange;
 use crate::trace::labels::{count, list};
-use crate::vsr::entry::Header;
-use crate::vsr::message::DoViewChange;
-use crate::vsr::observed::{MergeResult, Received};
-use crate::vsr::quorum::Quorums;
-use crate::vsr::view_change::dvc_merge::{rank_log, written_winner};
-use crate::vsr::written::expression::{ArithmeticError, Expression, Operator, Term};
-use crate::vsr::written::{Asked, RuleName, log_values};
 
 const COLUMNS_MAX: u64 = 5;
 

@@ -4,7 +4,7 @@
 
 use std::ops::{Range, RangeInclusive};
 
-use crate::vsr::written::{RuleName, WrittenRules};
+use vsr::written::{RuleName, WrittenRules};
 
 /// The name of what it tests, and the URLs of its variants.
 type Case = (&'static str, fn() -> Vec<String>);

@@ -1,11 +1,11 @@
 //! Measures the runs that a rule has passed, so that a pass can say what it did not try.
 
 use serde::Serialize;
+use vsr::written::{RuleName, WrittenRules};
 
 use super::report::RuleStage;
 use crate::run::Simulation;
 use crate::scenario::words::{count, join_with_and};
-use crate::vsr::written::{RuleName, WrittenRules};
 
 /// What the runs of a check reached. Each is measured at its end.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]

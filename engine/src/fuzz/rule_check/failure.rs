@@ -2,21 +2,22 @@
 
 use std::cell::Cell;
 
+use vsr::ids::{GROUP_PARTITION_0, Op};
+use vsr::machine::codec::{pinned_text, quoted};
+use vsr::written::expression::ArithmeticError;
+
 use super::blame::{Blamed, Mistake, blame};
 use super::report::{RuleFailure, RuleHarm, RuleStage, RuleStep};
 use super::trial::first_harm;
 use crate::error::InputError;
 use crate::fuzz::reproduction::describe_actions;
 use crate::fuzz::{Limit, MonitoredGoal, Reaches, Scope, ShrinkInput, shrink_within};
-use crate::ids::{GROUP_PARTITION_0, Op};
-use crate::machine::codec::{pinned_text, quoted};
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
 use crate::scenario::{Cursor, Effect, Run, Trigger};
 use crate::sim::requests::{RequestState, TrackedRequest};
 use crate::trace::labels::{capitalised, count};
 use crate::trace::{Recorder, Recording, describe_action, story_step};
-use crate::vsr::written::expression::ArithmeticError;
 
 /// The ticks that shrinking may simulate. Unlike a time limit, this gives every machine the same result.
 const SHRINK_TICKS: u64 = 200_000;

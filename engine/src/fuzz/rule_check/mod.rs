@@ -19,12 +19,13 @@ mod trial;
 #[cfg(not(target_arch = "wasm32"))]
 mod truth_tests;
 
+use vsr::mutation::Mutations;
+use vsr::written::WrittenRules;
+
 use crate::error::InputError;
 use crate::run::monitor::Monitor;
 use crate::scenario::{Run, Story, Verb, decode};
 use crate::trace::labels::count;
-use crate::vsr::mutation::Mutations;
-use crate::vsr::written::WrittenRules;
 pub(crate) use cases::{case_names, default_seeds};
 pub use coverage::RuleCoverage;
 pub use report::*;

@@ -1,9 +1,8 @@
 //! What a check of written rules reports, to the page and to the CLI.
 
 use serde::Serialize;
-
-use crate::ids::{Op, ReplicaId, Tick, View};
-use crate::vsr::written::RuleName;
+use vsr::ids::{Op, ReplicaId, Tick, View};
+use vsr::written::RuleName;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]

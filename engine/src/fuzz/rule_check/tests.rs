@@ -1,19 +1,20 @@
 //! Tests of written rules in whole runs, and of their check.
 
+use vsr::ids::{Tick, View};
+use vsr::written::RuleName;
+
 use super::*;
 use crate::command::{Flag, RunFlags, real};
 use crate::frame::{frame, view_change_table, violations};
 use crate::fuzz::compare::with_seed;
 use crate::fuzz::rotation::SweepStrategy;
 use crate::fuzz::{Limit, Reaches, ShrinkInput, shrink};
-use crate::ids::{Tick, View};
 use crate::oracle::Invariant;
 use crate::run::Simulation;
 use crate::scenario::ParsedStory;
 use crate::scenario::written::tests::Generator;
 use crate::testing::simulate;
 use crate::trace::{Recorder, Recording};
-use crate::vsr::written::RuleName;
 
 pub(super) const RIGHT: &str =
     "rule-commit=acks.gt.replicas.div.2&rule-new-request=request.gt.last&rule-log=view.then.length";

@@ -2,16 +2,18 @@
 
 use std::collections::BTreeMap;
 
+use vsr::entry::{Header, Operation};
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
+use vsr::written::{RuleName, WrittenRules};
+
 use super::tests::{RIGHT, failure, table, try_check};
 use super::{RuleDecision, RuleFailure, RuleHarm};
-use crate::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
 use crate::run::Simulation;
 use crate::scenario::written::tests::Generator;
+use crate::scenario::written::{read_rule, rule_named};
 use crate::scenario::{Run, decode};
 use crate::trace::{EventKind, Recorder, Recording};
-use crate::vsr::entry::{Header, Operation};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::written::{RuleName, WrittenRules};
 
 type Noted = (Tick, ReplicaId, ProtocolEvent);
 
@@ -168,7 +170,7 @@ fn compare_failures(random_rules: u64) {
     let listed = table()
         .into_iter()
         .filter(|it| ["case", "sized"].contains(&it[1]));
-    let listed = listed.map(|it| RuleName::from_text(it[0]).unwrap().read(it[2]).unwrap());
+    let listed = listed.map(|it| read_rule(rule_named(it[0]).unwrap(), it[2]).unwrap());
     let random = (0..random_rules).map(|seed| Generator::new(seed).rule());
     let mut compared = BTreeMap::new();
     for rule in listed.chain(random) {

@@ -1,10 +1,11 @@
 //! Remembers how each distinct cluster state was reached, so that later attempts can continue from
 //! the rare ones. A goal that takes many steps is then not a matter of guessing all of them at once.
 
+use vsr::digest::mix;
+use vsr::ids::{GroupId, REPLICAS_MAX, ReplicaId, Tick};
+
 use super::trial::Trial;
-use crate::digest::mix;
 use crate::fuzz::actions::Sampler;
-use crate::ids::{GroupId, REPLICAS_MAX, ReplicaId, Tick};
 use crate::scenario::{ObservedCluster, TimedAction};
 
 /// The size of the table that finds a state by its fingerprint. States that collide count as one.

@@ -3,6 +3,8 @@
 use std::mem::discriminant;
 
 use serde::Serialize;
+use vsr::ids::Tick;
+use vsr::kind::KindSet;
 
 use super::moves::message_text;
 use super::trial::{Trial, TrialState};
@@ -13,10 +15,8 @@ use crate::fuzz::candidates::{moved_earlier, shorter_gaps};
 use crate::fuzz::minimise::delta_debug;
 use crate::fuzz::reproduction::describe_actions;
 use crate::fuzz::weaken::{milder_variants, smaller_link_sets};
-use crate::ids::Tick;
 use crate::scenario::challenge::{ATTEMPT_TICKS_MAX, Term, Unit};
 use crate::scenario::{Action, Condition, Predicate, TimedAction, Verb, parse_acts};
-use crate::vsr::kind::KindSet;
 
 /// Gaps between actions to try in place of a long one, in ticks.
 const SHORT_GAPS: [u64; 6] = [3, 10, 25, 60, 110, 200];

@@ -19,9 +19,10 @@ pub use continuation::Continuation;
 pub use explorer::{Explorer, Hit, Tried};
 pub use terms::SearchTerms;
 
+use vsr::ids::Tick;
+
 use super::probe::POLL_TICKS;
 use crate::error::InputError;
-use crate::ids::Tick;
 use crate::judge::{GRACE_TICKS, Judge, Outcome, goal_with_names};
 use crate::run::Simulation;
 use crate::run::monitor::Monitor;

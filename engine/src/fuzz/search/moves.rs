@@ -1,14 +1,15 @@
 //! What to do next. A move is the actions of one tick. Each attempt favours a few of the tools and
 //! one replica, so that its faults compound instead of scattering.
 
+use vsr::ids::{ClientId, Process, ReplicaId, Tick};
+use vsr::kind::{KindSet, MessageKind};
+
 use super::trial::Trial;
 use super::waits::watched_group;
 use crate::fuzz::actions::{Aim, Sampler, draw_aimed_action, undo};
-use crate::ids::{ClientId, Process, ReplicaId, Tick};
 use crate::process_set::ProcessSet;
 use crate::scenario::challenge::Tools;
 use crate::scenario::{Action, Links, MessageText, Needs, Run, TimedAction, Tool, Verb};
-use crate::vsr::kind::{KindSet, MessageKind};
 
 /// How often to draw again when a move is impossible, forbidden or over budget.
 const DRAWS_MAX: u32 = 16;

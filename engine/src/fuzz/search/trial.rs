@@ -1,8 +1,9 @@
 //! One continuation of the past, simulated tick by tick until it reaches the goal.
 
+use vsr::ids::Tick;
+
 use super::{Search, Stop, advance_to, simulate};
 use crate::fuzz::probe::POLL_TICKS;
-use crate::ids::Tick;
 use crate::judge::GoalTracker;
 use crate::oracle::Invariant;
 use crate::run::Simulation;

@@ -1,10 +1,11 @@
 //! When to act next. Most bugs need an action within a few ticks of some step of the protocol, which
 //! a random delay would miss, so most waits end at such a step.
 
+use vsr::ids::{GROUP_METADATA, GroupId};
+
 use super::archive::{Archive, Summary};
 use super::trial::Trial;
 use crate::fuzz::actions::Sampler;
-use crate::ids::{GROUP_METADATA, GroupId};
 use crate::scenario::{GroupName, ObservedCluster};
 
 /// A cluster whose state has not changed for this long is waiting for a timeout.

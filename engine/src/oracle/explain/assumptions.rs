@@ -3,7 +3,8 @@
 
 use std::fmt;
 
-use crate::ids::{ReplicaId, Tick};
+use vsr::ids::{ReplicaId, Tick};
+
 use crate::scenario::{Action, Verb};
 
 /// At most this many damaging actions are listed in a violation. The rest are only counted.

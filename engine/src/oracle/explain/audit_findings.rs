@@ -2,14 +2,15 @@
 
 use std::rc::Rc;
 
+use vsr::entry::Operation;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{ClientId, Op};
+use vsr::message::{Prepare, Reply};
+
 use super::request_owners::{self, RequestOwners};
-use crate::ids::{ClientId, Op};
 use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Violation;
 use crate::trace::EventKind;
-use crate::vsr::entry::Operation;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Prepare, Reply};
 
 /// An event that the auditor checks, kept to describe a violation that it may cause.
 #[derive(Debug)]

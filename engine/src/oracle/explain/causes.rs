@@ -1,10 +1,11 @@
 //! Tracks unsafe quorums and disabled rules, so that the description of a violation can name them.
 
+use vsr::collections::sort_by_key;
+use vsr::mutation::{Mutation, Mutations};
+
 use super::assumptions::BrokenAssumptions;
-use crate::collections::sort_by_key;
 use crate::oracle::configurations::Sizes;
 use crate::trace::rule_summary;
-use crate::vsr::mutation::{Mutation, Mutations};
 
 /// At most this many disabled rules are named in full. The rest appear as codes.
 const SPELLED_OUT_MAX: usize = 3;

@@ -3,10 +3,10 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use crate::ids::{Checksum, Op};
-use crate::machine::codec::{pinned_text, quoted};
-use crate::machine::{self, Command};
-use crate::vsr::message::{Operation, Prepare};
+use vsr::ids::{Checksum, Op};
+use vsr::machine::codec::{pinned_text, quoted};
+use vsr::machine::{self, Command};
+use vsr::message::{Operation, Prepare};
 
 /// A bigger jump in op numbers comes from a faulty replica, so no memory is reserved for it.
 const GAP_MAX: u64 = 1 << 17;
@@ -156,7 +156,7 @@ pub(in crate::oracle) fn describe_prepare(prepare: &Prepare) -> String {
     let what = match header.operation {
         Operation::Root => return "the root entry".to_string(),
         Operation::Reconfigure => {
-            let members = header.view_after().members(crate::ids::REPLICAS_MAX);
+            let members = header.view_after().members(vsr::ids::REPLICAS_MAX);
             return format!("op {op} (the handover to {members})");
         }
         Operation::Register => "session registration".to_string(),

@@ -5,12 +5,13 @@
 
 use std::cell::OnceCell;
 
+use vsr::ReplicaSet;
+use vsr::ids::{CLIENTS_MAX, ClientId, GroupId, Process, REPLICAS_MAX, ReplicaId, Tick};
+
 use super::deadlines::{Deadlines, ShortTimeout};
 use super::suspension::Reason;
 use super::window::Window;
-use crate::ids::{CLIENTS_MAX, ClientId, GroupId, Process, REPLICAS_MAX, ReplicaId, Tick};
 use crate::oracle::view::MemberView;
-use crate::vsr::ReplicaSet;
 
 /// The run's timeouts and network conditions, from which liveness deadlines are derived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -20,17 +20,18 @@
 //! - Replicas that lost ops acked from memory need to hear from all replicas, so they form no core alone.
 //! - A core whose disks cannot decide on a log is expected to stall. I17's proof is tried before reporting.
 
+use vsr::ReplicaSet;
+use vsr::ids::{CLIENTS_MAX, ClientId, Op, Process, REPLICAS_MAX, ReplicaId, Tick, View};
+use vsr::io::Status;
+
 use super::active_faults::{ActiveFaults, CHECK_INTERVAL, Connectivity, two_way_delay};
 use super::deadlines::{Deadlines, ShortTimeout};
 use super::repair_progress::RepairProgress;
 use super::suspension::Reason;
-use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, REPLICAS_MAX, ReplicaId, Tick, View};
 use crate::oracle::configurations::{Configuration, Sizes};
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterConfig, ClusterView, MemberView};
 use crate::oracle::violation::{Report, format_seconds};
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
 
 /// A client's wait for one reply.
 #[derive(Clone, Copy, Debug, Default)]

@@ -8,9 +8,10 @@
 //! too short for the latency, the stall is expected, and the healed cluster is checked again with the
 //! timeouts reset.
 
-use crate::ids::{GROUP_METADATA, GroupId, ReplicaId};
+use vsr::ids::{GROUP_METADATA, GroupId, ReplicaId};
+use vsr::io::Status;
+
 use crate::oracle::view::{ClusterConfig, ClusterView, MemberView};
-use crate::vsr::io::Status;
 
 /// The reason why the healed replicas have not converged yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -164,8 +165,8 @@ fn find_missing_primary(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{Op, View};
     use crate::oracle::testing::{FakeCluster, GROUP};
+    use vsr::ids::{Op, View};
 
     fn check(world: &FakeCluster, core: &[u8]) -> Result<(), String> {
         let core: Vec<ReplicaId> = core.iter().copied().map(ReplicaId).collect();
@@ -216,7 +217,7 @@ mod tests {
                 "R0 is in view 0, R1 in view 1",
             ),
             (
-                |w| w.members[1].digest = crate::ids::Checksum(9),
+                |w| w.members[1].digest = vsr::ids::Checksum(9),
                 "R0 and R1 have different states after op 3",
             ),
             (

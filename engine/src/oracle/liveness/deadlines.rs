@@ -1,7 +1,8 @@
 //! The time limits of the liveness checkers, derived from the run's timeouts and latency.
 
+use vsr::ids::{Process, Tick};
+
 use super::active_faults::Timing;
-use crate::ids::{Process, Tick};
 use crate::oracle::violation::format_seconds;
 use crate::scenario::Setting;
 use crate::trace::PacketOutcome;

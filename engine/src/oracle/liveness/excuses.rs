@@ -1,8 +1,8 @@
 //! Two reasons for which I19 lets a healthy primary go, and when each ends: a client's retries, and an operator's request.
 
-use crate::ids::{CLIENTS_MAX, ClientId, Op, ReplicaId, RequestNumber, Tick, View};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::Request;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{CLIENTS_MAX, ClientId, Op, ReplicaId, RequestNumber, Tick, View};
+use vsr::message::Request;
 
 /// The first and last delivery of one request.
 #[derive(Clone, Copy, Debug)]

@@ -10,12 +10,13 @@
 //!   opening the topic partition.
 //! - Faults outside the atlas can undo a deletion.
 
+use vsr::ReplicaSet;
+use vsr::ids::{GroupId, Incarnation, Op, REPLICAS_MAX, Tick};
+
 use super::active_faults::Connectivity;
-use crate::ids::{GroupId, Incarnation, Op, REPLICAS_MAX, Tick};
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
 
 /// How far one replica is with freeing one topic partition.
 #[derive(Clone, Copy, Debug, Default)]

@@ -11,12 +11,13 @@
 //! - Entries above a missing body are unverified and may wait, as may everything during state transfer.
 //! - An op with no free WAL slot waits for the next checkpoint.
 
-use crate::ids::View;
+use vsr::ReplicaSet;
+use vsr::ids::View;
+use vsr::io::{Status, Timer};
+
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::MemberView;
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::{Status, Timer};
 
 /// Checks that every queued message has a wakeup pending and every wait has a timeout (I14).
 #[derive(Debug)]
@@ -167,9 +168,9 @@ fn timer_name(timer: Timer) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::Op;
     use crate::oracle::testing::FakeCluster;
     use crate::oracle::view::Timers;
+    use vsr::ids::Op;
 
     type Change = fn(&mut MemberView);
 

@@ -6,15 +6,16 @@
 //!
 //! The exceptions are the faults that no probe can see: random loss, and links that stop only some messages.
 
+use vsr::ReplicaSet;
+use vsr::ids::{Tick, View};
+use vsr::io::Status;
+
 use super::active_faults::Connectivity;
-use crate::ids::{Tick, View};
 use crate::oracle::configurations::{Configurations, Sizes};
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterView, MemberView};
 use crate::oracle::violation::{Report, format_seconds};
 use crate::scenario::Verb;
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
 
 #[derive(Debug, Default)]
 pub(in crate::oracle) struct OperatorRequests {

@@ -17,17 +17,18 @@
 //! further peer that served it, since peers hold different snapshots. Any crash or restart resets the count,
 //! because a crashed source loses the snapshots that it had pinned.
 
+use vsr::ReplicaSet;
+use vsr::collections::VecSet;
+use vsr::ids::{Checksum, Op, ReplicaId, Tick, View};
+use vsr::io::Status;
+
 use super::active_faults::{CHECK_INTERVAL, Connectivity};
 use super::suspension::Reason;
-use crate::collections::VecSet;
-use crate::ids::{Checksum, Op, ReplicaId, Tick, View};
 use crate::oracle::canonical_log::CanonicalLog;
 use crate::oracle::configurations::{Configurations, Sizes};
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterView, Logs, MemberView};
 use crate::oracle::violation::{Report, format_seconds};
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
 
 /// How many times a replica may request an entry again after receiving it.
 const REPEATS_MAX: u32 = 3;

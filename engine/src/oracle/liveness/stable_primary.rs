@@ -16,21 +16,22 @@
 //! Exceptions: a view that never started has no primary to replace, and I16 counts those views. Replicas
 //! whose disks lack a committed body stall there, so I17's proof is tried before reporting.
 
+use vsr::ReplicaSet;
+use vsr::events::protocol::LeaveCause;
+use vsr::ids::{CLIENTS_MAX, ClientId, Op, Process, ReplicaId, Tick, View};
+use vsr::io::Status;
+use vsr::message::{Frame, Message, Operation};
+
 use super::active_faults::{CHECK_INTERVAL, Connectivity, LazyConnectivity, Timing};
 use super::deadlines::{Deadlines, Transit};
 use super::excuses::DeliveredRetries;
 use super::suspension::Reason;
-use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, ReplicaId, Tick, View};
 use crate::oracle::configurations::Sizes;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterView, MemberView};
 use crate::oracle::violation::Report;
 use crate::process_set::ProcessSet;
 use crate::trace::PacketOutcome;
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::LeaveCause;
-use crate::vsr::io::Status;
-use crate::vsr::message::{Frame, Message, Operation};
 
 /// A view that ended in a view change, and the first replica to leave it.
 #[derive(Clone, Copy, Debug)]

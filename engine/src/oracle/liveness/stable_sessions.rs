@@ -8,11 +8,12 @@
 //! With more busy clients than the session table holds, they evict each other before their requests arrive. The settings
 //! cause that livelock, so it is an expected stall.
 
-use crate::ids::{CLIENTS_MAX, ClientId, Op, RequestNumber};
+use vsr::ReplicaSet;
+use vsr::ids::{CLIENTS_MAX, ClientId, Op, RequestNumber};
+use vsr::message::Reply;
+
 use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
-use crate::vsr::message::Reply;
 
 /// The number of replaced sessions in a row that is a violation. A delayed registration from before
 /// a lost session explains one or two.
@@ -102,8 +103,8 @@ mod tests {
     use super::*;
     use crate::oracle::testing::{FakeCluster, GROUP, next_header};
     use crate::trace::EventKind;
-    use crate::vsr::events::protocol::ProtocolEvent;
-    use crate::vsr::message::Header;
+    use vsr::events::protocol::ProtocolEvent;
+    use vsr::message::Header;
 
     /// C0 registers, `between` happens, its registration executes again and it loses its session.
     fn violations_after_ten_sessions(between: fn(&mut FakeCluster, &mut Vec<Header>)) -> u64 {

@@ -8,10 +8,9 @@
 //! holds its body, the cluster can only wait.
 
 use serde::Serialize;
-
-use crate::ids::{Checksum, Op, ReplicaId, View};
-use crate::vsr::ReplicaSet;
-use crate::vsr::quorum::Quorums;
+use vsr::ReplicaSet;
+use vsr::ids::{Checksum, Op, ReplicaId, View};
+use vsr::quorum::Quorums;
 
 /// What a disk slot holds for one op.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,10 +1,10 @@
 //! Records for how long, and why, a liveness checker could demand nothing.
 
 use serde::Serialize;
+use vsr::ids::Tick;
 
 use super::active_faults::CHECK_INTERVAL;
 use super::deadlines::ShortTimeout;
-use crate::ids::Tick;
 use crate::oracle::invariant::Invariant;
 
 /// The time for which one reason suspended the check of a liveness invariant. Unstable.

@@ -2,9 +2,10 @@
 //! random. Within one, the protocol has nothing left to outlast, so a single bound holds (TigerBeetle, *Simulation
 //! Testing For Liveness*). Lasting faults, such as a crashed replica or a partition, may stay.
 
+use vsr::ids::{Process, REPLICAS_MAX, Tick};
+
 use super::deadlines::Transit;
 use super::suspension::Reason;
-use crate::ids::{Process, REPLICAS_MAX, Tick};
 use crate::scenario::{Effect, Verb};
 use crate::trace::PacketOutcome;
 

@@ -23,20 +23,21 @@ mod reported_logs;
 
 use std::rc::Rc;
 
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use vsr::ids::{
+    Checksum, GROUP_METADATA, GroupId, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View,
+};
+use vsr::io::Superblock;
+use vsr::message::{Frame, Header, Message};
+
 use super::canonical_log::CanonicalLog;
 use super::claims::report_false_claim;
 use super::faults::DamagedOps;
 use super::invariant::Invariant;
 use super::view::MemberView;
 use super::violation::Report;
-use crate::ids::{
-    Checksum, GROUP_METADATA, GroupId, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View,
-};
 use crate::oracle::configurations::Sizes;
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
-use crate::vsr::io::Superblock;
-use crate::vsr::message::{Frame, Header, Message};
 use reported_logs::ReportedLogs;
 
 /// The writes for which an fsync has returned, even if the disk ignored it. Not public API.

@@ -7,11 +7,12 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use crate::ids::{Checksum, Op, REPLICAS_MAX, ReplicaId, View};
+use vsr::ids::{Checksum, Op, REPLICAS_MAX, ReplicaId, View};
+use vsr::message::{DoViewChange, Frame, Header, Message};
+
 use crate::oracle::canonical_log::CanonicalLog;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::safety::undecidable_ops::counts_as_nack;
-use crate::vsr::message::{DoViewChange, Frame, Header, Message};
 
 /// How many started views, and how many acks of each replica, are kept. Older ones are not compared.
 const KEPT: usize = 32;

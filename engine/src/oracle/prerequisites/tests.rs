@@ -1,11 +1,12 @@
 //! Each step is a violation on a disk that lacks its prerequisite, and passes on one that has it.
 
+use vsr::events::protocol::AckDurability;
+use vsr::message::{Header, StartView, Vote};
+use vsr::mutation::{Mutation, Mutations};
+
 use super::*;
 use crate::oracle::testing::{FakeCluster, chain, do_view_change, fork, formatted};
 use crate::trace::EventKind;
-use crate::vsr::events::protocol::AckDurability;
-use crate::vsr::message::{Header, StartView, Vote};
-use crate::vsr::mutation::{Mutation, Mutations};
 
 const NEW: Incarnation = Incarnation(1);
 
@@ -230,7 +231,7 @@ fn new_group_needs_its_creation_on_a_quorum() {
 fn disabled_rule_ends_the_checks() {
     let mut world = formatted(2);
     let mutations = Mutations::default().with(Mutation::SkipLogViewPersist, true);
-    world.oracles = world.oracles.with_rules(&crate::vsr::Rules {
+    world.oracles = world.oracles.with_rules(&vsr::Rules {
         mutations,
         ..Default::default()
     });

@@ -6,14 +6,15 @@
 //! Exception: entries below a loaded or transferred snapshot were not executed in this incarnation, and may
 //! be leftovers that a view change discarded.
 
-use crate::ids::{Checksum, Op, ReplicaId};
+use vsr::ReplicaSet;
+use vsr::ids::{Checksum, Op, ReplicaId};
+use vsr::message::Header;
+
 use crate::oracle::canonical_log::{CanonicalLog, Record};
 use crate::oracle::invariant::Invariant;
 use crate::oracle::log_scanner::LogScanner;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
-use crate::vsr::message::Header;
 
 /// Compares an executed entry with the first one executed at that op. Returns whether they match.
 pub(in crate::oracle) fn check_execution(

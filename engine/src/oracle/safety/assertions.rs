@@ -1,10 +1,11 @@
 //! I0, assertions: no internal assertion fails in `vsr`, `journal`, `machine` or `shard`. A replica that
 //! fails one halts as if crashed, and the run continues. There are no exceptions.
 
-use crate::ids::{Op, ReplicaId};
+use vsr::ReplicaSet;
+use vsr::ids::{Op, ReplicaId};
+
 use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
 
 /// Reports a failed assertion as a violation of I0. Passing ones emit no event and are not counted.
 pub(in crate::oracle) fn report_failure(
@@ -33,7 +34,7 @@ pub(in crate::oracle) fn report_failure(
 mod tests {
     use super::*;
     use crate::oracle::testing::FakeCluster;
-    use crate::vsr::events::protocol::ProtocolEvent;
+    use vsr::events::protocol::ProtocolEvent;
 
     #[test]
     fn failed_assertion_is_reported_with_its_replica() {

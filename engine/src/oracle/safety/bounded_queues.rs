@@ -5,11 +5,12 @@
 //!
 //! After the capacity is lowered, packets already in flight may exceed it until they arrive.
 
-use crate::ids::{Process, ReplicaId};
+use vsr::ReplicaSet;
+use vsr::ids::{Process, ReplicaId};
+
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{Bounds, FullestLink, MemberView};
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
 
 /// Checks that each replica's queues stay within their limits (I15).
 #[derive(Debug)]
@@ -107,8 +108,8 @@ fn replica_of(process: Process) -> Option<ReplicaId> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::ClientId;
     use crate::oracle::testing::FakeCluster;
+    use vsr::ids::ClientId;
 
     #[test]
     fn queue_may_reach_but_not_exceed_its_limit() {

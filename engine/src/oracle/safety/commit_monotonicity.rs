@@ -16,14 +16,15 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use vsr::ReplicaSet;
+use vsr::ids::{Checksum, Incarnation, Op, ReplicaId, View};
+use vsr::message::Header;
+
 use super::durability::Durability;
-use crate::ids::{Checksum, Incarnation, Op, ReplicaId, View};
 use crate::oracle::canonical_log::CanonicalLog;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::MemberView;
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
-use crate::vsr::message::Header;
 
 /// How many views' commit points are kept. An older view that starts late is not checked.
 const VIEWS_KEPT: usize = 64;
@@ -210,7 +211,7 @@ impl MonotonicCommits {
 mod tests {
     use super::*;
     use crate::oracle::testing::{FakeCluster, chain};
-    use crate::vsr::events::protocol::ProtocolEvent;
+    use vsr::events::protocol::ProtocolEvent;
 
     fn commit(world: &mut FakeCluster, replica: u8, op: u64) {
         world.protocol_event(

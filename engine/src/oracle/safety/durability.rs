@@ -23,7 +23,11 @@ use std::collections::VecDeque;
 use std::fmt;
 use std::rc::Rc;
 
-use crate::ids::{Checksum, ClientId, Op, ReplicaId, View};
+use vsr::ReplicaSet;
+use vsr::ids::{Checksum, ClientId, Op, ReplicaId, View};
+use vsr::io::Status;
+use vsr::message::{Header, Reply};
+
 use crate::oracle::configurations::ReplicationQuorums;
 use crate::oracle::destroyed_copies::DestroyedCopies;
 use crate::oracle::faults::DamagedOps;
@@ -31,9 +35,6 @@ use crate::oracle::invariant::Invariant;
 use crate::oracle::loss::Loss;
 use crate::oracle::view::{ClusterView, MemberView};
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
-use crate::vsr::message::{Header, Reply};
 
 /// How many started views are kept, to check replies that arrive after a view change.
 const STARTED_KEPT: usize = 32;

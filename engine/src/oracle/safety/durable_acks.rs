@@ -12,12 +12,13 @@
 
 use std::collections::VecDeque;
 
-use crate::ids::{Checksum, Op, ReplicaId, View};
+use vsr::ReplicaSet;
+use vsr::ids::{Checksum, Op, ReplicaId, View};
+
 use crate::oracle::faults::DamagedOps;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
 
 /// Acks of executed ops are discarded once a replica has more than this many recorded.
 const ACKS_KEPT: usize = 64;
@@ -192,7 +193,7 @@ impl DurableAcks {
 mod tests {
     use super::*;
     use crate::oracle::testing::{FakeCluster, GROUP, chain, fork};
-    use crate::vsr::events::protocol::{AckDurability, EnterCause, ProtocolEvent};
+    use vsr::events::protocol::{AckDurability, EnterCause, ProtocolEvent};
 
     fn ack(world: &mut FakeCluster, op: u64) {
         let header = chain(op).pop().expect("a chain of ops has a last");

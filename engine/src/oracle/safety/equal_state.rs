@@ -4,11 +4,12 @@
 //!
 //! Exception: if the entries themselves differ, I1 reports it.
 
-use crate::ids::{Checksum, Op, ReplicaId};
+use vsr::ReplicaSet;
+use vsr::ids::{Checksum, Op, ReplicaId};
+
 use crate::oracle::canonical_log::Record;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
 
 /// Compares a state digest with the first one recorded at that op. Returns whether they match.
 pub(in crate::oracle) fn check_execution(

@@ -8,11 +8,12 @@
 //! Exception: when I4 permits a `replicated` group to lose ops, their requests may take effect again and sessions
 //! that they ended may continue. Each client's next request then sets a new watermark.
 
-use crate::ids::{ClientId, Op, ReplicaId, RequestNumber};
+use vsr::ReplicaSet;
+use vsr::ids::{ClientId, Op, ReplicaId, RequestNumber};
+use vsr::message::{Header, Operation};
+
 use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
-use crate::vsr::message::{Header, Operation};
 
 /// A client's newest session.
 #[derive(Clone, Copy, Debug, Default)]
@@ -135,12 +136,12 @@ impl ExactlyOnce {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::Tick;
     use crate::oracle::explain::causes::Causes;
     use crate::oracle::explain::request_owners::RequestOwners;
     use crate::oracle::testing::{FakeCluster, GROUP, next_header};
     use crate::oracle::violation::ViolationLog;
-    use crate::vsr::events::protocol::ProtocolEvent;
+    use vsr::events::protocol::ProtocolEvent;
+    use vsr::ids::Tick;
 
     fn execute_request(world: &mut FakeCluster, session: u64, request: u64, effect: bool) {
         let header = next_header(world.last.as_ref(), session, request);

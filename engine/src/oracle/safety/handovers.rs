@@ -9,16 +9,17 @@
 //!
 //! There are no exceptions, except that I11 does not count injected damage against a replica.
 
-use crate::ids::{Checksum, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View};
+use vsr::ReplicaSet;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Checksum, Incarnation, Op, Process, REPLICAS_MAX, ReplicaId, View};
+use vsr::message::{Frame, Header, Message};
+
 use crate::oracle::claims::report_false_claim;
 use crate::oracle::configurations::{Configurations, Sizes};
 use crate::oracle::faults::DamagedOps;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{ClusterView, MemberView};
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Frame, Header, Message};
 
 /// A step that is checked against the disks and the other replicas at the end of its tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,12 +5,13 @@
 //! Each op is checked at its first execution. There are no exceptions: an op skipped by state transfer is not
 //! executed, so there is nothing to compare.
 
-use crate::ids::ReplicaId;
+use vsr::ReplicaSet;
+use vsr::ids::ReplicaId;
+use vsr::message::Header;
+
 use crate::oracle::canonical_log::CanonicalLog;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
-use crate::vsr::message::Header;
 
 /// Checks an entry's checksum, parent and timestamp when its op is first executed.
 pub(in crate::oracle) fn check_first_execution(

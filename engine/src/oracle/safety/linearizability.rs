@@ -14,9 +14,9 @@
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use crate::collections::{sort_by, sort_by_key};
-use crate::digest::mix;
-use crate::ids::{ClientId, Op};
+use vsr::collections::{sort_by, sort_by_key};
+use vsr::digest::mix;
+use vsr::ids::{ClientId, Op};
 
 /// One client operation in a history. All times share one clock, such as a run's event numbers.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,12 +2,13 @@
 //! executed there (I1). The hash chain then vouches for the rest. A snapshot of a history that a permitted loss has
 //! abandoned also removes the ops that were acknowledged since (I4).
 
+use vsr::ReplicaSet;
+
 use super::durability::Durability;
 use crate::oracle::canonical_log::CanonicalLog;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
 
 /// Compares the snapshot that `member` has just loaded, as its disk has it, with the committed log.
 pub(in crate::oracle) fn check(

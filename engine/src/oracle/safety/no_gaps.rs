@@ -10,13 +10,14 @@
 //!   on disk or being written.
 //! - Injected disk faults do not count against the replica.
 
-use crate::ids::{Op, ReplicaId};
+use vsr::ReplicaSet;
+use vsr::ids::{Op, ReplicaId};
+
 use crate::oracle::faults::DamagedOps;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::log_scanner::LogScanner;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
 
 /// An op executed out of sequence, which is legal only right after loading a checkpoint.
 #[derive(Debug)]

@@ -4,13 +4,13 @@
 
 use std::collections::VecDeque;
 
+use vsr::ReplicaSet;
+use vsr::ids::{Checksum, Op, ReplicaId, View};
+use vsr::message::Header;
+
 use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
 use std::rc::Rc;
-
-use crate::ids::{Checksum, Op, ReplicaId, View};
-use crate::vsr::message::Header;
 
 /// How many started views are kept for comparison.
 const VIEWS_KEPT: usize = 64;
@@ -113,7 +113,7 @@ impl OneLogPerView {
 mod tests {
     use super::*;
     use crate::oracle::testing::{FakeCluster, chain, fork};
-    use crate::vsr::events::protocol::ProtocolEvent;
+    use vsr::events::protocol::ProtocolEvent;
 
     #[test]
     fn primary_must_be_view_mod_replica_count() {

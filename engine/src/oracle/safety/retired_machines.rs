@@ -1,14 +1,15 @@
 //! I4 for a change of members: a machine that was declared safe to switch off is not needed again, until an operator names it
 //! in a request. The operator may have wiped it meanwhile. There are no exceptions.
 
-use crate::ids::{ReplicaId, View};
+use vsr::ReplicaSet;
+use vsr::ids::{ReplicaId, View};
+use vsr::io::{Effect, Status};
+use vsr::message::Message;
+use vsr::step::ReplicaStep;
+
 use crate::oracle::claims::report_false_claim;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::{Effect, Status};
-use crate::vsr::message::Message;
-use crate::vsr::step::ReplicaStep;
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(in crate::oracle) struct RetiredMachines(ReplicaSet);

@@ -11,13 +11,14 @@
 //!   rewritten.
 //! - The disk may hold more than memory does: a truncated entry remains until its slot is reused.
 
-use crate::ids::Op;
+use vsr::ReplicaSet;
+use vsr::ids::Op;
+use vsr::io::Status;
+
 use crate::oracle::faults::DamagedOps;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::{Logs, MemberView};
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
 
 /// Checks that each idle replica's in-memory log matches its disk (I18). `member` and `op` are the
 /// position of the background scan.
@@ -129,8 +130,8 @@ fn is_idle(member: &MemberView) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::ReplicaId;
     use crate::oracle::testing::{FakeCluster, GROUP, chain, fork};
+    use vsr::ids::ReplicaId;
 
     fn run_full_scan(world: &mut FakeCluster) {
         for _ in 0..60 {

@@ -13,13 +13,14 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use crate::ids::{Checksum, Op, ReplicaId, View};
+use vsr::ReplicaSet;
+use vsr::ids::{Checksum, Op, ReplicaId, View};
+use vsr::message::{DoViewChange, DvcEntry, Vote};
+use vsr::quorum::Quorums;
+
 use crate::oracle::configurations::Sizes;
 use crate::oracle::invariant::Invariant;
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
-use crate::vsr::message::{DoViewChange, DvcEntry, Vote};
-use crate::vsr::quorum::Quorums;
 
 /// How many distinct DoViewChange messages are kept per replica and view.
 const VERSIONS_KEPT: usize = 8;

@@ -13,12 +13,13 @@
 //! its old votes. It may send an untrusted DoViewChange marked `rebuilding`, which is no vote, and is then
 //! held to that view like any other replica (`docs/replicated.md`).
 
-use crate::ids::{GroupId, Incarnation, ReplicaId, View};
+use vsr::ReplicaSet;
+use vsr::ids::{GroupId, Incarnation, ReplicaId, View};
+use vsr::message::{Message, MessageKind};
+
 use crate::oracle::invariant::Invariant;
 use crate::oracle::view::MemberView;
 use crate::oracle::violation::Report;
-use crate::vsr::ReplicaSet;
-use crate::vsr::message::{Message, MessageKind};
 
 /// The highest view that a replica's messages have bound it to, and its last observed views.
 #[derive(Clone, Copy, Debug)]
@@ -210,10 +211,10 @@ impl MonotonicViews {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{Checksum, Op};
     use crate::oracle::testing::{FakeCluster, GROUP};
-    use crate::vsr::events::protocol::ProtocolEvent;
-    use crate::vsr::message::Message;
+    use vsr::events::protocol::ProtocolEvent;
+    use vsr::ids::{Checksum, Op};
+    use vsr::message::Message;
 
     fn ack() -> Message {
         Message::PrepareOk {

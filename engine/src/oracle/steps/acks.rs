@@ -2,12 +2,12 @@
 //! Prepare. Retransmissions and the other backups usually hide a missing ack. `state.rs` checks that none comes too
 //! early.
 
-use super::{Checked, StepContext, require};
-use crate::ids::Op;
+use vsr::events::protocol::ProtocolEvent as E;
+use vsr::ids::Op;
+use vsr::message::{Header, Message as M};
+
+use super::{Checked, Step, StepContext, require};
 use crate::oracle::invariant::Invariant::Availability;
-use crate::vsr::events::protocol::ProtocolEvent as E;
-use crate::vsr::message::{Header, Message as M};
-use crate::vsr::step::ReplicaStep;
 
 /// What a replica has done since it joined its view, or last adopted a log.
 #[derive(Debug, Default)]
@@ -18,7 +18,7 @@ pub(super) struct Acks {
 
 impl Acks {
     #[inline]
-    pub(super) fn check(&mut self, step: &ReplicaStep, context: StepContext) -> Checked {
+    pub(super) fn check(&mut self, step: &Step, context: StepContext) -> Checked {
         if context.is_new_phase {
             *self = Self::default();
             return Ok(());
@@ -51,7 +51,7 @@ impl Acks {
         }
     }
 
-    fn check_duplicate(&self, step: &ReplicaStep, header: &Header) -> Checked {
+    fn check_duplicate(&self, step: &Step, header: &Header) -> Checked {
         let (op, checksum, checkpoint) = (header.op, header.checksum, step.checkpoint());
         if step.message_from_primary().is_none() || step.emits(|it| matches!(it, E::Filled { .. }))
         {
@@ -74,7 +74,7 @@ impl Acks {
 }
 
 /// Whether only earlier entries could hold up the ack of `op`. In a `replicated` group, a handover waits for the disk.
-fn is_ready(step: &ReplicaStep, op: Op) -> bool {
+fn is_ready(step: &Step, op: Op) -> bool {
     let log = step.replica.log();
     let is_handover = || {
         log.header(op)

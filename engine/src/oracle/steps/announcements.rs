@@ -1,14 +1,14 @@
 //! A machine that has entered a configuration pings those that need it, until each has entered (`docs/membership.md`).
 //! The other machines' Pings, and the lagging machine's own probes, usually hide one that stops too soon.
 
-use super::{Checked, require};
-use crate::ids::{GROUP_METADATA, View};
+use vsr::ReplicaSet;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GROUP_METADATA, View};
+use vsr::io::Timer;
+use vsr::message::Message as M;
+
+use super::{Checked, Step, require};
 use crate::oracle::invariant::Invariant::Availability;
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::io::Timer;
-use crate::vsr::message::Message as M;
-use crate::vsr::step::ReplicaStep;
 
 /// The peers from which a machine has had no message in the configuration that it entered last.
 #[derive(Debug, Default)]
@@ -19,7 +19,7 @@ pub(super) struct Unannounced {
 }
 
 impl Unannounced {
-    pub(super) fn check(&mut self, step: &ReplicaStep) -> Checked {
+    pub(super) fn check(&mut self, step: &Step) -> Checked {
         let (from, view) = (step.before.view, step.after.view);
         if view.base() != from.base() {
             *self = Self::on_entering(step, from, view);
@@ -53,7 +53,7 @@ impl Unannounced {
         )
     }
 
-    fn on_entering(step: &ReplicaStep, from: View, view: View) -> Self {
+    fn on_entering(step: &Step, from: View, view: View) -> Self {
         // A machine that enters without a snapshot has none to offer.
         let snapshot = step.before.pending_snapshot;
         if snapshot.is_none_or(|it| it.1.base() != view.base()) {

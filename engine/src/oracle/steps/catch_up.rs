@@ -6,14 +6,14 @@
 //!   that one does not count.
 //! - Chunks are requested only of the snapshot that their source offered last.
 
-use super::{Checked, require};
-use crate::ids::{Checksum, Incarnation, Op, REPLICAS_MAX, ReplicaId, View};
+use vsr::ReplicaSet;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Checksum, Incarnation, Op, REPLICAS_MAX, ReplicaId, View};
+use vsr::io::Effect;
+use vsr::message::Message;
+
+use super::{Checked, Step, require};
 use crate::oracle::invariant::Invariant::RepairProgress;
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::io::Effect;
-use crate::vsr::message::Message;
-use crate::vsr::step::ReplicaStep;
 
 /// A peer may be asked out of turn, so one round of requests need not reach all of them.
 const ROUNDS_MAX: u8 = 2;
@@ -38,7 +38,7 @@ struct FruitlessRequests {
 
 impl CatchUp {
     #[inline]
-    pub(super) fn check(&mut self, step: &ReplicaStep) -> Checked {
+    pub(super) fn check(&mut self, step: &Step) -> Checked {
         let since = (step.after.view, step.after.incarnation);
         if since != self.since {
             *self = Self {
@@ -86,7 +86,7 @@ impl CatchUp {
         Ok(())
     }
 
-    fn check_repair(&mut self, step: &ReplicaStep, to: ReplicaId, from: Op) -> Checked {
+    fn check_repair(&mut self, step: &Step, to: ReplicaId, from: Op) -> Checked {
         let lowest_missing = step.replica.log().held_through().next();
         let earlier = self
             .fruitless

@@ -1,16 +1,16 @@
 //! What a primary owes its clients (protocol sections 3 and 8). A client's retry usually hides a request that was
 //! dropped, or a reply that was never sent.
 
-use super::{Checked, StepContext, require};
-use crate::ids::{ClientId, Op};
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{ClientId, Op};
+use vsr::io::Effect;
+use vsr::message::{Message as M, Operation, Request};
+
+use super::{Checked, Step, StepContext, require};
 use crate::oracle::invariant::Invariant::Availability;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::io::Effect;
-use crate::vsr::message::{Message as M, Operation, Request};
-use crate::vsr::step::ReplicaStep;
 
 #[inline]
-pub(super) fn check(step: &ReplicaStep, context: StepContext) -> Checked {
+pub(super) fn check(step: &Step, context: StepContext) -> Checked {
     let request = step.frame.as_ref().and_then(|frame| match &frame.message {
         M::Request(it) if frame.replica_count == step.replica.config().replica_count => Some(it),
         _ => None,
@@ -36,7 +36,7 @@ pub(super) fn check(step: &ReplicaStep, context: StepContext) -> Checked {
 }
 
 /// Whether a request is in the pipeline, or it or a later one of its client is queued.
-fn is_taken(step: &ReplicaStep, request: &Request) -> bool {
+fn is_taken(step: &Step, request: &Request) -> bool {
     let (state, id) = (
         &step.after,
         (request.client, request.session, request.request),
@@ -48,7 +48,7 @@ fn is_taken(step: &ReplicaStep, request: &Request) -> bool {
         || (state.queue.iter()).any(|it| it.client == request.client && order(it) >= order(request))
 }
 
-fn replies_to(step: &ReplicaStep, client: ClientId) -> bool {
+fn replies_to(step: &Step, client: ClientId) -> bool {
     step.effects.iter().any(
         |it| matches!(it, Effect::SendClient { to, message: M::Reply(_) | M::Eviction { .. }, .. } if *to == client),
     )

@@ -1,16 +1,16 @@
 //! A stale message changes nothing (protocol section 9), and neither does one that its receiver says it has ignored. At
 //! most, the receiver asks for a newer view, tells the sender of its own configuration, or ends its backoff.
 
-use super::{Checked, StepContext, require};
-use crate::ids::{REPLICAS_MAX, ReplicaId};
+use vsr::events::protocol::{EnterCause, Ignored, ProtocolEvent};
+use vsr::ids::{REPLICAS_MAX, ReplicaId};
+use vsr::io::{Effect, Status, Timer};
+use vsr::message::{Frame, Message as M};
+
+use super::{Checked, Step, StepContext, require};
 use crate::oracle::invariant::Invariant::{Availability, MonotonicViews};
-use crate::vsr::events::protocol::{EnterCause, Ignored, ProtocolEvent};
-use crate::vsr::io::{Effect, Status, Timer};
-use crate::vsr::message::{Frame, Message as M};
-use crate::vsr::step::ReplicaStep;
 
 #[inline]
-pub(super) fn check(step: &ReplicaStep, context: StepContext) -> Checked {
+pub(super) fn check(step: &Step, context: StepContext) -> Checked {
     let (acted, moved_timer) = if context.is_stale {
         (
             "acted on a stale message",
@@ -37,7 +37,7 @@ pub(super) fn check(step: &ReplicaStep, context: StepContext) -> Checked {
 
 /// Whether the step began by ignoring its input. The other reasons refuse an entry or an offer, but not the rest of
 /// its message, such as a commit number.
-fn ignores_whole_message(step: &ReplicaStep) -> bool {
+fn ignores_whole_message(step: &Step) -> bool {
     use Ignored::*;
     matches!(
         step.effects.first(),
@@ -66,7 +66,7 @@ fn ignores_whole_message(step: &ReplicaStep) -> bool {
 }
 
 #[cold]
-fn has_only_unrelated_changes(step: &ReplicaStep, context: StepContext) -> bool {
+fn has_only_unrelated_changes(step: &Step, context: StepContext) -> bool {
     // An operator's request is carried out with whichever input comes next.
     let mut expected = step.before.clone();
     // That may end a vote, but a stale message gets no such allowance.
@@ -100,7 +100,7 @@ fn has_only_unrelated_changes(step: &ReplicaStep, context: StepContext) -> bool 
 }
 
 /// Any message from a peer ends the backoff of a vote and a log, and any input advances an operator's request.
-fn may_change(step: &ReplicaStep, timer: Timer, context: StepContext) -> bool {
+fn may_change(step: &Step, timer: Timer, context: StepContext) -> bool {
     match timer {
         Timer::StartViewChangeResend => {
             let cannot_send = step.replica.durable().view != step.after.view;
@@ -113,7 +113,7 @@ fn may_change(step: &ReplicaStep, timer: Timer, context: StepContext) -> bool {
     }
 }
 
-pub(super) fn is_stale(step: &ReplicaStep, from: ReplicaId, frame: &Frame) -> bool {
+pub(super) fn is_stale(step: &Step, from: ReplicaId, frame: &Frame) -> bool {
     let (ours, view) = (&step.before, frame.view);
     let is_wiped = ours.status == Status::Rebuilding;
     let members = ours.view.members(REPLICAS_MAX);

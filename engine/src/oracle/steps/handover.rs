@@ -1,16 +1,16 @@
 //! Rebuilds around a handover (`docs/membership.md`). Like the other checks of a change of members, these also apply with a
 //! rule disabled.
 
-use super::{Checked, require};
-use crate::ids::{GROUP_METADATA, Incarnation};
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GROUP_METADATA, Incarnation};
+use vsr::message::Message as M;
+
+use super::{Checked, Step, require};
 use crate::oracle::invariant::Invariant::MonotonicViews;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::Message as M;
-use crate::vsr::step::ReplicaStep;
 
 /// A primary whose handover may have committed rebuilds no wiped replica.
 #[inline]
-pub(super) fn check_offer(step: &ReplicaStep) -> Checked {
+pub(super) fn check_offer(step: &Step) -> Checked {
     let offers = |it: &M| {
         matches!(
             it,
@@ -39,7 +39,7 @@ pub(super) struct Grants(u8, Incarnation);
 impl Grants {
     /// Each configuration grants higher incarnations than the earlier ones, whose rebuilds it need not know of.
     #[inline]
-    pub(super) fn check(&mut self, step: &ReplicaStep) -> Checked {
+    pub(super) fn check(&mut self, step: &Step) -> Checked {
         let (configuration, incarnation) =
             (step.after.view.configuration(), step.after.incarnation);
         let is_granted = configuration > self.0

@@ -2,19 +2,19 @@
 //! (`docs/replicated.md`). An old offer does harm only if that view lost ops and the download completes, but it shows
 //! at once in a request for chunks.
 
-use super::{Checked, StepContext, require};
-use crate::ids::{REPLICAS_MAX, View};
+use vsr::ids::{REPLICAS_MAX, View};
+use vsr::io::Effect;
+use vsr::message::Message as M;
+
+use super::{Checked, Step, StepContext, require};
 use crate::oracle::invariant::Invariant::MonotonicViews;
-use crate::vsr::io::Effect;
-use crate::vsr::message::Message as M;
-use crate::vsr::step::ReplicaStep;
 
 /// By peer, the replica's view when it got that peer's last offer. At the first step, any peer may have made one.
 #[derive(Debug, Default)]
 pub(super) struct OfferViews(Option<[View; REPLICAS_MAX as usize]>);
 
 impl OfferViews {
-    pub(super) fn check(&mut self, step: &ReplicaStep, context: StepContext) -> Checked {
+    pub(super) fn check(&mut self, step: &Step, context: StepContext) -> Checked {
         if !step.is_replicated() {
             return Ok(());
         }

@@ -1,17 +1,17 @@
 //! Who may send each message, and that it describes its sender truly. `prerequisites/` checks what must be on disk first.
 
-use super::{Checked, require};
-use crate::ids::Op;
+use vsr::ids::Op;
+use vsr::io::{Effect, Status};
+use vsr::message::{DoViewChange, Message as M, Vote};
+
+use super::{Checked, Step, require};
 use crate::oracle::invariant::Invariant::{
     BoundedQueues, Durability, DurableAcks, MonotonicViews, OneLogPerView, SafeTruncation,
     StablePrimary, StorageConsistency,
 };
-use crate::vsr::io::{Effect, Status};
-use crate::vsr::message::{DoViewChange, Message as M, Vote};
-use crate::vsr::step::ReplicaStep;
 
 #[inline]
-pub(super) fn check(step: &ReplicaStep) -> Checked {
+pub(super) fn check(step: &Step) -> Checked {
     let is_to_itself =
         |it: &Effect| matches!(it, Effect::SendReplica { to, .. } if *to == step.id());
     require(
@@ -25,7 +25,7 @@ pub(super) fn check(step: &ReplicaStep) -> Checked {
 }
 
 #[inline]
-fn check_message(step: &ReplicaStep, message: &M) -> Checked {
+fn check_message(step: &Step, message: &M) -> Checked {
     let (state, durable) = (&step.after, step.replica.durable());
     let (is_primary, is_normal) = (step.leads(state.view), state.status == Status::Normal);
     let has_log = state.log_view == state.view
@@ -112,7 +112,7 @@ fn check_message(step: &ReplicaStep, message: &M) -> Checked {
 }
 
 #[inline(never)]
-fn check_vote(step: &ReplicaStep, vote: &DoViewChange) -> Checked {
+fn check_vote(step: &Step, vote: &DoViewChange) -> Checked {
     let (state, log) = (&step.after, step.replica.log());
     let is_wiped = state.status == Status::Rebuilding;
     require(

@@ -45,6 +45,7 @@ mod reasons;
 mod rebuild;
 mod responses;
 mod state;
+mod step;
 mod survey;
 #[cfg(test)]
 mod tests;
@@ -52,15 +53,15 @@ mod timeouts;
 mod timer_roles;
 mod transfer;
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{REPLICAS_MAX, ReplicaId};
+use vsr::message::Message;
+use vsr::step::ReplicaStep;
+
+use self::step::Step;
 use super::configurations::Sizes;
 use super::explain::causes::Causes;
 use super::invariant::Invariant;
-use crate::ids::{Op, Process, REPLICAS_MAX, ReplicaId, View};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::io::{Durability, Effect, Status};
-use crate::vsr::message::{Frame, Message};
-use crate::vsr::step::{InputKind, ReplicaStep};
-use crate::vsr::timeout::Timer;
 
 /// A broken promise: its invariant, and what the replica did.
 type Checked = Result<(), (Invariant, &'static str)>;
@@ -97,7 +98,7 @@ struct Records {
 
 impl Records {
     /// Every check sees every step, even a wrong one, so that one violation does not cause others.
-    fn check(&mut self, step: &ReplicaStep, context: StepContext, sizes: Sizes) -> Checked {
+    fn check(&mut self, step: &Step, context: StepContext, sizes: Sizes) -> Checked {
         let reasons = self.reasons.check(step, context, sizes);
         let survey = self.survey.check(step, context, sizes);
         let timeouts = self.heartbeats.check(step, context);
@@ -119,7 +120,7 @@ impl Records {
 /// The facts about a step that several checks need, computed once.
 #[derive(Clone, Copy, Debug)]
 struct StepContext {
-    /// See [`ReplicaStep::is_steady`].
+    /// See [`Step::is_steady`].
     is_steady: bool,
     /// The input is a stale message from a peer.
     is_stale: bool,
@@ -132,7 +133,7 @@ struct StepContext {
 }
 
 impl StepContext {
-    fn of(step: &ReplicaStep, reasons: &reasons::Reasons) -> Self {
+    fn of(step: &Step, reasons: &reasons::Reasons) -> Self {
         let (before, after, wish) = (&step.before, &step.after, step.replica.wish());
         let adopts_log = matches!(step.message(), Some(Message::StartView(_)))
             && step.emits(|it| matches!(it, ProtocolEvent::LogAdopted { .. }));
@@ -165,6 +166,7 @@ impl Steps {
         sizes: Sizes,
         causes: &Causes,
     ) -> Option<(Invariant, String)> {
+        let step = &Step(step);
         // A failed assertion ends a step halfway, and is reported as I0.
         let is_misconfigured = step.replica.config().replica_count != sizes.machines;
         if !causes.are_assumptions_met() || step.replica.is_halted() || is_misconfigured {
@@ -188,7 +190,7 @@ impl Steps {
     }
 
     #[inline]
-    fn check(&mut self, step: &ReplicaStep, sizes: Sizes, has_every_rule: bool) -> Checked {
+    fn check(&mut self, step: &Step, sizes: Sizes, has_every_rule: bool) -> Checked {
         handover::check_offer(step)?;
         self.grants.check(step)?;
         let index = usize::from(step.id().0);
@@ -211,133 +213,5 @@ impl Steps {
         clients::check(step, context)?;
         recorded?;
         timer_roles::check(step)
-    }
-}
-
-impl ReplicaStep<'_> {
-    fn id(&self) -> ReplicaId {
-        self.replica.config().replica
-    }
-
-    fn primary_of(&self, view: View) -> ReplicaId {
-        view.primary(self.replica.config().replica_count)
-    }
-
-    fn leads(&self, view: View) -> bool {
-        self.primary_of(view) == self.id()
-    }
-
-    fn is_member(&self) -> bool {
-        self.after.view.members(REPLICAS_MAX).contains(self.id())
-    }
-
-    fn is_replicated(&self) -> bool {
-        self.replica.durable().durability == Durability::Replicated
-    }
-
-    fn checkpoint(&self) -> Op {
-        self.replica.durable().checkpoint.op()
-    }
-
-    /// The last op that has a WAL slot.
-    fn wal_end(&self) -> Op {
-        Op(self.checkpoint().0 + u64::from(self.replica.knobs().journal_slots))
-    }
-
-    /// The last op that may be acked before the next checkpoint is durable.
-    fn last_op_to_ack(&self) -> Op {
-        let knobs = self.replica.knobs();
-        let next = (self.checkpoint().0 + 1).next_multiple_of(knobs.checkpoint_interval());
-        Op(next + u64::from(knobs.pipeline_max))
-    }
-
-    /// Whether an entry is as durable as the group's acks promise.
-    fn is_stored(&self, op: Op) -> bool {
-        let log = self.replica.log();
-        log.is_synced(op) || self.is_replicated() && log.prepare(op).is_some()
-    }
-
-    fn now(&self) -> u64 {
-        self.replica.timers().now()
-    }
-
-    fn has_expired(&self, timer: Timer) -> bool {
-        let deadline = self.timers_before.deadline(timer);
-        self.input == InputKind::Tick && deadline.is_some_and(|it| it <= self.now())
-    }
-
-    /// Only a primary in normal status takes that request.
-    fn gets_step_down_request(&self) -> bool {
-        self.input == InputKind::StepDown
-            && self.before.status == Status::Normal
-            && self.leads(self.before.view)
-    }
-
-    /// Whether the replica is a member in normal status, in a view that is durable and that this step did not change.
-    fn is_steady(&self) -> bool {
-        let is_normal = (self.before.status, self.after.status) == (Status::Normal, Status::Normal);
-        let durable = self.replica.durable();
-        is_normal
-            && self.is_member()
-            && [self.before.view, durable.log_view] == [self.after.view; 2]
-            && durable.incarnation == self.after.incarnation
-    }
-
-    fn message(&self) -> Option<&Message> {
-        self.frame.as_ref().map(|it| &it.message)
-    }
-
-    /// The input, if the primary of the replica's view sent it in that view.
-    fn message_from_primary(&self) -> Option<&Message> {
-        let ((from, frame), view) = (self.peer_frame()?, self.before.view);
-        let is_valid =
-            frame.view == view && frame.replica_count == self.replica.config().replica_count;
-        (is_valid && from == self.primary_of(view)).then_some(&frame.message)
-    }
-
-    /// The input and its sender, if it is a message from a replica.
-    fn peer_frame(&self) -> Option<(ReplicaId, &Frame)> {
-        let frame = self.frame.as_ref()?;
-        match frame.from {
-            Process::Replica(from) => Some((from, frame)),
-            Process::Client(_) => None,
-        }
-    }
-
-    /// Whether the input names a committed handover whose snapshot is lost.
-    fn learns_of_handover(&self) -> bool {
-        matches!(
-            self.message(),
-            Some(Message::Pong {
-                handover: Some(_),
-                ..
-            })
-        )
-    }
-
-    fn events(&self) -> impl Iterator<Item = &ProtocolEvent> {
-        self.effects.iter().filter_map(|it| match it {
-            Effect::Note(event) => Some(event),
-            _ => None,
-        })
-    }
-
-    fn emits(&self, is_wanted: impl Fn(&ProtocolEvent) -> bool) -> bool {
-        self.events().any(is_wanted)
-    }
-
-    fn sends_to(&self, peer: ReplicaId, is_wanted: impl Fn(&Message) -> bool) -> bool {
-        self.effects.iter().any(
-            |it| matches!(it, Effect::SendReplica { to, message, .. } if *to == peer && is_wanted(message)),
-        )
-    }
-
-    /// The messages that were sent, each with its view.
-    fn sent(&self) -> impl Iterator<Item = (View, &Message)> {
-        self.effects.iter().filter_map(|it| match it {
-            Effect::SendReplica { view, message, .. }
-            | Effect::SendClient { view, message, .. } => Some((*view, message)),
-            _ => None,
-        })
     }
 }

@@ -1,11 +1,11 @@
 //! A replica that refuses a message from a newer view asks its sender for that view (protocol section 9), at most once
 //! per probe interval. A later heartbeat usually hides a missing request, unless the new primary cannot reach it.
 
-use super::{Checked, StepContext, require};
+use vsr::io::Status;
+use vsr::message::Message as M;
+
+use super::{Checked, Step, StepContext, require};
 use crate::oracle::invariant::Invariant::RepairProgress;
-use crate::vsr::io::Status;
-use crate::vsr::message::Message as M;
-use crate::vsr::step::ReplicaStep;
 
 #[derive(Debug, Default)]
 pub(super) struct ViewRequests {
@@ -14,7 +14,7 @@ pub(super) struct ViewRequests {
 }
 
 impl ViewRequests {
-    pub(super) fn check(&mut self, step: &ReplicaStep, context: StepContext) -> Checked {
+    pub(super) fn check(&mut self, step: &Step, context: StepContext) -> Checked {
         let (state, now) = (&step.before, step.now());
         let last = *self.last.get_or_insert(now);
         let Some((from, frame)) = step.peer_frame().filter(|it| it.1.view > state.view) else {

@@ -1,13 +1,14 @@
 //! What a machine owes a Ping (`docs/membership.md`): a Pong, or its part in a round of a survey. A later round usually
 //! hides a missing report.
 
-use super::{Checked, require};
-use crate::ids::{REPLICAS_MAX, ReplicaId};
+use vsr::ids::{REPLICAS_MAX, ReplicaId};
+use vsr::io::Status;
+use vsr::message::Message as M;
+use vsr::step::InputKind;
+use vsr::{Health, ReplicaSet};
+
+use super::{Checked, Step, require};
 use crate::oracle::invariant::Invariant::Availability;
-use crate::vsr::io::Status;
-use crate::vsr::message::Message as M;
-use crate::vsr::step::{InputKind, ReplicaStep};
-use crate::vsr::{Health, ReplicaSet};
 
 /// A machine's part in the surveys of other primaries.
 #[derive(Debug, Default)]
@@ -20,7 +21,7 @@ pub(super) struct Rounds {
 
 impl Rounds {
     #[inline]
-    pub(super) fn check(&mut self, step: &ReplicaStep) -> Checked {
+    pub(super) fn check(&mut self, step: &Step) -> Checked {
         if step.input == InputKind::SuperblockSynced {
             let mut owed = std::mem::take(&mut self.owed).iter();
             return require(
@@ -73,11 +74,11 @@ impl Rounds {
 }
 
 /// A wiped machine says nothing until the end of its rebuild is durable.
-fn is_silent(step: &ReplicaStep) -> bool {
+fn is_silent(step: &Step) -> bool {
     step.before.status == Status::Rebuilding || step.replica.durable().rebuilding
 }
 
-fn reports(step: &ReplicaStep, primary: ReplicaId, machine: ReplicaId) -> bool {
+fn reports(step: &Step, primary: ReplicaId, machine: ReplicaId) -> bool {
     step.sends_to(
         primary,
         |it| matches!(it, M::Pong { health: Some(Health { of, .. }), .. } if *of == machine),

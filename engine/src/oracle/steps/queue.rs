@@ -1,11 +1,11 @@
 //! The primary's request queue (protocol section 3): one request per client, prepared in order of arrival, and none lost.
 
-use super::{Checked, require};
+use vsr::events::protocol::ProtocolEvent as E;
+use vsr::io::Status;
+use vsr::message::{Operation, Request};
+
+use super::{Checked, Step, require};
 use crate::oracle::invariant::Invariant::{Availability, BoundedQueues};
-use crate::vsr::events::protocol::ProtocolEvent as E;
-use crate::vsr::io::Status;
-use crate::vsr::message::{Operation, Request};
-use crate::vsr::step::ReplicaStep;
 
 /// Orders the requests of one client.
 pub(super) fn order(request: &Request) -> impl Ord + use<> {
@@ -14,7 +14,7 @@ pub(super) fn order(request: &Request) -> impl Ord + use<> {
 }
 
 #[inline]
-pub(super) fn check(step: &ReplicaStep) -> Checked {
+pub(super) fn check(step: &Step) -> Checked {
     let (before, after) = (&step.before.queue, &step.after.queue);
     let is_serving = step.after.status == Status::Normal && step.leads(step.after.view);
     require(

@@ -2,14 +2,14 @@
 //! states must be borne out by its input, its timers or what it has received. Unlike the rest of I19, this also holds
 //! while faults would excuse a view change.
 
-use super::{Checked, StepContext, require};
-use crate::ids::{Op, REPLICAS_MAX, ReplicaId, View};
+use vsr::events::protocol::{EnterCause, LeaveCause, ProtocolEvent as E};
+use vsr::ids::{Op, REPLICAS_MAX, ReplicaId, View};
+use vsr::io::{Status, Timer};
+use vsr::message::Message as M;
+
+use super::{Checked, Step, StepContext, require};
 use crate::oracle::configurations::Sizes;
 use crate::oracle::invariant::Invariant::StablePrimary;
-use crate::vsr::events::protocol::{EnterCause, LeaveCause, ProtocolEvent as E};
-use crate::vsr::io::{Status, Timer};
-use crate::vsr::message::Message as M;
-use crate::vsr::step::ReplicaStep;
 
 #[derive(Debug, Default)]
 pub(super) struct Reasons {
@@ -32,12 +32,7 @@ impl Reasons {
     }
 
     #[inline]
-    pub(super) fn check(
-        &mut self,
-        step: &ReplicaStep,
-        context: StepContext,
-        sizes: Sizes,
-    ) -> Checked {
+    pub(super) fn check(&mut self, step: &Step, context: StepContext, sizes: Sizes) -> Checked {
         let (before, after) = (&step.before, &step.after);
         self.checked_since.get_or_insert(step.now());
         if let Some((from, frame)) = step.peer_frame()
@@ -91,7 +86,7 @@ impl Reasons {
     }
 
     /// The peers whose vote against `view` may still count.
-    fn count_votes(&self, step: &ReplicaStep, view: View, sizes: Sizes) -> u8 {
+    fn count_votes(&self, step: &Step, view: View, sizes: Sizes) -> u8 {
         let expiry = u64::from(step.replica.knobs().vote_expiry_ticks);
         let unseen_until = self.checked_since.filter(|_| !self.is_seen_from_boot);
         let unseen = unseen_until.map(|tick| (view, tick));
@@ -103,7 +98,7 @@ impl Reasons {
     }
 }
 
-fn check_vote(step: &ReplicaStep, cause: LeaveCause, sizes: Sizes) -> Checked {
+fn check_vote(step: &Step, cause: LeaveCause, sizes: Sizes) -> Checked {
     let state = &step.before;
     let (is_primary, from_primary) = (step.leads(state.view), step.message_from_primary());
     let (holds, otherwise) = match cause {
@@ -153,7 +148,7 @@ fn check_vote(step: &ReplicaStep, cause: LeaveCause, sizes: Sizes) -> Checked {
 }
 
 /// A wiped primary no longer knows its view.
-fn shows_restart_of_primary(step: &ReplicaStep) -> bool {
+fn shows_restart_of_primary(step: &Step) -> bool {
     let view = step.before.view;
     step.peer_frame().is_some_and(|(from, frame)| {
         from == step.primary_of(view)
@@ -165,7 +160,7 @@ fn shows_restart_of_primary(step: &ReplicaStep) -> bool {
     })
 }
 
-fn check_pulled(step: &ReplicaStep, by: ReplicaId, view: View) -> Checked {
+fn check_pulled(step: &Step, by: ReplicaId, view: View) -> Checked {
     let is_pulled = step.peer_frame().is_some_and(|(from, frame)| {
         (from, frame.view) == (by, view)
             && matches!(frame.message, M::StartViewChange | M::DoViewChange(_))
@@ -177,7 +172,7 @@ fn check_pulled(step: &ReplicaStep, by: ReplicaId, view: View) -> Checked {
     )
 }
 
-fn check_forfeit(step: &ReplicaStep, from: View, view: View) -> Checked {
+fn check_forfeit(step: &Step, from: View, view: View) -> Checked {
     let reported = match step.message() {
         Some(M::DoViewChange(vote)) => vote.checkpoint,
         Some(M::RepairDone { evicted, .. }) => evicted.unwrap_or(Op(0)),
@@ -197,7 +192,7 @@ fn check_forfeit(step: &ReplicaStep, from: View, view: View) -> Checked {
     )
 }
 
-fn check_step_down(step: &ReplicaStep, context: StepContext, from: View, view: View) -> Checked {
+fn check_step_down(step: &Step, context: StepContext, from: View, view: View) -> Checked {
     if !step.leads(from) {
         return require(
             matches!(step.message_from_primary(), Some(&M::Ping { wanted, .. }) if wanted == view),

@@ -1,15 +1,15 @@
 //! A rebuild rests only on messages that were sent after the wipe (protocol section 6). The network says when each was sent.
 
-use super::{Checked, require};
-use crate::collections::VecMap;
-use crate::ids::{Incarnation, Op, Process, Tick, View};
+use vsr::ReplicaSet;
+use vsr::collections::VecMap;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Incarnation, Op, Process, Tick, View};
+use vsr::io::Status;
+use vsr::message::{Frame, Message};
+
+use super::{Checked, Step, require};
 use crate::oracle::configurations::Sizes;
 use crate::oracle::invariant::Invariant::MonotonicViews;
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::io::Status;
-use crate::vsr::message::{Frame, Message};
-use crate::vsr::step::ReplicaStep;
 
 /// What has reached a replica, of the messages sent since its disk was last wiped.
 #[derive(Debug, Default)]
@@ -59,7 +59,7 @@ impl SinceWipe {
     }
 
     #[inline]
-    pub(super) fn check(&mut self, step: &ReplicaStep, sizes: Sizes) -> Checked {
+    pub(super) fn check(&mut self, step: &Step, sizes: Sizes) -> Checked {
         if step.before.status != Status::Rebuilding {
             if step.is_member() && !step.replica.durable().rebuilding {
                 self.voter = (step.after.view, step.replica.durable().incarnation);

@@ -1,14 +1,14 @@
 //! What a replica owes the sender of a current message. Retries and other peers usually hide a missing response.
 
-use super::{Checked, StepContext, require};
-use crate::ids::{Op, ReplicaId};
+use vsr::ids::{Op, ReplicaId};
+use vsr::io::{Effect, Status};
+use vsr::message::{Frame, Message as M};
+
+use super::{Checked, Step, StepContext, require};
 use crate::oracle::invariant::Invariant::{Availability, RepairProgress};
-use crate::vsr::io::{Effect, Status};
-use crate::vsr::message::{Frame, Message as M};
-use crate::vsr::step::ReplicaStep;
 
 #[inline]
-pub(super) fn check(step: &ReplicaStep, context: StepContext) -> Checked {
+pub(super) fn check(step: &Step, context: StepContext) -> Checked {
     let Some((from, frame)) = step.peer_frame().filter(|_| !context.is_stale) else {
         return Ok(());
     };
@@ -120,7 +120,7 @@ pub(super) fn check(step: &ReplicaStep, context: StepContext) -> Checked {
     }
 }
 
-fn has_snapshot(step: &ReplicaStep, wanted: Op) -> bool {
+fn has_snapshot(step: &Step, wanted: Op) -> bool {
     let state = &step.after;
     (wanted.max(Op(1))..=state.commit_min).contains(&step.checkpoint())
         && state.pending_snapshot.is_none()
@@ -128,7 +128,7 @@ fn has_snapshot(step: &ReplicaStep, wanted: Op) -> bool {
 
 /// A probe from this view or an older one gets the view's log, unless it shows that the primary has restarted.
 fn check_probe(
-    step: &ReplicaStep,
+    step: &Step,
     (from, frame): (ReplicaId, &Frame),
     recovering: bool,
     anyone: bool,

@@ -1,19 +1,19 @@
 //! How a replica's view, log and commit number may change in one step (protocol sections 3 to 6).
 
-use super::{Checked, require};
-use crate::ids::Op;
+use vsr::events::protocol::{MergeOutcome, ProtocolEvent as E, SnapshotEvent};
+use vsr::ids::Op;
+use vsr::io::Status;
+use vsr::message::{Header, Message};
+
+use super::{Checked, Step, require};
 use crate::oracle::configurations::Sizes;
 use crate::oracle::invariant::Invariant::{
     Agreement, DurableAcks, ExactlyOnce, HashChain, MonotonicCommits, MonotonicViews,
     OneLogPerView, SafeTruncation,
 };
-use crate::vsr::events::protocol::{MergeOutcome, ProtocolEvent as E, SnapshotEvent};
-use crate::vsr::io::Status;
-use crate::vsr::message::{Header, Message};
-use crate::vsr::step::ReplicaStep;
 
 #[inline]
-pub(super) fn check(step: &ReplicaStep, sizes: Sizes) -> Checked {
+pub(super) fn check(step: &Step, sizes: Sizes) -> Checked {
     let (before, after) = (&step.before, &step.after);
     if before.view.configuration() != after.view.configuration() {
         return Ok(());
@@ -40,7 +40,7 @@ pub(super) fn check(step: &ReplicaStep, sizes: Sizes) -> Checked {
         .try_for_each(|it| check_event(step, it, sizes))
 }
 
-fn check_event(step: &ReplicaStep, event: &E, sizes: Sizes) -> Checked {
+fn check_event(step: &Step, event: &E, sizes: Sizes) -> Checked {
     let (before, after, log) = (&step.before, &step.after, step.replica.log());
     match *event {
         E::Prepared { op, .. } => {

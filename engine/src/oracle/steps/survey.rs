@@ -4,15 +4,16 @@
 //! The reports are collected here from its inputs. Its own report is no message, and comes from its disk test and
 //! memory.
 
-use super::{Checked, StepContext, require};
-use crate::ids::{REPLICAS_MAX, ReplicaId, View};
+use vsr::events::protocol::{EnterCause, ProtocolEvent as E};
+use vsr::ids::{REPLICAS_MAX, ReplicaId, View};
+use vsr::io::Effect;
+use vsr::message::Message as M;
+use vsr::step::InputKind;
+use vsr::{Health, ReplicaSet, Wish};
+
+use super::{Checked, Step, StepContext, require};
 use crate::oracle::configurations::Sizes;
 use crate::oracle::invariant::Invariant::Availability;
-use crate::vsr::events::protocol::{EnterCause, ProtocolEvent as E};
-use crate::vsr::io::Effect;
-use crate::vsr::message::Message as M;
-use crate::vsr::step::{InputKind, ReplicaStep};
-use crate::vsr::{Health, ReplicaSet, Wish};
 
 /// The whole rounds that must precede a refusal.
 const ROUNDS_MIN: u32 = 3;
@@ -126,7 +127,7 @@ struct Survey {
 }
 
 impl Survey {
-    fn record_input(&mut self, step: &ReplicaStep) {
+    fn record_input(&mut self, step: &Step) {
         let own = step.id();
         if step.input == InputKind::SuperblockSynced && !self.is_disk_tested {
             self.is_disk_tested = true;
@@ -157,7 +158,7 @@ impl Survey {
         }
     }
 
-    fn record_own_report(&mut self, step: &ReplicaStep, heard: ReplicaId) {
+    fn record_own_report(&mut self, step: &Step, heard: ReplicaId) {
         let (own, (is_quick, has_room)) = (step.id(), step.replica.disk_test());
         let health = Health {
             of: own,
@@ -179,7 +180,7 @@ impl Survey {
 
     fn check_step_down(
         &self,
-        step: &ReplicaStep,
+        step: &Step,
         context: StepContext,
         to: View,
         sizes: Sizes,
@@ -201,7 +202,7 @@ impl Survey {
         )
     }
 
-    fn check_refusal(&self, step: &ReplicaStep, sizes: Sizes) -> Checked {
+    fn check_refusal(&self, step: &Step, sizes: Sizes) -> Checked {
         if sizes.members(self.view).len() == 1 || ends_with_handover(step) {
             return Ok(());
         }
@@ -217,7 +218,7 @@ impl Survey {
         )
     }
 
-    fn check_handover(&self, step: &ReplicaStep, first: View, sizes: Sizes) -> Checked {
+    fn check_handover(&self, step: &Step, first: View, sizes: Sizes) -> Checked {
         let wish = step.replica.wish();
         let new_primaries = self
             .current
@@ -230,7 +231,7 @@ impl Survey {
     }
 
     /// Checks a primary that is still undecided after the step.
-    fn check_wait(&mut self, step: &ReplicaStep, context: StepContext, sizes: Sizes) -> Checked {
+    fn check_wait(&mut self, step: &Step, context: StepContext, sizes: Sizes) -> Checked {
         let (state, knobs, now) = (&step.after, step.replica.knobs(), step.now());
         if !context.is_steady || ends_with_handover(step) {
             return Ok(());
@@ -273,7 +274,7 @@ impl Survey {
     }
 }
 
-fn ends_with_handover(step: &ReplicaStep) -> bool {
+fn ends_with_handover(step: &Step) -> bool {
     let head = step.replica.log().header(step.after.head);
     head.is_some_and(|it| it.view_after().configuration() > step.before.view.configuration())
 }
@@ -284,12 +285,7 @@ pub(super) struct OpenSurvey(Option<Box<Survey>>);
 
 impl OpenSurvey {
     #[inline]
-    pub(super) fn check(
-        &mut self,
-        step: &ReplicaStep,
-        context: StepContext,
-        sizes: Sizes,
-    ) -> Checked {
+    pub(super) fn check(&mut self, step: &Step, context: StepContext, sizes: Sizes) -> Checked {
         if context.has_orders {
             return self.check_with_orders(step, context, sizes);
         }
@@ -302,7 +298,7 @@ impl OpenSurvey {
     #[cold]
     fn check_with_orders(
         &mut self,
-        step: &ReplicaStep,
+        step: &Step,
         mut context: StepContext,
         sizes: Sizes,
     ) -> Checked {

@@ -8,13 +8,16 @@ mod votes;
 
 use std::rc::Rc;
 
+use vsr::ids::{Checksum, GROUP_PARTITION_0 as GROUP, Incarnation, Op, Process, Tick, View};
+use vsr::io::{Effect, Status};
+use vsr::message::{DoViewChange, Frame, Inventory, Prepare};
+use vsr::mutation::{Mutation, Mutations};
+use vsr::timeout::Timer;
+use vsr::{Context, Input, Replica, ReplicaSet};
+
 use super::*;
-use crate::ids::{Checksum, GROUP_PARTITION_0 as GROUP, Incarnation, Tick};
 use crate::run::Simulation;
 use crate::testing::{inspect_replica, simulate};
-use crate::vsr::message::{DoViewChange, Inventory, Prepare};
-use crate::vsr::mutation::{Mutation, Mutations};
-use crate::vsr::{Context, Input, Replica, ReplicaSet};
 
 const WARM: &str = "v=1&load=0&do=0.warm.1";
 

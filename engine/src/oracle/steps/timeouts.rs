@@ -1,12 +1,12 @@
 //! The three timeouts that end a view (protocol sections 3 and 4). Each runs for its whole length, and only what it
 //! waits for postpones it. A needless restart delays a failover, which no deadline notices unless it goes on for ever.
 
-use super::{Checked, StepContext, require};
-use crate::ids::Op;
+use vsr::ids::Op;
+use vsr::io::{Status, Timer};
+use vsr::message::Message as M;
+
+use super::{Checked, Step, StepContext, require};
 use crate::oracle::invariant::Invariant::{Availability, StablePrimary};
-use crate::vsr::io::{Status, Timer};
-use crate::vsr::message::Message as M;
-use crate::vsr::step::ReplicaStep;
 
 /// Tells a backup's heartbeats from its other messages.
 #[derive(Debug, Default)]
@@ -17,7 +17,7 @@ pub(super) struct Heartbeats {
 
 impl Heartbeats {
     #[inline]
-    pub(super) fn check(&mut self, step: &ReplicaStep, context: StepContext) -> Checked {
+    pub(super) fn check(&mut self, step: &Step, context: StepContext) -> Checked {
         if context.is_new_phase {
             self.newest_prepare = Op(0);
         }
@@ -45,28 +45,24 @@ impl Heartbeats {
     }
 }
 
-fn deadline_after(step: &ReplicaStep, ticks: u32) -> u64 {
+fn deadline_after(step: &Step, ticks: u32) -> u64 {
     step.now() + u64::from(ticks.max(1))
 }
 
 /// A timer's deadlines before and after the step, if they differ.
-fn change_of(step: &ReplicaStep, timer: Timer) -> Option<(Option<u64>, Option<u64>)> {
+fn change_of(step: &Step, timer: Timer) -> Option<(Option<u64>, Option<u64>)> {
     let before = step.timers_before.deadline(timer);
     let after = step.replica.timers().deadline(timer);
     (before != after).then_some((before, after))
 }
 
 /// Whether a timer expired, or was started by a replica that may not vote until the end of its rebuild is durable.
-fn has_run_out(
-    step: &ReplicaStep,
-    timer: Timer,
-    (before, after): (Option<u64>, Option<u64>),
-) -> bool {
+fn has_run_out(step: &Step, timer: Timer, (before, after): (Option<u64>, Option<u64>)) -> bool {
     let is_over = before.is_none() || step.has_expired(timer);
     is_over && (after.is_none() || step.replica.durable().rebuilding)
 }
 
-fn check_heartbeat_timeout(step: &ReplicaStep, may_restart: bool) -> Checked {
+fn check_heartbeat_timeout(step: &Step, may_restart: bool) -> Checked {
     let Some((before, after)) = change_of(step, Timer::HeartbeatWait) else {
         return Ok(());
     };
@@ -83,7 +79,7 @@ fn check_heartbeat_timeout(step: &ReplicaStep, may_restart: bool) -> Checked {
     )
 }
 
-fn check_view_change_timeout(step: &ReplicaStep, context: StepContext) -> Checked {
+fn check_view_change_timeout(step: &Step, context: StepContext) -> Checked {
     let Some((before, after)) = change_of(step, Timer::ViewChangeWait) else {
         return Ok(());
     };
@@ -101,7 +97,7 @@ fn check_view_change_timeout(step: &ReplicaStep, context: StepContext) -> Checke
     )
 }
 
-fn check_abdication_timeout(step: &ReplicaStep, context: StepContext) -> Checked {
+fn check_abdication_timeout(step: &Step, context: StepContext) -> Checked {
     let Some((before, after)) = change_of(step, Timer::Abdicate) else {
         return Ok(());
     };

@@ -3,12 +3,13 @@
 //!
 //! I14 checks the converse, that every wait has its timer. Probes, repair, state transfer and Pings belong to no role.
 
-use super::{Checked, require};
-use crate::oracle::invariant::Invariant::StablePrimary;
-use crate::vsr::io::{Status, Timer};
-use crate::vsr::step::{ReplicaStep, State};
+use vsr::io::{Status, Timer};
+use vsr::step::State;
 
-pub(super) fn check(step: &ReplicaStep) -> Checked {
+use super::{Checked, Step, require};
+use crate::oracle::invariant::Invariant::StablePrimary;
+
+pub(super) fn check(step: &Step) -> Checked {
     let (state, timers) = (&step.after, step.replica.timers());
     let role = |it: &State| (it.status, it.view, it.log_view, it.has_voted);
     if role(&step.before) == role(state)

@@ -2,13 +2,13 @@
 
 use std::collections::VecDeque;
 
-use super::{Checked, require};
-use crate::ids::{Checksum, View};
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Checksum, View};
+use vsr::io::Effect;
+use vsr::message::Message;
+
+use super::{Checked, Step, require};
 use crate::oracle::invariant::Invariant::{MonotonicViews, StorageConsistency};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::io::Effect;
-use crate::vsr::message::Message;
-use crate::vsr::step::ReplicaStep;
 
 const OFFERS_KEPT: usize = 32;
 
@@ -18,7 +18,7 @@ pub(super) struct Offers(VecDeque<(Checksum, View)>);
 
 impl Offers {
     #[inline]
-    pub(super) fn check(&mut self, step: &ReplicaStep) -> Checked {
+    pub(super) fn check(&mut self, step: &Step) -> Checked {
         if let Some(frame) = &step.frame
             && let Message::StateTransferTarget(offer) = &frame.message
             && offer.header.hands_over_to().is_none()
@@ -33,7 +33,7 @@ impl Offers {
         self.check_fetched(step)
     }
 
-    fn check_fetched(&self, step: &ReplicaStep) -> Checked {
+    fn check_fetched(&self, step: &Step) -> Checked {
         let (ours, pending) = (step.after.view, step.after.pending_snapshot);
         let is_new = pending != step.before.pending_snapshot;
         let Some((_, view, checksum)) = pending.filter(|it| is_new && it.0 > step.after.commit_min)
@@ -58,7 +58,7 @@ impl Offers {
 }
 
 #[inline]
-pub(super) fn check_write(step: &ReplicaStep, effect: &Effect) -> Checked {
+pub(super) fn check_write(step: &Step, effect: &Effect) -> Checked {
     let checkpoint = &step.replica.durable().checkpoint;
     let (holds, otherwise) = match effect {
         Effect::WritePrepare(prepare) => (

@@ -1,6 +1,7 @@
 //! Tests of the memory limit, at limits that a run reaches quickly.
 
-use crate::ids::Tick;
+use vsr::ids::Tick;
+
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::decode;
 use crate::trace::{Recorder, Recording};

@@ -1,8 +1,9 @@
 //! Runs at the size limit: nothing is added that does not fit, and every URL that is written opens.
 
+use vsr::ids::{ReplicaId, TICK_MAX, Tick};
+
 use super::*;
 use crate::fuzz::{FuzzOptions, FuzzRun, Strategy};
-use crate::ids::{ReplicaId, TICK_MAX, Tick};
 use crate::run::{ActionError, Simulation};
 use crate::scenario::{Cursor, ParsedStory, Verb, decode};
 use crate::testing::{simulate, simulation_from_url};

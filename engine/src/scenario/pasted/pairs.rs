@@ -1,19 +1,21 @@
 //! Repairs a pasted URL's `key=value` pairs: decodes each value, spells it as a generated URL does, and drops what is
 //! not part of the run.
 
+use vsr::collections::sort_by;
+use vsr::message::MessageKind;
+use vsr::written::RuleName;
+
 use super::keys::{is_ignored_key, run_key};
 use super::text::normalize_char;
 use super::units::{starts_with_unit, with_joined_units};
 use super::url::{key_of, percent_decode, split_pairs};
-use crate::collections::sort_by;
 use crate::error::InputError;
 use crate::scenario::link::{LINK_BYTES_MAX, parse_cursor, too_long_error, without_private};
 use crate::scenario::problem::excerpt_for_error;
 use crate::scenario::script::message_text::to_hex;
 use crate::scenario::script::{parse_acts, parse_story};
 use crate::scenario::setting::Setting;
-use crate::vsr::message::MessageKind;
-use crate::vsr::written::RuleName;
+use crate::scenario::written::{read_url_rule, rule_of_key};
 
 /// Percent-encoding triples the length, and the decoder has the exact limit.
 const ENCODED_BYTES_MAX: usize = 4 * LINK_BYTES_MAX;
@@ -104,7 +106,7 @@ fn with_plain_separators(pair: &str) -> Vec<String> {
 }
 
 fn repair_value(key: &str, encoded: &str) -> Result<String, InputError> {
-    if let Some(rule) = RuleName::from_key(key) {
+    if let Some(rule) = rule_of_key(key) {
         return repair_rule(rule, encoded);
     }
     let decoded = percent_decode(encoded);
@@ -149,7 +151,7 @@ fn plain_value(key: &str, text: &str) -> String {
 
 fn repair_rule(rule: RuleName, encoded: &str) -> Result<String, InputError> {
     let decoded = percent_decode(encoded);
-    let (as_typed, as_decoded) = (rule.read_url_value(encoded), rule.read_url_value(&decoded));
+    let (as_typed, as_decoded) = (read_url_rule(rule, encoded), read_url_rule(rule, &decoded));
     let is_ambiguous = match (&as_typed, &as_decoded) {
         // An encoder leaves no space, and most leave no comma.
         (Ok(typed), Ok(other)) => typed != other && !encoded.contains([' ', ',']),

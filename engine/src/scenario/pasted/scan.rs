@@ -4,6 +4,8 @@
 //! space, a quote or a closing bracket, less final punctuation. Nothing is ever joined to it: if what follows looks
 //! like more of the URL, that is an error.
 
+use vsr::written::RuleName;
+
 use super::keys::{is_ignored_key, run_key};
 use super::units::{is_script, starts_with_unit, takes_unit};
 use super::url::{Url, is_key_character, key_of, leading_key, percent_decode, split_pairs};
@@ -12,8 +14,8 @@ use crate::scenario::private::is_private;
 use crate::scenario::problem::excerpt_for_error;
 use crate::scenario::script::parse_story;
 use crate::scenario::written::resembles_name;
+use crate::scenario::written::{read_rule, rule_of_key};
 use crate::scenario::{EPOCH, LINK_BYTES_MAX};
-use crate::vsr::written::RuleName;
 
 /// The maximum number of URLs examined in one text.
 const URLS_MAX: usize = 1_000;
@@ -97,7 +99,7 @@ fn by_itself(text: &str) -> Option<UrlMatch> {
             is_arithmetic(next)
                 || (word.ends_with(|c: char| c.is_ascii_digit()) && may_be_unit(&key, next))
         }
-        None if RuleName::from_key(&key).is_some() => {
+        None if rule_of_key(&key).is_some() => {
             after.starts_with(|c: char| c.is_ascii_punctuation())
         }
         None => is_bare && after.strip_prefix([';', '\'']).is_some_and(starts_word),
@@ -143,9 +145,8 @@ fn word_length(text: &str) -> usize {
                 let before = text[..at].trim_end_matches(is_key_character);
                 if !is_in_value || before.ends_with(['&', '#', '?']) {
                     let key = &text[before.len()..at];
-                    is_in_text = is_private(key, true)
-                        || is_ignored_key(key)
-                        || RuleName::from_key(key).is_some();
+                    is_in_text =
+                        is_private(key, true) || is_ignored_key(key) || rule_of_key(key).is_some();
                 }
                 is_in_value = true;
             }
@@ -230,7 +231,7 @@ fn interruption(
     let has_keys = has_run_keys(&next)
         || (is_line_end && has_run_keys(&text_before_url(wrapped_lines(later_lines))));
     let (key, value) = url.last_pair();
-    let is_value_continued = match RuleName::from_key(&key) {
+    let is_value_continued = match rule_of_key(&key) {
         _ if is_closed || line.starts_with('\t') => false,
         Some(rule) if !is_line_end => continues_rule(rule, value, line, &next),
         _ if next.is_empty() || line.trim_start().starts_with(['|', '>']) => false,
@@ -357,8 +358,8 @@ fn continues_value(key: &str, value: &str, next: &str, is_next_line: bool) -> bo
                 is_unit && (is_valid("") || parse_story(key, &format!("{value}s")).is_ok());
             is_time || (word.contains(['.', '_']) && (is_valid("") || is_valid("_")))
         }
-        _ if let Some(rule) = RuleName::from_key(key) => {
-            word.contains('.') && rule.read(&format!("{value}{word}")).is_ok()
+        _ if let Some(rule) = rule_of_key(key) => {
+            word.contains('.') && read_rule(rule, &format!("{value}{word}")).is_ok()
         }
         // The first digit of an epoch is an epoch too, and would open the run in another build.
         "epoch" => {

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use percent_encoding::percent_decode_str;
 
 use crate::scenario::private::is_private;
-use crate::vsr::written::RuleName;
+use crate::scenario::written::rule_of_key;
 
 /// How often a whole URL may have been percent-encoded, as by a chat and then by an email filter's redirect.
 const ENCODINGS_MAX: usize = 3;
@@ -97,7 +97,7 @@ pub(super) fn split_pairs(text: &str) -> Vec<&str> {
     let (mut pairs, mut start) = (Vec::new(), 0);
     for (at, _) in text.match_indices('&') {
         let pair = &text[start..at];
-        let is_rule = RuleName::from_key(key_of(pair)).is_some();
+        let is_rule = rule_of_key(key_of(pair)).is_some();
         if !is_rule || (!pair.ends_with('&') && leading_key(&text[at + 1..]).is_some()) {
             pairs.push(pair);
             start = at + 1;

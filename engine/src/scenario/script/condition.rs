@@ -2,17 +2,18 @@
 
 use std::fmt;
 
+use vsr::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, RequestNumber, View};
+use vsr::io::Status;
+
 use super::group_name::GroupName;
 use super::targets::{
     check_process, check_processes, parse_client, parse_op, parse_processes, parse_replica,
     replicas_of,
 };
-use crate::ids::{Checksum, ClientId, GroupId, Op, Process, ReplicaId, RequestNumber, View};
 use crate::process_set::ProcessSet;
 use crate::scenario::problem::{Problem, parse_u32, parse_u64};
 use crate::scenario::suggest;
 use crate::scenario::values::Cluster;
-use crate::vsr::io::Status;
 
 /// The state of one replica in one group, as needed to evaluate conditions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,10 +2,11 @@
 
 use std::fmt;
 
+use vsr::ids::{GROUP_METADATA, GroupId};
+
 use super::condition::{Condition, GroupBaseline, ObservedCluster};
 use super::group_name::GroupName;
 use crate::error::InputError;
-use crate::ids::{GROUP_METADATA, GroupId};
 use crate::scenario::problem::Problem;
 use crate::scenario::values::Cluster;
 

@@ -14,12 +14,13 @@ pub(crate) mod words;
 
 use std::fmt;
 
+use vsr::collections::sort_by_key;
+use vsr::ids::{TICK_MAX, Tick};
+
 use super::duration::parse_duration;
 use super::problem::{Problem, excerpt_for_error};
 use super::values::Cluster;
-use crate::collections::sort_by_key;
 use crate::error::InputError;
-use crate::ids::{TICK_MAX, Tick};
 use group_name::GroupName;
 use trigger::Trigger;
 use verb::Action;

@@ -1,15 +1,16 @@
 //! The conditions of a story's `Outcome:` line: any script condition on the present state, and a few
 //! that only outcomes can use. `frame::outcome` evaluates them.
 
+use vsr::ids::{Process, ReplicaId};
+use vsr::kind::MessageKind;
+
 use super::condition::Predicate;
 use super::group_condition::GroupCondition;
 use super::targets::{Links, check_process, parse_replica, parse_sides};
-use crate::ids::{Process, ReplicaId};
 use crate::scenario::duration::parse_duration;
 use crate::scenario::problem::Problem;
 use crate::scenario::suggest;
 use crate::scenario::values::Cluster;
-use crate::vsr::kind::MessageKind;
 
 /// The names that an outcome's text can put in braces.
 pub(crate) const PLACEHOLDERS: [&str; 7] = [

@@ -3,15 +3,16 @@
 
 use std::fmt;
 
+use vsr::ReplicaSet;
+use vsr::ids::{CLIENTS_MAX, ClientId, Op, Process, REPLICAS_MAX, ReplicaId};
+use vsr::kind::KindSet;
+use vsr::message::MessageKind;
+
 use crate::error::InputError;
-use crate::ids::{CLIENTS_MAX, ClientId, Op, Process, REPLICAS_MAX, ReplicaId};
 use crate::process_set::ProcessSet;
 use crate::scenario::problem::{Problem, parse_u64};
 use crate::scenario::suggest;
 use crate::scenario::values::Cluster;
-use crate::vsr::ReplicaSet;
-use crate::vsr::kind::KindSet;
-use crate::vsr::message::MessageKind;
 
 /// Parses a set of replicas and clients, such as `01` or `0c0`.
 pub(crate) fn parse_processes(text: &str) -> Result<ProcessSet, Problem> {

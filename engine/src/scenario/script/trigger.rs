@@ -2,8 +2,9 @@
 
 use std::fmt;
 
+use vsr::ids::{TICK_MAX, Tick};
+
 use super::group_condition::GroupCondition;
-use crate::ids::{TICK_MAX, Tick};
 use crate::scenario::duration::parse_duration;
 use crate::scenario::problem::Problem;
 use crate::scenario::values::Cluster;

@@ -1,11 +1,12 @@
 //! Plain English for the arguments of verbs, and for conditions.
 
+use vsr::ids::{Op, Process, ReplicaId, RequestNumber};
+use vsr::kind::KindSet;
+
 use super::condition::{Condition, Predicate, ReplicaCondition, ReplicaPredicate};
 use super::skew::Skew;
 use super::targets::{Links, PacketName, kinds_text};
-use crate::ids::{Op, Process, ReplicaId, RequestNumber};
 use crate::process_set::ProcessSet;
-use crate::vsr::kind::KindSet;
 
 /// Formats a process as `R2` or `C0`.
 pub(crate) fn process(process: Process) -> String {

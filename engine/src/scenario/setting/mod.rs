@@ -5,6 +5,9 @@ mod table;
 
 pub use table::Setting;
 
+use vsr::ReplicaSet;
+use vsr::ids::REPLICAS_MAX;
+
 use super::duration::{duration_text, parse_duration};
 use super::network::PartitionMode;
 use super::problem::{Problem, parse_u32};
@@ -14,9 +17,7 @@ use super::script::targets::{members_text, parse_members};
 use super::suggest;
 use super::values::Values;
 use crate::error::InputError;
-use crate::ids::REPLICAS_MAX;
 use crate::regions::Latencies;
-use crate::vsr::ReplicaSet;
 
 /// The section of the page that shows a setting, in display order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]

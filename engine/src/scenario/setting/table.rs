@@ -1,11 +1,11 @@
 //! One row per setting. URLs, scripts, `--set`, Compare, the fuzzers and the page's controls all follow from it.
 
 use serde::Serialize;
+use vsr::ids::SHARDS_MAX;
+use vsr::machine::RETENTION_MAX;
+use vsr::machine::codec::BATCH_MAX;
 
 use super::{Flag, Syntax, Topic};
-use crate::ids::SHARDS_MAX;
-use crate::machine::RETENTION_MAX;
-use crate::machine::codec::BATCH_MAX;
 use crate::scenario::script::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX};
 use crate::scenario::setting_value::{
     AsNumber, DURABILITIES, NO_YES, PARTITION_MODES, PARTITION_SYMMETRIES, PLANES, QUORUMS,

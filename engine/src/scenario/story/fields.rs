@@ -2,13 +2,13 @@
 //! in the middle of a line and continue on the next.
 
 use serde::Serialize;
+use vsr::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
 
 use super::inline::{Inline, is_web_url};
 use super::language::Language;
 use super::marks::parse_terms;
 use super::misspelled::Misspelled;
 use super::values::{is_rule_list, is_url_key, parse_level, starts_with_rule, starts_with_setting};
-use crate::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX};
 use crate::scenario::challenge::Challenge;
 use crate::scenario::challenge::lesson::{GOAL_PART, SHOW_ME};
 use crate::scenario::values::Cluster;

@@ -2,6 +2,7 @@
 //! Its first card is the task, its last but one asks for the fix, and its last is the conclusion.
 
 use serde::Serialize;
+use vsr::written::RuleName;
 
 use super::card::Answer;
 use super::playback::PlaybackLine;
@@ -14,7 +15,6 @@ use crate::error::InputError;
 use crate::scenario::challenge::lesson::{GOAL_PART, GoalPart, SHOW_ME, parse_attack};
 use crate::scenario::problem::excerpt_for_error;
 use crate::scenario::{TimedAction, decode, encode, write_acts};
-use crate::vsr::written::RuleName;
 
 /// What a lesson adds to its challenge.
 #[derive(Debug, Serialize)]

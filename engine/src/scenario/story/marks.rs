@@ -3,17 +3,17 @@
 //! may have prose with these labels, so a line that does not parse is narration, and never an error.
 
 use serde::{Serialize, Serializer};
+use vsr::ids::{ClientId, Op, Process, ReplicaId};
+use vsr::kind::MessageKind;
 
 use super::control::{CardFuzz, CardInput};
 use super::cue::words_of;
 use super::subject::{SubjectItem, message_kind};
 use super::values::normalize_typography;
 use super::write_step::WriteStep;
-use crate::ids::{ClientId, Op, Process, ReplicaId};
 use crate::scenario::problem::{Problem, excerpt_for_error};
 use crate::scenario::script::outcome_term::PLACEHOLDERS;
 use crate::scenario::values::Cluster;
-use crate::vsr::kind::MessageKind;
 
 /// Each family of marks. Languages disagree on which of a family open a quotation and which close it.
 #[rustfmt::skip]

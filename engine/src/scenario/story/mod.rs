@@ -34,13 +34,14 @@ mod typed_rules;
 mod values;
 mod write_step;
 
+use vsr::mutation::Mutation;
+
 use super::challenge::Challenge;
 use super::link::{LINK_BYTES_MAX, encode};
 use super::mutations::parse_mutation;
 use super::run::{Run, Story};
 use super::stories::BuiltIn;
 use crate::error::InputError;
-use crate::vsr::mutation::Mutation;
 pub use alternative::Alternative;
 pub use card::{ActionButton, Answer, CARD_WORDS_MAX, Card, Formatted, Span};
 pub use cue::Cue;

@@ -4,6 +4,7 @@
 use std::fmt::Write as _;
 
 use serde::Serialize;
+use vsr::ids::ReplicaId;
 
 use super::ParsedStory;
 use super::alternative::{self, Alternative};
@@ -17,7 +18,6 @@ use super::playback::{PlaybackLine, PlaybackSetting};
 use super::problems::{Problems, StoryProblem};
 use super::question::Question;
 use super::reader::sent_text;
-use crate::ids::ReplicaId;
 
 /// The heading that starts the narration of the broken run.
 const BREAK_HEADING: &str = "break it";

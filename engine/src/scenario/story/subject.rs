@@ -2,11 +2,12 @@
 
 use std::fmt;
 
+use vsr::ids::{ClientId, Process, ReplicaId};
+use vsr::kind::MessageKind;
+
 use super::cue::words_of;
 use super::marks::Marks;
-use crate::ids::{ClientId, Process, ReplicaId};
 use crate::scenario::problem::Problem;
-use crate::vsr::kind::MessageKind;
 
 const EXAMPLES: &str =
     "replicas, clients, ops or message types, such as \"Subject: R2, ops 7 to 8, DoViewChange\"";

@@ -1,8 +1,9 @@
 //! Tests of the story parser: fields, cards, actions and errors.
 
+use vsr::mutation::Mutation;
+
 use super::{ActionButton, Answer, CARD_WORDS_MAX, ParsedStory, STORY_BYTES_MAX};
 use crate::scenario::{decode, write_story};
-use crate::vsr::mutation::Mutation;
 
 const STORY: &str = "\
 # The longest log is lying

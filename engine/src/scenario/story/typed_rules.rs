@@ -1,11 +1,12 @@
 //! Respells a rule that was typed among a story's settings, such as `rule-log=(view, length)`, with the characters of
 //! a URL. Its spaces and commas would otherwise separate settings.
 
+use vsr::written::RuleName;
+
 use crate::scenario::pasted::keys::is_key;
 use crate::scenario::pasted::url::percent_decode;
 use crate::scenario::script::message_text::to_hex;
-use crate::scenario::written::{CHARACTERS_MAX, HEX_PREFIX, parse};
-use crate::vsr::written::RuleName;
+use crate::scenario::written::{CHARACTERS_MAX, HEX_PREFIX, parse, read_rule, read_url_rule};
 
 /// Bounds the search for where each rule ends.
 const RULES_MAX: usize = 32;
@@ -13,8 +14,8 @@ const RULES_MAX: usize = 32;
 /// A rule that does not parse becomes hex, so that the decoder reports it as typed.
 pub(super) fn respell_rules(text: &str) -> String {
     replace_rules(text, |rule, typed| {
-        let parsed = rule.read_url_value(typed.trim_start());
-        let value = match parsed.or_else(|_| rule.read(&percent_decode(typed))) {
+        let parsed = read_url_rule(rule, typed.trim_start());
+        let value = match parsed.or_else(|_| read_rule(rule, &percent_decode(typed))) {
             Ok(expression) => expression.url_value(),
             Err(_) => format!("{HEX_PREFIX}{}", to_hex(typed.trim_start())),
         };

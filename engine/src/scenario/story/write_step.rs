@@ -1,10 +1,11 @@
 //! Parses a card's `Write:` line, which asks the reader to write a rule.
 
 use serde::Serialize;
+use vsr::written::RuleName;
 
 use crate::scenario::problem::Problem;
 use crate::scenario::written::resembles_name;
-use crate::vsr::written::RuleName;
+use crate::scenario::written::{read_rule, rule_named};
 
 /// The rule that a card asks for.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -19,16 +20,16 @@ impl WriteStep {
     /// Reads `log` or `log, from log.view`. Anything else is prose, such as "Write: log entries go to disk".
     pub(super) fn parse(value: &str) -> Option<Result<Self, Problem>> {
         let value = value.trim().trim_end_matches('.');
-        if let Ok(rule) = RuleName::from_text(value) {
+        if let Ok(rule) = rule_named(value) {
             return Some(Ok(Self {
                 rule,
                 start: rule.buggy_text().to_owned(),
             }));
         }
         let (name, rest) = value.split_once([',', ' '])?;
-        let rule = RuleName::from_text(name).ok()?;
+        let rule = rule_named(name).ok()?;
         let typed = rest.trim_start().strip_prefix("from ")?;
-        match rule.read(typed) {
+        match read_rule(rule, typed) {
             Ok(start) => Some(Ok(Self {
                 rule,
                 start: start.text(),

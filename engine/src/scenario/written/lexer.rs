@@ -2,11 +2,12 @@
 
 use std::ops::Range;
 
+use vsr::written::RuleName;
+use vsr::written::expression::{Operator, Term, precedence};
+
 use super::RuleError;
 use crate::scenario::problem::excerpt_for_error;
 use crate::scenario::suggest;
-use crate::vsr::written::RuleName;
-use crate::vsr::written::expression::{Operator, Term, precedence};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Token {

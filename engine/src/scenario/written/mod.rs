@@ -9,6 +9,8 @@ pub(crate) mod tests;
 use std::ops::Range;
 
 use serde::Serialize;
+use vsr::written::RuleName;
+use vsr::written::expression::Expression;
 
 use super::problem::{Problem, excerpt_for_error};
 use super::script::message_text::from_hex;
@@ -16,8 +18,6 @@ use super::setting::Setting;
 use super::suggest;
 use super::values::Values;
 use crate::error::InputError;
-use crate::vsr::written::RuleName;
-use crate::vsr::written::expression::Expression;
 pub(super) use lexer::resembles_name;
 pub(crate) use parser::{CHARACTERS_MAX, parse};
 
@@ -70,45 +70,43 @@ impl WrittenRule {
     }
 }
 
-impl RuleName {
-    pub(crate) fn from_key(key: &str) -> Option<Self> {
-        Self::ALL
-            .into_iter()
-            .find(|it| suggest::is_name(it.key(), key))
-    }
+pub(crate) fn rule_of_key(key: &str) -> Option<RuleName> {
+    RuleName::ALL
+        .into_iter()
+        .find(|it| suggest::is_name(it.key(), key))
+}
 
-    /// Accepts the rule's name or its URL key.
-    pub(crate) fn from_text(text: &str) -> Result<Self, InputError> {
-        let named = Self::ALL
-            .into_iter()
-            .find(|it| suggest::is_name(it.name(), text));
-        named.or(Self::from_key(text)).ok_or_else(|| {
-            InputError::new(
-                "rule",
-                excerpt_for_error(text),
-                "commit, new-request or log",
-            )
-        })
-    }
+/// Accepts the rule's name or its URL key.
+pub(crate) fn rule_named(text: &str) -> Result<RuleName, InputError> {
+    let named = RuleName::ALL
+        .into_iter()
+        .find(|it| suggest::is_name(it.name(), text));
+    named.or(rule_of_key(text)).ok_or_else(|| {
+        InputError::new(
+            "rule",
+            excerpt_for_error(text),
+            "commit, new-request or log",
+        )
+    })
+}
 
-    /// Reads the value of the rule's URL key.
-    pub(super) fn read_url_value(self, value: &str) -> Result<Expression, InputError> {
-        let typed = value.strip_prefix(HEX_PREFIX).and_then(from_hex);
-        self.read(typed.as_deref().unwrap_or(value))
-    }
+/// Reads the value of the rule's URL key.
+pub(crate) fn read_url_rule(rule: RuleName, value: &str) -> Result<Expression, InputError> {
+    let typed = value.strip_prefix(HEX_PREFIX).and_then(from_hex);
+    read_rule(rule, typed.as_deref().unwrap_or(value))
+}
 
-    /// Like [`parse`], with the position in the error's text.
-    pub(crate) fn read(self, text: &str) -> Result<Expression, InputError> {
-        parse(self, text).map_err(|error| {
-            let position = text[..error.range.start].chars().count() + 1;
-            let Problem { found, expected } = error.problem;
-            InputError::new(
-                self.key(),
-                format!("{found} at character {position}"),
-                expected,
-            )
-        })
-    }
+/// Like [`parse`], with the position in the error's text.
+pub(crate) fn read_rule(rule: RuleName, text: &str) -> Result<Expression, InputError> {
+    parse(rule, text).map_err(|error| {
+        let position = text[..error.range.start].chars().count() + 1;
+        let Problem { found, expected } = error.problem;
+        InputError::new(
+            rule.key(),
+            format!("{found} at character {position}"),
+            expected,
+        )
+    })
 }
 
 impl Values {
@@ -117,8 +115,7 @@ impl Values {
     /// # Errors
     /// If the name is unknown, or the expression is invalid for it.
     pub fn write_rule(&mut self, name: &str, expression: &str) -> Result<(), InputError> {
-        self.written
-            .set(RuleName::from_text(name)?.read(expression)?);
+        self.written.set(read_rule(rule_named(name)?, expression)?);
         Ok(())
     }
 

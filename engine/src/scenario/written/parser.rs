@@ -2,11 +2,12 @@
 
 use std::ops::Range;
 
+use vsr::written::RuleName;
+use vsr::written::expression::{Expression, Operator, TERMS_MAX, Term, precedence};
+
 use super::RuleError;
 use super::lexer::{Spanned, Token, tokens};
 use super::plain::Plain;
-use crate::vsr::written::RuleName;
-use crate::vsr::written::expression::{Expression, Operator, TERMS_MAX, Term, precedence};
 
 /// Every expression within [`TERMS_MAX`] prints in fewer.
 pub(crate) const CHARACTERS_MAX: usize = 1_000;

@@ -1,12 +1,14 @@
 //! Tests of the expression language: spellings, errors, limits, and seeded comparisons with a model.
 
+use vsr::written::RuleName;
+use vsr::written::expression::{ArithmeticError, Expression, Value};
+
 use super::parse;
+use super::rule_named;
 use crate::bindings::rules::{ParsedRule, parse_rule};
 use crate::prng::{Purpose, Rng};
 use crate::scenario::script::message_text::to_hex;
 use crate::scenario::{ParsedStory, Run, decode, encode, find_link};
-use crate::vsr::written::RuleName;
-use crate::vsr::written::expression::{ArithmeticError, Expression, Value};
 
 pub(crate) fn rng(seed: u64) -> Rng {
     Rng::keyed(seed, Purpose::Schedule, [0, 0])
@@ -325,9 +327,7 @@ fn common_spellings_are_accepted() {
         ),
     ] {
         assert_eq!(
-            RuleName::from_text(name)
-                .unwrap()
-                .read(typed)
+            super::read_rule(rule_named(name).unwrap(), typed)
                 .unwrap()
                 .text(),
             standard

@@ -6,15 +6,15 @@ use std::fmt;
 use std::rc::Rc;
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::digest::checksum_bytes;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{ClientId, GroupId, Op, Process, ReplicaId, RequestNumber, Tick, View};
+use vsr::message::{Frame, Message, Operation, Reply, Request};
+use vsr::mutation::{Mutation, Mutations};
 
-use crate::digest::checksum_bytes;
-use crate::ids::{ClientId, GroupId, Op, Process, ReplicaId, RequestNumber, Tick, View};
 use crate::sim::client::round_trip::RoundTrip;
 use crate::trace::EventKind;
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Frame, Message, Operation, Reply, Request};
-use crate::vsr::mutation::{Mutation, Mutations};
 
 /// Default time that a client waits for a reply before it retries.
 pub const REQUEST_TIMEOUT_TICKS: u32 = 200;

@@ -3,10 +3,11 @@
 
 use std::rc::Rc;
 
-use crate::ids::{ClientId, GROUP_METADATA, REPLICAS_MAX, ReplicaId, Tick};
+use vsr::ids::{ClientId, GROUP_METADATA, REPLICAS_MAX, ReplicaId, Tick};
+use vsr::login::{Credentials, Login};
+use vsr::message::{Message, Rejection};
+
 use crate::sim::client::connection::ConnectionEffect;
-use crate::vsr::login::{Credentials, Login};
-use crate::vsr::message::{Message, Rejection};
 
 /// A client's login state at one replica.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

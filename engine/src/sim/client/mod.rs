@@ -9,13 +9,14 @@ pub mod round_trip;
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use crate::collections::VecMap;
-use crate::ids::{ClientId, GroupId, Process, ReplicaId, Tick};
+use vsr::collections::VecMap;
+use vsr::ids::{ClientId, GroupId, Process, ReplicaId, Tick};
+use vsr::login::Credentials;
+use vsr::message::{Frame, Message, Rejection};
+use vsr::mutation::Mutations;
+
 use crate::sim::client::connection::{Connection, ConnectionEffect, DeferredRequest, SubmitError};
 use crate::sim::client::logins::Logins;
-use crate::vsr::login::Credentials;
-use crate::vsr::message::{Frame, Message, Rejection};
-use crate::vsr::mutation::Mutations;
 
 #[derive(Clone, Debug)]
 pub struct Client {
@@ -327,10 +328,10 @@ impl Client {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{
+    use vsr::ids::{
         Checksum, GROUP_METADATA, GROUP_PARTITION_0, Incarnation, Op, Process, RequestNumber, View,
     };
-    use crate::vsr::message::{Message, Operation, Reply};
+    use vsr::message::{Message, Operation, Reply};
 
     fn reply_frame(group: GroupId, session: u64, request: u64) -> Frame {
         Frame {
@@ -468,7 +469,7 @@ mod tests {
         assert!(matches!(message, Message::Login(_)), "{message:?}");
         out.clear();
         let login = 1;
-        let answer = Ok(crate::ids::UserId(1));
+        let answer = Ok(vsr::ids::UserId(1));
         let welcome = Message::LoginReply { login, answer };
         client.on_frame(Tick(5), &say(welcome), &mut out);
         let [_, ConnectionEffect::Send { message, .. }] = &out[..] else {

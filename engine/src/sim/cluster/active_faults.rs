@@ -1,7 +1,8 @@
 //! Reports the active faults, above all to the liveness checkers.
 
+use vsr::ids::{GroupId, Process, ReplicaId};
+
 use super::Cluster;
-use crate::ids::{GroupId, Process, ReplicaId};
 use crate::oracle::{ActiveFaults, DurableState, Timing, prove_view_change_stall};
 use crate::scenario::fault::{FaultKind, FaultSet};
 

@@ -2,17 +2,18 @@
 
 use std::rc::Rc;
 
+use vsr::ReplicaSet;
+use vsr::entry::Header;
+use vsr::ids::{Checksum, GROUP_METADATA, GroupId, Op, ReplicaId};
+use vsr::io::Superblock;
+use vsr::journal;
+use vsr::shard::{Group, GroupHandle};
+
 use super::Cluster;
 use super::node::INBOX_FRAMES_MAX;
-use crate::ids::{Checksum, GROUP_METADATA, GroupId, Op, ReplicaId};
-use crate::journal;
 use crate::oracle::{ClusterView, FullestLink, Logs, MemberView, SyncedDisks, Timers};
-use crate::shard::{Group, GroupHandle};
 use crate::sim::disk::page_cache::Layer;
 use crate::sim::world::SimBus;
-use crate::vsr::ReplicaSet;
-use crate::vsr::entry::Header;
-use crate::vsr::io::Superblock;
 
 impl Cluster {
     /// Updates `groups` and `members` at the end of a tick. Returns whether a metadata op was

@@ -1,9 +1,10 @@
 //! Reports data that injected faults destroyed, so that the checkers do not blame the protocol.
 
+use vsr::ids::{Checksum, GroupId, Op, ReplicaId};
+use vsr::journal::{self, Block, Window};
+
 use super::Cluster;
 use super::storage::Storage;
-use crate::ids::{Checksum, GroupId, Op, ReplicaId};
-use crate::journal::{self, Block, Window};
 use crate::oracle::BrokenAssumption;
 use crate::sim::disk::faults::CrashLoss;
 use crate::sim::disk::page_cache::Layer;

@@ -5,25 +5,26 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GROUP_METADATA, GroupId, Incarnation, Op, ReplicaId, Tick};
+use vsr::io::{Durability, Superblock};
+use vsr::journal::{self, Block, COPIES, Zone};
+use vsr::mutation::Mutation;
+use vsr::shard::auth::Authenticator;
+use vsr::shard::boot::{Boot, start_group};
+use vsr::shard::bus::MessageBus;
+use vsr::shard::start::{boot_and_run, start_pumps};
+use vsr::shard::{METADATA_SHARD, TaskKind};
+use vsr::{Replica, ReplicaConfig};
+
 use super::node::new_mesh;
 use super::{Cluster, secrets_of};
-use crate::ids::{GROUP_METADATA, GroupId, Incarnation, Op, ReplicaId, Tick};
-use crate::journal::{self, Block, COPIES, Zone};
 use crate::regions::Region;
-use crate::shard::auth::Authenticator;
-use crate::shard::boot::{Boot, start_group};
-use crate::shard::bus::MessageBus;
-use crate::shard::start::{boot_and_run, start_pumps};
-use crate::shard::{METADATA_SHARD, TaskKind};
 use crate::sim::disk::Disk;
 use crate::sim::disk::faults::CrashLoss;
 use crate::sim::disk::page_cache::Layer;
 use crate::sim::world::SimBus;
 use crate::trace::EventKind;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::io::{Durability, Superblock};
-use crate::vsr::mutation::Mutation;
-use crate::vsr::{Replica, ReplicaConfig};
 
 /// The supervisor's delay before it restarts a process that exited. One second is long enough to
 /// see, and shorter than the backups' default timeout for the primary.

@@ -1,11 +1,12 @@
 //! Changes of members as the operator sees them: the members that were asked for, how far each group has come, and
 //! which machines are still needed (`docs/membership.md`).
 
+use vsr::ReplicaSet;
+use vsr::ids::{GROUP_METADATA, GroupId, ReplicaId, View};
+use vsr::quorum::Quorums;
+
 use super::Cluster;
-use crate::ids::{GROUP_METADATA, GroupId, ReplicaId, View};
 use crate::oracle::{Configuration, MemberView};
-use crate::vsr::ReplicaSet;
-use crate::vsr::quorum::Quorums;
 
 /// The members of a configuration, and its quorums.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,12 +3,13 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use crate::collections::VecMap;
-use crate::ids::{GroupId, Incarnation, Op, Tick, View};
+use vsr::collections::VecMap;
+use vsr::ids::{GroupId, Incarnation, Op, Tick, View};
+use vsr::shard::boot::Boot;
+use vsr::shard::{Group, Host, MailboxCapacity, Mesh};
+
 use crate::regions::Region;
 use crate::scenario::Run;
-use crate::shard::boot::Boot;
-use crate::shard::{Group, Host, MailboxCapacity, Mesh};
 use crate::sim::runtime::timer::ReplicaClock;
 use crate::sim::world::{SimBus, World};
 

@@ -4,11 +4,12 @@
 //! in a crash. Waiting parts are deduplicated, or retries would fill a slow link with copies. Other
 //! messages are sent at once, and evict a packet if the link is full.
 
+use vsr::collections::VecMap;
+use vsr::ids::{GroupId, Process, ReplicaId};
+use vsr::message::{Frame, Message};
+
 use super::{Cluster, WireFrame};
-use crate::collections::VecMap;
-use crate::ids::{GroupId, Process, ReplicaId};
 use crate::process_set::ProcessSet;
-use crate::vsr::message::{Frame, Message};
 
 /// Multi-part responses may fill half of a link. Other packets do not count towards that half, or
 /// the heartbeats of many groups could starve repair and state transfer.

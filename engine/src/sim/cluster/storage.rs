@@ -2,15 +2,16 @@
 
 use std::rc::Rc;
 
+use vsr::collections::sort_by_key;
+use vsr::ids::{Checksum, GroupId, Op, ReplicaId, View};
+use vsr::io::{SNAPSHOT_AREAS, Superblock};
+use vsr::journal::{self, Block, COPIES, Sector, Zone, open_superblock};
+use vsr::message::{Header, Prepare};
+
 use super::node::Node;
-use crate::collections::sort_by_key;
-use crate::ids::{Checksum, GroupId, Op, ReplicaId, View};
-use crate::journal::{self, Block, COPIES, Sector, Zone, open_superblock};
 use crate::oracle::{DurableSlot, DurableState, Slot};
 use crate::sim::disk::Disk;
 use crate::sim::disk::page_cache::Layer;
-use crate::vsr::io::{SNAPSHOT_AREAS, Superblock};
-use crate::vsr::message::{Header, Prepare};
 
 /// The data that one replica stores for one consensus group. It shows only durable blocks, unless
 /// it is viewed [`through`](Self::through) the page cache.

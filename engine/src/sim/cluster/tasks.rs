@@ -1,10 +1,11 @@
 //! Describes tasks and disk operations, for schedule traces and crash points. What a task waits for
 //! is found by searching for its waker, so tasks need no instrumentation.
 
+use vsr::ids::{GroupId, Op, ReplicaId, TICK_MICROS, Tick};
+use vsr::journal::{self, Block};
+use vsr::shard::{METADATA_SHARD, TaskKind, owner};
+
 use super::Cluster;
-use crate::ids::{GroupId, Op, ReplicaId, TICK_MICROS, Tick};
-use crate::journal::{self, Block};
-use crate::shard::{METADATA_SHARD, TaskKind, owner};
 use crate::sim::disk::Operation;
 use crate::sim::probe::task_name;
 use crate::sim::runtime::executor::{LiveTask, TaskId};

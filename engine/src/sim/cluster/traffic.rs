@@ -2,14 +2,15 @@
 
 use std::rc::Rc;
 
+use vsr::ids::{ClientId, GROUP_METADATA, Process, ReplicaId, ShardId, Tick};
+use vsr::message::Frame;
+
 use super::{Cluster, WireFrame};
-use crate::ids::{ClientId, GROUP_METADATA, Process, ReplicaId, ShardId, Tick};
 use crate::prng::{Purpose, Rng};
 use crate::sim::network::packet::{Arrival, Packet, Payload, SubmitReport};
 use crate::sim::world::Outgoing;
 use crate::trace::schedule::ScheduleEffect;
 use crate::trace::{EventKind, PacketOutcome};
-use crate::vsr::message::Frame;
 
 /// A sender and a receiver.
 type Link = (Process, Process);

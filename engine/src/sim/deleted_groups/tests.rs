@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, ReplicaId};
-use crate::journal::{self, Zone};
+use vsr::events::host::HostEvent;
+use vsr::ids::{GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, ReplicaId};
+use vsr::journal::{self, Zone};
+
 use crate::run::Simulation;
 use crate::testing::{
     act_and_run, assert_converges, hosting_events, simulate_to_convergence, simulation_from_url,
 };
-use crate::vsr::events::host::HostEvent;
 
 /// Metadata ops between two checkpoints of the default cluster.
 const INTERVAL: u16 = 16;

@@ -3,7 +3,8 @@
 
 use std::ops::Range;
 
-use crate::collections::VecSet;
+use vsr::collections::VecSet;
+
 use crate::sim::disk::sparse::SparseArray;
 use crate::sim::disk::{CachedWrite, Disk, State, Stored};
 

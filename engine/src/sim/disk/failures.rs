@@ -2,8 +2,9 @@
 
 use std::ops::Range;
 
+use vsr::shard::bus::DiskFull;
+
 use crate::scenario::fault::FaultKind;
-use crate::shard::bus::DiskFull;
 use crate::sim::disk::faults::CrashLoss;
 use crate::sim::disk::{Disk, Operation, SyncState, saturating_u32};
 

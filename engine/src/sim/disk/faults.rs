@@ -1,7 +1,8 @@
 //! Disk faults: corruption, torn and misdirected writes, ignored fsyncs, and slow or hung I/O. The
 //! disk only proposes random faults. The simulator applies those that the cluster can survive.
 
-use crate::collections::{VecSet, sort_by};
+use vsr::collections::{VecSet, sort_by};
+
 use crate::prng::{Draw, Purpose, Rng};
 use crate::scenario::fault::{FaultKind, FaultSet};
 use crate::sim::disk::sparse::SparseArray;

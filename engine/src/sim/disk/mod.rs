@@ -15,13 +15,13 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use serde::Serialize;
+use vsr::collections::VecMap;
+use vsr::collections::{VecSet, sort_by};
+use vsr::journal::Sector;
+use vsr::shard::bus::{ReadFailed, SyncFailed};
 
-use crate::collections::VecMap;
-use crate::collections::{VecSet, sort_by};
-use crate::journal::Sector;
 use crate::prng::{Draw, Purpose};
 use crate::scenario::fault::FaultKind;
-use crate::shard::bus::{ReadFailed, SyncFailed};
 use crate::sim::disk::discard::Discarded;
 use crate::sim::disk::faults::FaultState;
 use crate::sim::disk::page_cache::Layer;
@@ -220,7 +220,7 @@ impl<B: Clone> Disk<B> {
         let until = self.state.borrow().faults.slow_until_micros;
         until
             .saturating_sub(self.clock.now_micros())
-            .div_ceil(crate::ids::TICK_MICROS)
+            .div_ceil(vsr::ids::TICK_MICROS)
     }
 
     fn start(&self, operation: Operation<B>) {

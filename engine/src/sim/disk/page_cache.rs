@@ -3,8 +3,9 @@
 
 use std::ops::Range;
 
-use crate::collections::sort_by;
-use crate::journal::Sector;
+use vsr::collections::sort_by;
+use vsr::journal::Sector;
+
 use crate::prng::{Draw, Purpose};
 use crate::scenario::fault::FaultKind;
 use crate::sim::disk::{Block, CachedWrite, Disk, Operation, State, SyncState, saturating_u32};

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::collections::VecMap;
+use vsr::collections::VecMap;
 
 /// Addresses per page.
 const PAGE_LEN: u64 = 64;

@@ -7,22 +7,23 @@
 pub(super) mod scope;
 
 use self::scope::{durable_view, has_state_in, is_exposed_to_wipe, relying_on};
+use vsr::ReplicaSet;
+use vsr::collections::sort_by;
+use vsr::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick};
+use vsr::io::Status;
+use vsr::journal::{self, Block, Sector, Zone};
+use vsr::kind::MessageKind;
+
 use super::checkpoint_corruption::{
     has_lost_snapshot, may_lose_snapshot, may_lose_superblock_copy,
 };
 use super::damage;
 use super::nemesis::ReplicaView;
-use crate::collections::sort_by;
-use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick};
-use crate::journal::{self, Block, Sector, Zone};
 use crate::oracle::BrokenAssumption;
 use crate::scenario::{Action, Setting, Verb, WalPart};
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::members::Voters;
 use crate::sim::cluster::storage::{BlockState, Storage};
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
-use crate::vsr::kind::MessageKind;
 
 /// Whether a random fault has an effect now, and is survivable if the fault atlas is enabled.
 pub(super) fn allows_random_fault(cluster: &Cluster, action: Action) -> bool {
@@ -329,7 +330,7 @@ mod tests {
         let mut sim = simulate(&format!("v=1&load=0&do={script}"), 1);
         let state = |cluster: &Cluster, zone| {
             cluster
-                .storage(ReplicaId(0), crate::ids::GROUP_PARTITION_0)
+                .storage(ReplicaId(0), vsr::ids::GROUP_PARTITION_0)
                 .block_state(Op(3), zone)
         };
         assert!(

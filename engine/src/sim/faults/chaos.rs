@@ -1,12 +1,13 @@
 //! The `chaos` profile: one fault that lasts long enough to matter, then time to recover, then the next.
 
+use vsr::ReplicaSet;
+use vsr::ids::{ClientId, Process, ReplicaId, Tick};
+
 use super::atlas::has_voters_without;
-use crate::ids::{ClientId, Process, ReplicaId, Tick};
 use crate::prng::{Purpose, Rng};
 use crate::process_set::ProcessSet;
 use crate::scenario::{Links, Profile, Verb};
 use crate::sim::cluster::Cluster;
-use crate::vsr::ReplicaSet;
 
 #[derive(Clone, Copy)]
 enum Kind {

@@ -2,14 +2,15 @@
 
 use std::rc::Rc;
 
+use vsr::ids::{GroupId, ReplicaId};
+use vsr::io::Superblock;
+use vsr::journal::{self, Block, COPIES, Sector, Zone, open_superblock};
+
 use super::atlas::peers_of;
 use super::atlas::scope::{has_state_in, relying_on};
-use crate::ids::{GroupId, ReplicaId};
-use crate::journal::{self, Block, COPIES, Sector, Zone, open_superblock};
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::members::Voters;
 use crate::sim::cluster::storage::Storage;
-use crate::vsr::io::Superblock;
 
 pub(super) fn snapshot_refusal(storage: Storage) -> Option<String> {
     let replica = storage.replica;

@@ -2,11 +2,12 @@
 //! `atlas` limits them. A running replica's memory is never modified: it finds the damage when it
 //! reads.
 
+use vsr::ids::{GroupId, Op, ReplicaId};
+use vsr::journal::Zone;
+
 use super::checkpoint_corruption::{
     corrupt_snapshot, corrupt_superblock, snapshot_refusal, superblock_refusal,
 };
-use crate::ids::{GroupId, Op, ReplicaId};
-use crate::journal::Zone;
 use crate::scenario::fault::{FaultKind, Impact};
 use crate::scenario::{Effect, Links, Verb, WalPart};
 use crate::sim::cluster::Cluster;

@@ -1,7 +1,8 @@
 //! Undoes injected faults, for some replicas or for the whole cluster. Damaged data stays damaged.
 
+use vsr::ids::{ClientId, Process, ReplicaId};
+
 use super::spans::{FaultLog, Span};
-use crate::ids::{ClientId, Process, ReplicaId};
 use crate::oracle::ActiveFaults;
 use crate::scenario::{Links, Verb};
 use crate::sim::cluster::Cluster;

@@ -1,11 +1,12 @@
 //! Randomly holds and releases messages of selected types on links between replicas. Unlike uniform packet
 //! loss, this makes one message type go missing repeatedly and then arrive late. Client links are unaffected.
 
-use crate::ids::{Process, ReplicaId};
+use vsr::ids::{Process, ReplicaId};
+use vsr::kind::{KindSet, MessageKind};
+
 use crate::prng::{Purpose, Rng};
 use crate::sim::network::packet::Payload;
 use crate::sim::network::{Network, NetworkFault, link_index};
-use crate::vsr::kind::{KindSet, MessageKind};
 
 /// The message types that random holds can affect.
 const KINDS: [MessageKind; 8] = [

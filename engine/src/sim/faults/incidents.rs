@@ -1,7 +1,8 @@
 //! Records each fault as a whole, with the actions that injected it, so that it can be drawn and left out of a replay.
 
+use vsr::ids::Tick;
+
 use super::spans::{Fault, FaultKind, Partition, Span, Target};
-use crate::ids::Tick;
 use crate::scenario::{Action, Effect, Verb};
 use crate::sim::cluster::Cluster;
 use crate::trace::Actor;

@@ -2,14 +2,16 @@
 
 use std::collections::VecDeque;
 
+use vsr::ReplicaSet;
+use vsr::collections::VecMap;
+use vsr::ids::{ReplicaId, Tick};
+
 use super::atlas::leaves_survivors;
 use super::atlas::{allows_random_fault, nemesis_view};
 use super::chaos::Chaos;
 use super::kills;
 use super::nemesis::{CrashRates, Decision, NemesisOptions, ReplicaView};
 use super::random_damage::{self, TemporaryFaults};
-use crate::collections::VecMap;
-use crate::ids::{ReplicaId, Tick};
 use crate::process_set::ProcessSet;
 use crate::regions::RegionDelays;
 use crate::scenario::network::NetworkOptions;
@@ -19,7 +21,6 @@ use crate::scenario::{
 use crate::sim::cluster::Cluster;
 use crate::sim::network::NetworkFault;
 use crate::trace::{Actor, EventKind, SourcedAction};
-use crate::vsr::ReplicaSet;
 
 /// How long a view change counts as recent: the time for a few packets and writes in sequence.
 const RECENT_VIEW_CHANGE_TICKS: u64 = 20;

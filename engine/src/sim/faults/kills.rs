@@ -1,8 +1,9 @@
 //! Random page cache faults: turns some crashes into kills, cuts the power after a kill, and lets
 //! some power cuts keep part of the cache.
 
+use vsr::ids::ReplicaId;
+
 use super::atlas::nemesis_view;
-use crate::ids::ReplicaId;
 use crate::prng::{Purpose, Rng};
 use crate::scenario::{PageCacheFaults, Verb};
 use crate::sim::cluster::Cluster;

@@ -3,8 +3,8 @@
 //! decisions.
 
 use serde::Serialize;
+use vsr::ids::ReplicaId;
 
-use crate::ids::ReplicaId;
 use crate::prng::{Purpose, Rng, TickTrials};
 
 /// Settings for random crashes and restarts. Probabilities are in ppm per tick.

@@ -1,7 +1,8 @@
 //! Draws random disk faults from the fault profile, as script actions. `damage` applies them.
 
-use crate::ids::{GroupId, Op, ReplicaId, Tick};
-use crate::journal::{self, Block, COPIES, Zone};
+use vsr::ids::{GroupId, Op, ReplicaId, Tick};
+use vsr::journal::{self, Block, COPIES, Zone};
+
 use crate::prng::{Purpose, Rng, TickTrials};
 use crate::scenario::{Action, DiskFaults, GroupName, Verb, WalPart};
 use crate::sim::cluster::Cluster;

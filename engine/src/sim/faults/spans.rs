@@ -1,8 +1,10 @@
 //! Records when each lasting fault begins and ends. It compares link, disk and process state before
 //! and after an injection, so it need not know what any verb does.
 
+use vsr::ids::{GroupId, Process, ReplicaId, Tick};
+use vsr::kind::KindSet;
+
 use super::incidents::{Incidents, Origin};
-use crate::ids::{GroupId, Process, ReplicaId, Tick};
 use crate::regions::Region;
 pub use crate::scenario::fault::FaultKind;
 use crate::scenario::fault::Impact;
@@ -10,7 +12,6 @@ use crate::scenario::{Action, Links, Verb};
 use crate::sim::cluster::Cluster;
 use crate::sim::network::{NetworkFault, link_index};
 use crate::trace::Actor;
-use crate::vsr::kind::KindSet;
 
 /// The number of ended faults that are kept, at least.
 const ENDED_KEPT: usize = 2_048;

@@ -3,10 +3,11 @@
 
 use std::cmp::Reverse;
 
-use crate::collections::sort_by_key;
+use vsr::collections::sort_by_key;
+use vsr::kind::KindSet;
+
 use crate::sim::network::packet::{Packet, Payload};
 use crate::sim::network::sets::ScopedKinds;
-use crate::vsr::kind::KindSet;
 
 /// The message types that a link holds.
 #[derive(Clone, Copy)]

@@ -1,11 +1,12 @@
 //! One directed link: its packets in flight, and three independent layers of faults.
 
+use vsr::kind::KindSet;
+
 use crate::sim::network::BRIEF_CLOG_TICKS;
 use crate::sim::network::blocked::{BlockedPackets, Holds};
 use crate::sim::network::packet::{Packet, Payload};
 use crate::sim::network::sets::ScopedKinds;
 use crate::trace::PacketOutcome;
-use crate::vsr::kind::KindSet;
 
 /// The end tick of a clog that lasts until it is healed.
 pub const FOR_EVER: u64 = u64::MAX;

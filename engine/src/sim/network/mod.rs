@@ -12,8 +12,10 @@ mod regions;
 pub mod sets;
 pub mod verbs;
 
-use crate::digest::mix;
-use crate::ids::{ClientId, GroupId, Process, ReplicaId};
+use vsr::digest::mix;
+use vsr::ids::{ClientId, GroupId, Process, ReplicaId};
+use vsr::kind::{KindSet, MessageKind};
+
 use crate::prng::{Chance, Draw, Purpose, Rng};
 use crate::process_set::{PROCESSES_MAX, ProcessSet};
 use crate::regions::{Region, RegionDelays};
@@ -26,7 +28,6 @@ use crate::sim::network::packet::{
 use crate::sim::network::partition::Partition;
 use crate::sim::network::sets::LinkSet;
 use crate::trace::PacketOutcome;
-use crate::vsr::kind::{KindSet, MessageKind};
 
 /// A clog that ends within this many ticks is only latency.
 pub(crate) const BRIEF_CLOG_TICKS: u64 = 100;

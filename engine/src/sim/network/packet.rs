@@ -1,8 +1,9 @@
 //! Packets in flight, and their outcomes.
 
-use crate::ids::{GroupId, Op, Process};
+use vsr::ids::{GroupId, Op, Process};
+use vsr::message::MessageKind;
+
 use crate::trace::PacketOutcome;
-use crate::vsr::message::MessageKind;
 
 /// The parts of a message that the network inspects. Cloning must be cheap.
 pub trait Payload: Clone {

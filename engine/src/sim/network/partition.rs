@@ -1,6 +1,7 @@
 //! Random network partitions, which are independent of the links that a user cuts.
 
-use crate::ids::{Process, ReplicaId};
+use vsr::ids::{Process, ReplicaId};
+
 use crate::prng::Rng;
 use crate::process_set::ProcessSet;
 use crate::scenario::network::{PartitionMode, PartitionSymmetry};

@@ -1,8 +1,9 @@
 //! Sets used by link faults: message types filtered by group and op, and links by index.
 
-use crate::ids::{GroupId, Op};
+use vsr::ids::{GroupId, Op};
+use vsr::kind::{KindSet, MessageKind};
+
 use crate::sim::network::packet::{Packet, Payload};
-use crate::vsr::kind::{KindSet, MessageKind};
 
 /// A set of message types, each applying to all groups, one group, or one op.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use vsr::message::MessageKind;
+
 use super::*;
 use crate::scenario::network::PartitionSymmetry;
 use crate::sim::network::link::BLOCKED_MAX;
-use crate::vsr::message::MessageKind;
 
 /// A payload that is its own checksum.
 #[derive(Clone, Copy, Debug)]
@@ -16,16 +17,16 @@ impl Payload for TestPayload {
         self.0
     }
 
-    fn group(&self) -> crate::ids::GroupId {
-        crate::ids::GROUP_PARTITION_0
+    fn group(&self) -> vsr::ids::GroupId {
+        vsr::ids::GROUP_PARTITION_0
     }
 
     fn checksum(&self) -> u64 {
         self.1
     }
 
-    fn op(&self) -> Option<crate::ids::Op> {
-        Some(crate::ids::Op(self.1))
+    fn op(&self) -> Option<vsr::ids::Op> {
+        Some(vsr::ids::Op(self.1))
     }
 }
 
@@ -523,7 +524,7 @@ fn removing_a_delay_unblocks_an_ordered_link() {
 #[test]
 fn backups_rarely_need_repair_on_ordered_links() {
     use crate::testing::{count_protocol_events, simulate_to_convergence};
-    use crate::vsr::events::protocol::ProtocolEvent::{Appended, Filled};
+    use vsr::events::protocol::ProtocolEvent::{Appended, Filled};
 
     let repaired_percent = |link| {
         let sim = simulate_to_convergence(link, 1_000);
@@ -546,7 +547,7 @@ fn released_packets_stay_on_the_link_and_obey_new_holds_until_they_are_delivered
     let mut net = ordered_network(1);
     let prepares = KindSet::from_iter([MessageKind::Prepare]);
     let hold = |net: &mut Network<TestPayload>, op: Option<u64>| {
-        let scope = (None, op.map(crate::ids::Op));
+        let scope = (None, op.map(vsr::ids::Op));
         net.hold(r(0), r(1), prepares, scope).unwrap();
     };
     let numbers = |records: Vec<ArrivalRecord>| Vec::from_iter(records.iter().map(|it| it.2));

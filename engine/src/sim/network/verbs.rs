@@ -2,15 +2,15 @@
 //! it cannot. Only healing and releasing affect random faults, and only duplication uses the PRNG.
 
 use thiserror::Error;
+use vsr::ids::{GroupId, Op, Process};
+use vsr::kind::KindSet;
 
-use crate::ids::{GroupId, Op, Process};
 use crate::process_set::ProcessSet;
 use crate::sim::network::link::{FOR_EVER, Link, ManualFaults, MessageTypeFaults, RandomFaults};
 use crate::sim::network::packet::{Packet, Payload, SubmitReport};
 use crate::sim::network::sets::ScopedKinds;
 use crate::sim::network::{Network, link_index};
 use crate::trace::PacketOutcome;
-use crate::vsr::kind::KindSet;
 
 /// Why a network action was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]

@@ -1,7 +1,8 @@
 //! The durability and state audits at the end of a run. They read disks and memory directly, so
 //! they need no primary and work on a stalled or crashed cluster.
 
-use crate::ids::{GroupId, Op};
+use vsr::ids::{GroupId, Op};
+
 use crate::sim::cluster::Cluster;
 
 /// Checks in every group that each acknowledged op still exists on some replica.

@@ -13,9 +13,12 @@ pub(super) mod final_checks;
 mod stall_proof;
 pub(super) mod timeouts;
 
-use crate::collections::VecMap;
-use crate::digest::checksum_words;
-use crate::ids::{Checksum, GROUP_METADATA, GroupId, ReplicaId, Tick};
+use vsr::ReplicaSet;
+use vsr::collections::VecMap;
+use vsr::digest::checksum_words;
+use vsr::ids::{Checksum, GROUP_METADATA, GroupId, ReplicaId, Tick};
+use vsr::io::Status;
+
 use crate::oracle::{ClusterView, Unconverged, check_converged};
 use crate::prng::{Purpose, Rng};
 use crate::scenario::{Effect, Setting, Verb};
@@ -25,8 +28,6 @@ use crate::sim::faults::healing;
 use crate::sim::faults::injection::FaultInjector;
 use crate::sim::settings;
 use crate::sim::stall_cause::{ExpectedStall, StallCause};
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
 use timeouts::{convergence_ticks, leftover_ticks, livelock_reason, unusable_timeouts};
 
 /// The time until the deadline is split into this many intervals. A provable stall ends the wait

@@ -4,7 +4,11 @@
 //! A proof holds only for a core that has stopped making progress. Before that, messages in flight may still complete a
 //! view change, and a `replicated` group may still drop an op that has no copy.
 
-use crate::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, View};
+use vsr::ReplicaSet;
+use vsr::ids::{GROUP_METADATA, GroupId, Op, Process, ReplicaId, View};
+use vsr::io::Status;
+use vsr::message::MessageKind;
+
 use crate::oracle::{
     ActiveFaults, DurableState, Stall, Unconverged, prove_missing_body, prove_view_change_stall,
 };
@@ -14,9 +18,6 @@ use crate::sim::cluster::Cluster;
 use crate::sim::cluster::members::Voters;
 use crate::sim::cluster::storage::Storage;
 use crate::sim::stall_cause::{ExpectedStall, StallCause};
-use crate::vsr::ReplicaSet;
-use crate::vsr::io::Status;
-use crate::vsr::message::MessageKind;
 
 /// Proves every group's stall, or returns the first group without a proof. The cause in the result
 /// is that of the first group.

@@ -2,8 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId, Tick};
-use crate::journal::Zone;
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use vsr::ids::{GROUP_PARTITION_0, Op, ReplicaId, Tick};
+use vsr::journal::Zone;
+use vsr::timeout::Timer;
+
 use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
 use crate::testing::{
@@ -12,8 +15,6 @@ use crate::testing::{
     simulate_to_convergence, simulation_from_url,
 };
 use crate::trace::EventKind;
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
-use crate::vsr::timeout::Timer;
 
 #[test]
 fn link_capacity_may_change_during_a_run() {

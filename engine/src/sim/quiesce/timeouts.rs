@@ -1,6 +1,7 @@
 //! Derives from the run's timeouts how long convergence may take, and whether it can be expected.
 
-use crate::ids::Process;
+use vsr::ids::Process;
+
 use crate::oracle::{ActiveFaults, Deadlines, ShortTimeout};
 use crate::scenario::{Setting, Values};
 use crate::sim::client_pool::ClientPool;

@@ -1,10 +1,11 @@
 //! Runs the auditors and the linearizability checker, and reports their findings as violations.
 
+use vsr::ids::{Op, ReplicaId};
+use vsr::shard::bus::Admission;
+
 use super::Record;
-use crate::ids::{Op, ReplicaId};
 use crate::oracle::{Invariant, SearchResult, Violation};
 use crate::scenario::Verb;
-use crate::shard::bus::Admission;
 use crate::trace::EventKind;
 use crate::workload::{AuditInvariant, Auditors, Histories};
 

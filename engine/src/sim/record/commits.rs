@@ -3,10 +3,9 @@
 use std::collections::VecDeque;
 
 use serde::Serialize;
-
-use crate::ids::{Op, ReplicaId, Tick};
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::ProtocolEvent;
+use vsr::ReplicaSet;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Op, ReplicaId, Tick};
 
 const COMMITS_KEPT: usize = 256;
 

@@ -1,7 +1,7 @@
 //! Collects a run's protocol coverage, which `fuzz::coverage` names and reports.
 
-use crate::vsr::events::mark::Marks;
-use crate::vsr::events::protocol::ProtocolEvent;
+use vsr::events::mark::Marks;
+use vsr::events::protocol::ProtocolEvent;
 
 /// The marks and the classes of events that a run has reached.
 #[derive(Default)]

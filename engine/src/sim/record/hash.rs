@@ -2,10 +2,11 @@
 
 use std::fmt::Write as _;
 
+use vsr::digest::checksum_bytes;
+use vsr::events::protocol::ProtocolEvent;
+
 use super::Record;
-use crate::digest::checksum_bytes;
 use crate::trace::{EventKind, SourcedAction};
-use crate::vsr::events::protocol::ProtocolEvent;
 
 /// Initial buffer size for an action's text. Random faults are frequent, so avoid reallocating.
 const ACTION_TEXT_CAPACITY: usize = 64;

@@ -6,16 +6,16 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use serde::Serialize;
+use vsr::entry::Header;
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use vsr::ids::{Checksum, GroupId, Op, REPLICAS_MAX, ReplicaId, Tick, View};
+use vsr::observed::{Fact, MergeAttempt, Misreport};
+use vsr::shard::observed::{Observed, RecoveredSlot};
+use vsr::written::Asked;
 
 use super::commits::Commits;
 use super::waits::{Waited, Waits};
-use crate::ids::{Checksum, GroupId, Op, REPLICAS_MAX, ReplicaId, Tick, View};
-use crate::shard::observed::{Observed, RecoveredSlot};
 use crate::trace::{Event, EventKind};
-use crate::vsr::entry::Header;
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
-use crate::vsr::observed::{Fact, MergeAttempt, Misreport};
-use crate::vsr::written::Asked;
 
 const VIEW_CHANGES_KEPT: usize = 16;
 const ASKED_KEPT: usize = 4_096;

@@ -16,19 +16,20 @@ pub(crate) mod waits;
 pub use totals::{GroupCounters, Totals};
 
 use self::mechanisms::{GroupMechanisms, Mechanisms};
+use vsr::collections::VecMap;
+use vsr::ids::{GroupId, ReplicaId, Tick};
+use vsr::message::{Frame, MessageKind};
+use vsr::mutation::Mutation;
+use vsr::shard::observed::Observed;
+
 use super::requests::RequestTracker;
-use crate::collections::VecMap;
-use crate::digest::RunHash;
-use crate::ids::{GroupId, ReplicaId, Tick};
 use crate::oracle::Oracles;
-use crate::shard::observed::Observed;
+use crate::run_hash::RunHash;
 use crate::trace::RejectedAction;
 use crate::trace::activity::Activity;
 use crate::trace::course::Courses;
 use crate::trace::outage::{OutageTracker, Wait};
 use crate::trace::{Event, EventKind, PacketOutcome, Recorder};
-use crate::vsr::message::{Frame, MessageKind};
-use crate::vsr::mutation::Mutation;
 use crate::workload::{Auditors, Histories};
 
 /// The sink for a run's events. It owns the counters, the run hash, the checkers and the event log.

@@ -3,11 +3,12 @@
 use std::ops::Range;
 use std::rc::Rc;
 
+use vsr::ids::Process;
+use vsr::message::Frame;
+
 use super::Record;
 use super::mechanisms::HANDLED_KEPT;
-use crate::ids::Process;
 use crate::trace::{Event, EventKind, PacketOutcome};
-use crate::vsr::message::Frame;
 
 /// A packet's sender, receiver and number.
 pub(crate) type Name = (Process, Process, u64);
@@ -50,7 +51,7 @@ impl Record {
     }
 
     /// The checksum of the message that a replica was handling when it emitted an event.
-    pub(crate) fn handled_in(&self, number: u64) -> Option<crate::ids::Checksum> {
+    pub(crate) fn handled_in(&self, number: u64) -> Option<vsr::ids::Checksum> {
         let mut handled = self.mechanisms.as_ref()?.handled.iter();
         handled
             .rfind(|it| it.events.contains(&number))

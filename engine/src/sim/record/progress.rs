@@ -1,10 +1,11 @@
 //! Remembers each group's latest commit and view change decisions, for the diagnosis of a stall.
 
+use vsr::events::protocol::{MergeOutcome, ProtocolEvent};
+use vsr::events::reason::RequestDropped;
+use vsr::ids::{CLIENTS_MAX, GroupId, Op, REPLICAS_MAX, ReplicaId, RequestNumber, Tick, View};
+use vsr::io::Status;
+
 use super::Record;
-use crate::ids::{CLIENTS_MAX, GroupId, Op, REPLICAS_MAX, ReplicaId, RequestNumber, Tick, View};
-use crate::vsr::events::protocol::{MergeOutcome, ProtocolEvent};
-use crate::vsr::events::reason::RequestDropped;
-use crate::vsr::io::Status;
 
 /// A replica that lacks an op this long after its commit is lagging, and not just waiting for a packet.
 const LAG_TICKS: u64 = 40;

@@ -1,13 +1,14 @@
 //! Violations become events without affecting causal links or the run hash.
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GROUP_PARTITION_0, Op};
+use vsr::machine::Genesis;
+use vsr::quorum::Quorums;
+
 use super::*;
-use crate::ids::{GROUP_PARTITION_0, Op};
-use crate::machine::Genesis;
 use crate::oracle::{Bounds, ClusterConfig, Invariant, Violation};
 use crate::run::Simulation;
 use crate::trace::{EventClass, Recording};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::quorum::Quorums;
 use crate::workload::AuditorOptions;
 
 fn record() -> Record {
@@ -48,7 +49,7 @@ fn violation_is_recorded_right_after_the_event_that_triggered_it() {
     record.push(failed_assertion());
     record.push(EventKind::SessionLost {
         group: GROUP_PARTITION_0,
-        client: crate::ids::ClientId(0),
+        client: vsr::ids::ClientId(0),
     });
     let rows = record.recorder().rows(0, 10, 3);
     let read: Vec<(EventClass, u64)> = rows.iter().map(|row| (row.class, row.number)).collect();

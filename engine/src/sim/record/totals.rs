@@ -1,15 +1,16 @@
 //! Counters derived from events, for the whole run and for each group.
 
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use vsr::ids::{CLIENTS_MAX, ClientId, GROUP_METADATA, GroupId, Op, ReplicaId};
+use vsr::kind::MessageKind;
+use vsr::login::LoginRefusal;
+use vsr::message::Rejection;
+
 use super::Record;
-use crate::ids::{CLIENTS_MAX, ClientId, GROUP_METADATA, GroupId, Op, ReplicaId};
 use crate::scenario::Verb;
 use crate::sim::stall_cause::StallCounts;
 use crate::trace::{Actor, EventKind, PacketOutcome};
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
-use crate::vsr::kind::MessageKind;
-use crate::vsr::login::LoginRefusal;
-use crate::vsr::message::Rejection;
 
 /// Counters for a whole run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]

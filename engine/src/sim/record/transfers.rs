@@ -1,10 +1,11 @@
 //! Finds the replicas that make one state transfer after another, without catching up.
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::events::reason::Ignored;
+use vsr::events::snapshot::SnapshotEvent;
+use vsr::ids::{GroupId, Op, ReplicaId, Tick};
+
 use super::Record;
-use crate::ids::{GroupId, Op, ReplicaId, Tick};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::events::reason::Ignored;
-use crate::vsr::events::snapshot::SnapshotEvent;
 
 /// A second transfer is usual after a long absence, so a loop has at least this many.
 const LOOP_TRANSFERS_MIN: u32 = 3;

@@ -2,9 +2,9 @@
 
 use std::collections::VecDeque;
 
-use crate::ids::{GroupId, ReplicaId, Tick, View};
-use crate::shard::observed::DiskWork;
-use crate::vsr::awaited::PeerWait;
+use vsr::awaited::PeerWait;
+use vsr::ids::{GroupId, ReplicaId, Tick, View};
+use vsr::shard::observed::DiskWork;
 
 const ENDED_KEPT: usize = 2_048;
 

@@ -7,12 +7,12 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use serde::Serialize;
+use vsr::digest::checksum_bytes;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{ClientId, GroupId, Op, ReplicaId, Tick, View};
+use vsr::message::{Header, Reply};
 
-use crate::digest::checksum_bytes;
-use crate::ids::{ClientId, GroupId, Op, ReplicaId, Tick, View};
 use crate::trace::{Actor, EventKind};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Header, Reply};
 
 const REQUESTS_KEPT: usize = 128;
 const VIEWS_KEPT: usize = 64;

@@ -1,12 +1,12 @@
 //! How far each scripted request has come. Only a run that records every event follows this.
 
 use serde::Serialize;
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent, TransferCause};
+use vsr::ids::{Checksum, Op, ReplicaId, RequestNumber};
 
 use super::{RequestState, RequestTracker, TrackedRequest};
-use crate::ids::{Checksum, Op, ReplicaId, RequestNumber};
 use crate::trace::moment::checksum_in;
 use crate::trace::{Event, EventKind};
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent, TransferCause};
 
 /// The last thing that happened to a scripted request.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]

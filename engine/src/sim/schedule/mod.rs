@@ -3,7 +3,8 @@
 #[cfg(test)]
 mod tests;
 
-use crate::ids::Checksum;
+use vsr::ids::Checksum;
+
 use crate::prng::Stream;
 use crate::sim::cluster::node::Node;
 use crate::sim::cluster::tasks::task_key;

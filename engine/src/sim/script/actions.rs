@@ -2,9 +2,11 @@
 
 use std::rc::Rc;
 
+use vsr::ReplicaSet;
+use vsr::ids::GroupId;
+
 use super::refusal::validate;
 use super::{ScriptRunner, links};
-use crate::ids::GroupId;
 use crate::prng::Stream;
 use crate::scenario::{Effect, GroupCondition, Setting, Verb};
 use crate::sim::client_pool::ClientPool;
@@ -15,7 +17,6 @@ use crate::sim::observe::Observer;
 use crate::sim::quiesce::Quiesce;
 use crate::sim::settings;
 use crate::trace::{Actor, EventKind, RejectedAction, SourcedAction};
-use crate::vsr::ReplicaSet;
 
 impl ScriptRunner {
     /// Executes one action, or records why it was rejected. Returns whether it took effect.

@@ -1,6 +1,7 @@
 //! Dispatches the actions that affect network links and packets.
 
-use crate::ids::GroupId;
+use vsr::ids::GroupId;
+
 use crate::scenario::{Effect, PacketName, Verb};
 use crate::sim::cluster::Cluster;
 use crate::sim::network::Network;

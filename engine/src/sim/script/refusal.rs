@@ -1,8 +1,9 @@
 //! Validates an action against the cluster's current state, without side effects.
 
+use vsr::ids::{GROUP_METADATA, GroupId};
+
 use super::links;
 use super::story::StoryRunner;
-use crate::ids::{GROUP_METADATA, GroupId};
 use crate::regions::Region;
 use crate::scenario::{Action, GroupCondition, GroupName, Run, Setting, Verb};
 use crate::sim::client_pool::ClientPool;

@@ -2,7 +2,8 @@
 //! condition must become true before its deadline, and a forbidden one must be false at the end of
 //! every tick.
 
-use crate::ids::Tick;
+use vsr::ids::Tick;
+
 use crate::scenario::{Action, Baseline, GroupCondition, Run, StoryAction, Trigger, Verb};
 use crate::sim::observe::Observer;
 

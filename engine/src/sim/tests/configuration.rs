@@ -1,14 +1,15 @@
 //! A replica with the wrong cluster size refuses to start, or after a wipe is ignored by peers.
 
-use crate::ids::{GROUP_METADATA, ReplicaId};
+use vsr::Replica;
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::{Ignored, ProtocolEvent};
+use vsr::ids::{GROUP_METADATA, ReplicaId};
+use vsr::io::Status;
+
 use crate::testing::{
     act_and_run, assert_converges, count_protocol_events, inspect_replica, rejection_reasons,
     simulate,
 };
-use crate::vsr::Replica;
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
-use crate::vsr::io::Status;
 
 #[test]
 fn wrong_cluster_size_keeps_a_replica_down_until_a_normal_restart() {

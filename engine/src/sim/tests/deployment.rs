@@ -1,8 +1,9 @@
 //! Configured quorums, regions and retries to all replicas, from the URL to their effects.
 
+use vsr::ids::ReplicaId;
+
 use crate::frame::frame;
 use crate::fuzz::{FuzzOptions, FuzzRun};
-use crate::ids::ReplicaId;
 use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::{Action, Setting, decode, encode};

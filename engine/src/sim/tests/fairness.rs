@@ -1,11 +1,12 @@
 //! Whole runs in which busy clients must all be served.
 
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+
 use crate::run::VerdictKind;
 use crate::testing::{
     assert_verdict, count_protocol_events, filter_map_events, simulate, simulate_and_quiesce,
 };
 use crate::trace::EventKind;
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 
 fn assert_no_outage(url: &str, ticks: u32) {
     let sim = simulate(url, ticks);

@@ -3,8 +3,11 @@
 use std::collections::BTreeSet;
 use std::mem::discriminant;
 
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::{EnterCause, LeaveCause, ProtocolEvent};
+use vsr::ids::GROUP_PARTITION_0;
+
 use crate::diagnosis::diagnose;
-use crate::ids::GROUP_PARTITION_0;
 use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
 use crate::testing::{
@@ -12,8 +15,6 @@ use crate::testing::{
     simulate_to_convergence,
 };
 use crate::trace::EventKind;
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::{EnterCause, LeaveCause, ProtocolEvent};
 
 fn violated(url: &str, ticks: u32) -> Vec<Invariant> {
     let violations = simulate(url, ticks).violations();
@@ -282,7 +283,7 @@ fn a_rebuild_may_wait_for_a_slow_backup_whose_response_it_needs() {
 
 /// Asserts that the run has a view change after `tick`, which I19 accepts.
 fn assert_primary_is_rightly_deposed(url: &str, tick: u32) {
-    use crate::vsr::message::Message;
+    use vsr::message::Message;
     let sim = simulate(url, tick + 20);
     assert_eq!(sim.violations(), []);
     let logs_sent = filter_map_events(&sim, |event| match &event.kind {

@@ -1,6 +1,10 @@
 //! Whole runs in which a group loses acknowledged ops, as it may, and must then behave as if they had never been.
 
-use crate::ids::GROUP_PARTITION_0;
+use vsr::events::mark::Mark;
+use vsr::events::protocol::{Ignored, ProtocolEvent};
+use vsr::ids::GROUP_PARTITION_0;
+use vsr::kind::MessageKind;
+
 use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
 use crate::testing::{
@@ -8,9 +12,6 @@ use crate::testing::{
     simulate, simulate_and_quiesce, simulate_to_convergence, simulation_from_url,
 };
 use crate::trace::EventKind;
-use crate::vsr::events::mark::Mark;
-use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
-use crate::vsr::kind::MessageKind;
 
 /// Runs with the linearizability search, and asserts that the search covered the history after a loss.
 fn lose_ops_and_converge(url: &str) -> Simulation {

@@ -1,13 +1,14 @@
 //! Schedules that attack the promises of `docs/membership.md`, each on ten seeds.
 
+use vsr::events::mark::Mark;
+use vsr::ids::ReplicaId;
+
 use crate::explain::account::account;
-use crate::ids::ReplicaId;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::Setting;
 use crate::testing::{
     assert_converges, assert_reached, simulate, simulate_and_quiesce, simulation_from_url,
 };
-use crate::vsr::events::mark::Mark;
 
 /// Plays a script to its end, calls `check`, and quiesces. The run must converge with nothing lost.
 fn play_and(script: &str, check: impl Fn(&mut Simulation)) {

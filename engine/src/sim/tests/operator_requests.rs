@@ -1,8 +1,9 @@
 //! An operator's request never stops a serving cluster (`docs/membership.md`). The cases come from the table of faults.
 
+use vsr::knobs::Knobs;
+
 use crate::scenario::fault::{FaultKind, Impact};
 use crate::testing::simulate;
-use crate::vsr::knobs::Knobs;
 
 /// By then a faulty primary has been replaced.
 const REQUEST_TICK: u64 = 3_500;

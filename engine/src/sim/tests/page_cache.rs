@@ -1,7 +1,9 @@
 //! Process kills, recovery from a dirty page cache, and hung disks.
 
-use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, ReplicaId};
-use crate::journal::{self, COPIES, Zone};
+use vsr::events::mark::Mark;
+use vsr::ids::{GROUP_METADATA, GROUP_PARTITION_0, GroupId, Op, ReplicaId};
+use vsr::journal::{self, COPIES, Zone};
+
 use crate::oracle::{ActiveFaults, Invariant};
 use crate::run::Simulation;
 use crate::scenario::fault::FaultKind;
@@ -10,7 +12,6 @@ use crate::testing::{
     act_and_run, assert_converges, assert_reached, rejection_reasons, simulate,
     simulate_to_convergence,
 };
-use crate::vsr::events::mark::Mark;
 
 const RULES_ON: &str = "";
 const WITHOUT_BOOT_FSYNC: &str = "&mutations=M75";

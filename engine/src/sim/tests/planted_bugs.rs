@@ -1,6 +1,7 @@
 //! Bugs that an exception of a checker could hide. Each run passes without its bug.
 
-use crate::ids::{Op, ReplicaId};
+use vsr::ids::{Op, ReplicaId};
+
 use crate::oracle::Invariant;
 use crate::run::Simulation;
 use crate::testing::{PlantedBug, simulate, simulate_with_bug};

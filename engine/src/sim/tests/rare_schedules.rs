@@ -1,9 +1,10 @@
 //! Rare schedules that sweeps have found, most of them shrunk.
 
-use crate::ids::{GROUP_METADATA, ReplicaId};
+use vsr::events::mark::Mark;
+use vsr::ids::{GROUP_METADATA, ReplicaId};
+
 use crate::run::Simulation;
 use crate::testing::{assert_reached, simulate, simulate_to_convergence};
-use crate::vsr::events::mark::Mark;
 
 #[test]
 fn a_replica_may_execute_and_then_install_a_snapshot_in_one_tick() {

@@ -1,11 +1,12 @@
 //! A repeated registration returns the same session (protocol section 8).
 
-use crate::ids::{ClientId, Op, RequestNumber};
+use vsr::entry::Operation;
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use vsr::ids::{ClientId, Op, RequestNumber};
+
 use crate::run::Simulation;
 use crate::testing::{count_protocol_events, filter_map_events, simulate_to_convergence};
 use crate::trace::EventKind;
-use crate::vsr::entry::Operation;
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 
 /// Counts the registrations that a replica executed as no-ops.
 fn repeats(sim: &Simulation, replica: u8) -> usize {

@@ -1,12 +1,13 @@
 //! Log repair. A lagging replica fetches each op's body once, in as few requests as the chunk size
 //! allows. A larger chunk is never slower, even on a link with little capacity.
 
-use crate::ids::{GROUP_PARTITION_0, Op, ReplicaId};
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use vsr::ids::{GROUP_PARTITION_0, Op, ReplicaId};
+use vsr::log::SlotState;
+use vsr::message::MessageKind;
+
 use crate::run::Simulation;
 use crate::testing::{assert_converges, count_protocol_events, simulate, simulate_to_convergence};
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
-use crate::vsr::log::SlotState;
-use crate::vsr::message::MessageKind;
 
 fn commit_min(sim: &Simulation, replica: u8) -> Op {
     sim.replica(ReplicaId(replica)).unwrap().commit_min

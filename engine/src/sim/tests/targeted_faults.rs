@@ -1,13 +1,14 @@
 //! Random faults aimed at view changes: crashes early in a view, and long-delayed messages.
 
-use crate::ids::{Process, ReplicaId, Tick};
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Process, ReplicaId, Tick};
+
 use crate::scenario::Verb;
 use crate::sim::simulator::Simulator;
 use crate::testing::{
     filter_map_events, recorded_protocol_events, simulate_to_convergence, simulator, step_ticks,
 };
 use crate::trace::{Actor, EventKind};
-use crate::vsr::events::protocol::ProtocolEvent;
 
 #[test]
 fn view_change_crashes_occur_only_early_in_a_view() {

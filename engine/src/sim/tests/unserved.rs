@@ -1,6 +1,8 @@
 //! A primary that serves nobody is replaced, and no other. Most runs are played on ten seeds.
 
-use crate::ids::{GROUP_PARTITION_0, ReplicaId};
+use vsr::events::protocol::{LeaveCause, ProtocolEvent};
+use vsr::ids::{GROUP_PARTITION_0, ReplicaId};
+
 use crate::oracle::Invariant;
 use crate::run::Simulation;
 use crate::testing::{
@@ -8,7 +10,6 @@ use crate::testing::{
     recorded_protocol_events, simulate, simulate_with_bug,
 };
 use crate::trace::EventKind;
-use crate::vsr::events::protocol::{LeaveCause, ProtocolEvent};
 
 fn runs(settings: &str, ticks: u32) -> impl Iterator<Item = Simulation> {
     (1..=10).map(move |seed| simulate(&format!("v=1&seed={seed}&{settings}"), ticks))

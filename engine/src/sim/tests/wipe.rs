@@ -1,6 +1,12 @@
 //! After a disk wipe, the replica rebuilds every group, or the stall is provably unavoidable.
 
-use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0, ReplicaId};
+use vsr::Replica;
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::{Ignored, ProtocolEvent};
+use vsr::ids::{GROUP_METADATA, GROUP_PARTITION_0, ReplicaId};
+use vsr::io::Status;
+use vsr::kind::MessageKind;
+
 use crate::oracle::Invariant;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::{Action, Verb};
@@ -9,11 +15,6 @@ use crate::testing::{
     inspect_replica, rejection_reasons, simulate, simulate_and_quiesce, simulate_to_convergence,
     simulation_from_url,
 };
-use crate::vsr::Replica;
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::{Ignored, ProtocolEvent};
-use crate::vsr::io::Status;
-use crate::vsr::kind::MessageKind;
 
 /// Returns the replica of every event that created a new, empty group.
 fn group_initializers(sim: &Simulation) -> Vec<ReplicaId> {

@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
+use vsr::collections::VecSet;
+use vsr::ids::{ClientId, Process, ReplicaId, ShardId, TICK_MICROS, Tick};
 
-use crate::collections::VecSet;
-use crate::ids::{ClientId, Process, ReplicaId, ShardId, TICK_MICROS, Tick};
 use crate::trace::event::{Event, EventKind, PacketOutcome};
 use crate::trace::schedule::TickSchedule;
 use crate::trace::text::Row;
@@ -286,7 +286,7 @@ fn title(kind: &EventKind, export: &Perfetto) -> String {
 }
 
 /// Returns a protocol event's variant name.
-fn protocol_event_title(note: &crate::vsr::events::protocol::ProtocolEvent) -> String {
+fn protocol_event_title(note: &vsr::events::protocol::ProtocolEvent) -> String {
     let text = format!("{note:?}");
     let end = text.find(|c: char| !c.is_ascii_alphanumeric());
     text[..end.unwrap_or(text.len())].to_owned()

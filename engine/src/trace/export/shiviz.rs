@@ -3,8 +3,9 @@
 
 use std::collections::BTreeMap;
 
+use vsr::ids::Process;
+
 use super::perfetto::owner;
-use crate::ids::Process;
 use crate::trace::event::{Event, EventKind, PacketOutcome};
 use crate::trace::text::Row;
 use crate::trace::text::labels::group;

@@ -5,15 +5,15 @@ use std::rc::Rc;
 
 use expect_test::{Expect, expect};
 use serde_json::Value;
-
-use crate::ids::{
+use vsr::ids::{
     ClientId, GROUP_PARTITION_0, Incarnation, Op, Process, ReplicaId, RequestNumber, Tick,
 };
+use vsr::message::{Message, MessageKind};
+
 use crate::scenario::{Action, Verb};
 use crate::testing::simulate;
 use crate::trace::text::tests::{CHECKSUM, sent};
 use crate::trace::*;
-use crate::vsr::message::{Message, MessageKind};
 
 const REPLICA_0: Process = Process::Replica(ReplicaId(0));
 const REPLICA_1: Process = Process::Replica(ReplicaId(1));

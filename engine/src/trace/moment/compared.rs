@@ -1,13 +1,11 @@
 //! The values on which a replica based a decision, and the few words that show them beside it.
 
 use serde::Serialize;
+use vsr::events::protocol::{EnterCause, Ignored, MergeOutcome, ProtocolEvent, RequestDropped};
+use vsr::io::Status;
+use vsr::message::Rejection;
 
 use crate::trace::labels::count;
-use crate::vsr::events::protocol::{
-    EnterCause, Ignored, MergeOutcome, ProtocolEvent, RequestDropped,
-};
-use crate::vsr::io::Status;
-use crate::vsr::message::Rejection;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]

@@ -1,12 +1,12 @@
 //! Which events are moments, and of what kind.
 
 use serde::{Deserialize, Serialize};
+use vsr::events::protocol::{Ignored, MergeOutcome, ProtocolEvent, SnapshotEvent};
+use vsr::ids::Process;
+use vsr::message::MessageKind;
 
-use crate::ids::Process;
 use crate::trace::class::is_major;
 use crate::trace::event::{EventKind, PacketOutcome};
-use crate::vsr::events::protocol::{Ignored, MergeOutcome, ProtocolEvent, SnapshotEvent};
-use crate::vsr::message::MessageKind;
 
 /// What happened in a moment. Unstable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -11,15 +11,15 @@ mod title;
 mod wording;
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::events::protocol::{EnterCause, ProtocolEvent};
+use vsr::events::reason::MergeOutcome;
+use vsr::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick, View};
+use vsr::message::Message;
 
 use super::event::{Actor, Event, EventKind};
 use super::milestones::MilestoneKind;
 use super::text::{Context, Row};
-use crate::ids::{Checksum, ClientId, GroupId, Op, ReplicaId, RequestNumber, Tick, View};
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::{EnterCause, ProtocolEvent};
-use crate::vsr::events::reason::MergeOutcome;
-use crate::vsr::message::Message;
 pub(crate) use compared::{Compared, Counted, refusal_label};
 pub use kind::MomentKind;
 

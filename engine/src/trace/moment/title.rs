@@ -1,12 +1,13 @@
 //! A moment's title, from the fields of its event. It is never cut out of the sentence, which may quote a user's words.
 
+use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
+use vsr::ids::Op;
+
 use super::{Compared, Moment, MomentKind};
-use crate::ids::Op;
 use crate::trace::event::EventKind;
 use crate::trace::text::is_reworded;
 use crate::trace::text::reasons::sender;
 use crate::trace::{Context, action_summary, labels};
-use crate::vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 
 impl Moment {
     /// `None` if the whole sentence will do.
@@ -53,11 +54,7 @@ impl Moment {
             (Merge, _) => "chose the new log".into(),
             (StartView, _) => format!("became primary of view {view}"),
             (Joined, _) => format!("joined view {view}"),
-            (Configuration, _)
-                if view
-                    .members(crate::ids::REPLICAS_MAX)
-                    .contains(self.replica?) =>
-            {
+            (Configuration, _) if view.members(vsr::ids::REPLICAS_MAX).contains(self.replica?) => {
                 format!("entered configuration {}", view.configuration())
             }
             (Commit, _) => format!("committed op {}", self.op?),

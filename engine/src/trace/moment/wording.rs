@@ -1,5 +1,7 @@
 //! A moment's sentence, which is the event log's unless that lists protocol fields or counts ticks.
 
+use vsr::events::protocol::ProtocolEvent;
+
 use super::{Moment, MomentKind};
 use crate::scenario::duration::duration_text;
 use crate::trace::event::EventKind;
@@ -7,7 +9,6 @@ use crate::trace::labels::{self, capitalised, count};
 use crate::trace::text::reasons::leave_cause_in;
 use crate::trace::text::reply_text;
 use crate::trace::{Context, describe_action};
-use crate::vsr::events::protocol::ProtocolEvent;
 
 impl Moment {
     pub(crate) fn describe(&mut self, context: &Context) {

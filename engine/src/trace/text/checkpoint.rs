@@ -1,7 +1,8 @@
 //! Event text for checkpoints and state transfer.
 
+use vsr::events::protocol::{SnapshotEvent, TransferCause, TransferEnd};
+
 use super::labels::{chunks, count};
-use crate::vsr::events::protocol::{SnapshotEvent, TransferCause, TransferEnd};
 
 /// Describes a checkpoint or state transfer event, as a phrase whose subject is the replica.
 pub(in crate::trace) fn describe(event: &SnapshotEvent) -> String {

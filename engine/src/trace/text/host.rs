@@ -1,9 +1,9 @@
 //! Event text for creating and deleting groups, routing messages to them, and disk errors.
 
-use crate::ids::ReplicaId;
-use crate::vsr::ReplicaConfig;
-use crate::vsr::events::host::{Allocation, HostEvent};
-use crate::vsr::message::MessageKind;
+use vsr::ReplicaConfig;
+use vsr::events::host::{Allocation, HostEvent};
+use vsr::ids::ReplicaId;
+use vsr::message::MessageKind;
 
 /// Describes a replica-level event, as a phrase whose subject is the replica.
 pub(in crate::trace) fn describe(event: HostEvent) -> String {
@@ -83,7 +83,7 @@ fn describe_message(from: Option<ReplicaId>, kind: MessageKind) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{GROUP_METADATA, Op, ShardId};
+    use vsr::ids::{GROUP_METADATA, Op, ShardId};
 
     fn cluster_config(replica_count: u8) -> ReplicaConfig {
         ReplicaConfig {

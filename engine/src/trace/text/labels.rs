@@ -1,12 +1,13 @@
 //! Shared labels for processes, op ranges and messages.
 
+use vsr::ids::{GROUP_METADATA, GroupId, Op, Process, REPLICAS_MAX, View};
+use vsr::io::{Status, Timer};
+use vsr::machine::codec::Answer;
+use vsr::message::{Frame, Message, Operation, Rejection};
+
 use super::login;
-use crate::ids::{GROUP_METADATA, GroupId, Op, Process, REPLICAS_MAX, View};
-use crate::machine::codec::Answer;
 use crate::scenario::MessageText;
 pub(crate) use crate::scenario::words::{count, list, numeral, process, request, ticks};
-use crate::vsr::io::{Status, Timer};
-use crate::vsr::message::{Frame, Message, Operation, Rejection};
 
 /// Describes a topic partition's answer to a poll: the texts that a user wrote, or else how many messages.
 pub(crate) fn messages_read(result: &[u8]) -> Option<String> {

@@ -1,7 +1,7 @@
 //! Event text for login attempts and their results. It must never include a secret.
 
-use crate::ids::UserId;
-use crate::vsr::login::{Credentials, Login, LoginOutcome, LoginRefusal};
+use vsr::ids::UserId;
+use vsr::login::{Credentials, Login, LoginOutcome, LoginRefusal};
 
 /// Describes a login's credentials without revealing them, such as `as root with a password`.
 pub(in crate::trace) fn describe_credentials(login: &Login) -> String {
@@ -50,7 +50,7 @@ mod tests {
     use std::rc::Rc;
 
     use super::*;
-    use crate::ids::{ClientId, Op};
+    use vsr::ids::{ClientId, Op};
 
     fn login_decision(proof: Credentials, answer: Result<UserId, LoginRefusal>) -> LoginOutcome {
         LoginOutcome {

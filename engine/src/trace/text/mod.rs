@@ -14,16 +14,16 @@ use std::collections::VecDeque;
 use std::fmt;
 
 use serde::Serialize;
+use vsr::collections::sort_by;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick, View};
+use vsr::kind::MessageType;
+use vsr::message::{Frame, Message, MessageKind, Reply};
+use vsr::quorum::Quorums;
 
 use super::class::{EventClass, class_of, is_major};
 use super::event::{Actor, Event, EventKind, PacketOutcome, RejectedAction, SourcedAction};
-use crate::collections::sort_by;
-use crate::vsr::quorum::Quorums;
 
-use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, ReplicaId, Tick, View};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::kind::MessageType;
-use crate::vsr::message::{Frame, Message, MessageKind, Reply};
 use labels::numeral;
 
 /// One row of the event log.
@@ -126,7 +126,7 @@ fn describe_skipped_merge(note: &ProtocolEvent, context: &Context<'_>) -> Option
     else {
         return None;
     };
-    (mutation == crate::vsr::mutation::Mutation::SkipLogMerge)
+    (mutation == vsr::mutation::Mutation::SkipLogMerge)
         .then(|| format!("skipped the merge for view {view} and kept its own log: head op {head}"))
 }
 

@@ -1,11 +1,12 @@
 //! Event text where a disabled rule made a replica do something other than what the event usually means.
 
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::{AckDurability, Ignored, ProtocolEvent};
+use vsr::ids::{GroupId, Op, ReplicaId};
+use vsr::mutation::Mutation;
+
 use super::Context;
-use crate::ids::{GroupId, Op, ReplicaId};
 use crate::trace::Event;
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::{AckDurability, Ignored, ProtocolEvent};
-use crate::vsr::mutation::Mutation;
 
 /// One replica's instance of a group.
 type Member = (ReplicaId, GroupId);

@@ -1,18 +1,19 @@
 //! Event text for a replica's decisions and their reasons.
 
+use vsr::ReplicaSet;
+use vsr::events::protocol::{
+    AbdicationCause, AckDurability, EnterCause, Ignored, LeaveCause, MergeOutcome, ProtocolEvent,
+    RequestDropped,
+};
+use vsr::ids::{Incarnation, Op, ReplicaId, View};
+use vsr::io::Status;
+use vsr::message::{Operation, Prepare, Vote};
+use vsr::quorum::Quorums;
+
 use super::checkpoint;
 use super::host;
 use super::labels::{self, count, ops};
 use super::login;
-use crate::ids::{Incarnation, Op, ReplicaId, View};
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::{
-    AbdicationCause, AckDurability, EnterCause, Ignored, LeaveCause, MergeOutcome, ProtocolEvent,
-    RequestDropped,
-};
-use crate::vsr::io::Status;
-use crate::vsr::message::{Operation, Prepare, Vote};
-use crate::vsr::quorum::Quorums;
 
 /// Describes a protocol event, as a phrase whose subject is the replica.
 pub(in crate::trace) fn describe(

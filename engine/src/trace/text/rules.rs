@@ -1,6 +1,6 @@
 //! A short clause for each rule that can be disabled, for readers who do not know the protocol.
 
-use crate::vsr::mutation::Mutation;
+use vsr::mutation::Mutation;
 
 /// Returns a short lowercase summary of the protocol rule that `mutation` disables.
 #[must_use]

@@ -1,10 +1,11 @@
 //! Descriptions of script actions, triggers and expectations.
 
+use vsr::message::Frame;
+
 use super::labels::{self, ticks};
 use crate::scenario::duration::duration_text;
 use crate::scenario::words::describe_condition;
 use crate::scenario::{Action, GroupCondition, GroupName, StoryAction, Trigger, Verb};
-use crate::vsr::message::Frame;
 
 /// Describes a story action with its trigger: `When R1 is primary of view 1: C3 writes to R1`.
 #[must_use]

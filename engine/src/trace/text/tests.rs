@@ -3,15 +3,15 @@
 use std::rc::Rc;
 
 use expect_test::{Expect, expect};
-
-use super::*;
-use crate::ids::{Checksum, GROUP_PARTITION_0, Incarnation, RequestNumber};
-use crate::scenario::Action;
-use crate::trace::{Recorder, Recording};
-use crate::vsr::io::Timer;
-use crate::vsr::message::{
+use vsr::ids::{Checksum, GROUP_PARTITION_0, Incarnation, RequestNumber};
+use vsr::io::Timer;
+use vsr::message::{
     DoViewChange, Header, Operation, Prepare, Rejection, Reply, Request, StartView,
 };
+
+use super::*;
+use crate::scenario::Action;
+use crate::trace::{Recorder, Recording};
 
 pub(in crate::trace) const CHECKSUM: Checksum = Checksum(7);
 

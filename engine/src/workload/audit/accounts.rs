@@ -4,10 +4,11 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use crate::collections::VecMap;
-use crate::ids::{Op, Tick, UserId};
-use crate::machine::metadata::Command;
-use crate::vsr::login::{Credentials, LoginOutcome, LoginRefusal};
+use vsr::collections::VecMap;
+use vsr::ids::{Op, Tick, UserId};
+use vsr::login::{Credentials, LoginOutcome, LoginRefusal};
+use vsr::machine::metadata::Command;
+
 use crate::workload::model::metadata::{MetadataModel, TokenRow, UserRow};
 
 /// Number of past credential states to keep. Logins at a replica that lags further are not checked.

@@ -6,15 +6,16 @@
 //!   Shards run concurrently, so a deletion has until the end of the tick in which the replica executes it.
 //! - A registration names that user, and any other request needs a session that this user opened.
 
+use vsr::collections::VecMap;
+use vsr::digest::checksum_bytes;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Checksum, ClientId, GROUP_METADATA, Op, REPLICAS_MAX, ReplicaId, Tick, UserId};
+use vsr::login::LoginOutcome;
+use vsr::message::{Operation, Rejection};
+use vsr::shard::bus::Admission;
+
 use super::accounts::{Accounts, Grant};
-use crate::collections::VecMap;
-use crate::digest::checksum_bytes;
-use crate::ids::{Checksum, ClientId, GROUP_METADATA, Op, REPLICAS_MAX, ReplicaId, Tick, UserId};
-use crate::shard::bus::Admission;
 use crate::trace::EventKind;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::login::LoginOutcome;
-use crate::vsr::message::{Operation, Rejection};
 
 #[derive(Debug, Default)]
 pub(super) struct Admissions([ReplicaLogins; REPLICAS_MAX as usize]);

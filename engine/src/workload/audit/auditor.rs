@@ -8,17 +8,17 @@ mod rollback;
 use std::rc::Rc;
 
 use serde::Serialize;
+use vsr::ReplicaSet;
+use vsr::collections::VecMap;
+use vsr::digest::checksum_bytes;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Checksum, ClientId, Op, RequestNumber};
+use vsr::machine::codec::{Answer, Command};
+use vsr::machine::{Genesis, Retention};
+use vsr::message::{Header, Operation, Prepare, Reply};
+use vsr::mutation::Mutation;
 
-use crate::collections::VecMap;
-use crate::digest::checksum_bytes;
-use crate::ids::{Checksum, ClientId, Op, RequestNumber};
-use crate::machine::codec::{Answer, Command};
-use crate::machine::{Genesis, Retention};
 use crate::trace::EventKind;
-use crate::vsr::ReplicaSet;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Header, Operation, Prepare, Reply};
-use crate::vsr::mutation::Mutation;
 use crate::workload::model::metadata::MetadataModel;
 use crate::workload::model::partition::PartitionModel;
 use crate::workload::model::reference::{Expected, ReferenceModel};
@@ -597,7 +597,7 @@ impl Auditor {
     /// Whether the auditor's bookkeeping is bounded by the number of clients rather than requests.
     #[cfg(test)]
     pub(in crate::workload) fn is_memory_bounded(&self) -> bool {
-        let clients = usize::from(crate::ids::CLIENTS_MAX);
+        let clients = usize::from(vsr::ids::CLIENTS_MAX);
         self.in_flight.len() <= 2 * clients && self.registrations.len() <= clients
     }
 

@@ -5,21 +5,22 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use vsr::collections::{VecMap, sort_by};
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick, View};
+use vsr::io::Durability;
+use vsr::login::LoginOutcome;
+use vsr::machine::metadata::Command;
+use vsr::machine::{Genesis, Machine, Retention};
+use vsr::message::Frame;
+use vsr::shard::bus::Admission;
+use vsr::shard::secrets::HashedSecret;
+
 use super::accounts::Accounts;
 use super::admissions::Admissions;
 use super::auditor::{AuditFinding, AuditInvariant, Auditor, Refusal};
 use super::offsets::Offsets;
-use crate::collections::{VecMap, sort_by};
-use crate::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick, View};
-use crate::machine::metadata::Command;
-use crate::machine::{Genesis, Machine, Retention};
-use crate::shard::bus::Admission;
-use crate::shard::secrets::HashedSecret;
 use crate::trace::EventKind;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::io::Durability;
-use crate::vsr::login::LoginOutcome;
-use crate::vsr::message::Frame;
 use crate::workload::model::metadata::MetadataModel;
 use crate::workload::ops::PartitionSummary;
 use crate::workload::outcome::Coverage;

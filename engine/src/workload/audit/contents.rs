@@ -1,11 +1,12 @@
 //! Compares each replica's final state with its group's reference model, in linear time.
 
+use vsr::ReplicaSet;
+use vsr::digest::checksum_bytes;
+use vsr::ids::{Op, ReplicaId};
+use vsr::machine::Machine;
+use vsr::machine::metadata::Catalogue;
+
 use super::auditor::{AuditFinding, AuditInvariant, Auditor};
-use crate::digest::checksum_bytes;
-use crate::ids::{Op, ReplicaId};
-use crate::machine::Machine;
-use crate::machine::metadata::Catalogue;
-use crate::vsr::ReplicaSet;
 use crate::workload::model::difference;
 
 impl Auditor {

@@ -11,14 +11,15 @@
 
 use std::rc::Rc;
 
+use vsr::collections::VecMap;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, RequestNumber, View};
+use vsr::machine::{self, Retention};
+use vsr::message::{Message, Reply};
+
 use super::auditor::Losses;
-use crate::collections::VecMap;
-use crate::ids::{ClientId, GROUP_METADATA, GroupId, Op, Process, RequestNumber, View};
-use crate::machine::{self, Retention};
 use crate::oracle::{Operation, SearchResult, search};
 use crate::trace::{Event, EventKind};
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Message, Reply};
 use crate::workload::model::sequential::PartitionModel;
 
 /// Maximum number of operations recorded per group.

@@ -6,11 +6,12 @@
 
 use std::collections::VecDeque;
 
+use vsr::collections::VecMap;
+use vsr::ids::{ClientId, Op, Process, REPLICAS_MAX, ReplicaId, RequestNumber};
+use vsr::machine::codec::{Answer, Command};
+use vsr::message::{Frame, Message, Reply};
+
 use super::auditor::{AuditFinding, AuditInvariant};
-use crate::collections::VecMap;
-use crate::ids::{ClientId, Op, Process, REPLICAS_MAX, ReplicaId, RequestNumber};
-use crate::machine::codec::{Answer, Command};
-use crate::vsr::message::{Frame, Message, Reply};
 
 /// A reply does not say whether it answers a store or a read, so this many requests are remembered.
 const REQUESTS_MAX: usize = 1_024;

@@ -2,12 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use vsr::digest::mix;
+use vsr::ids::GROUP_PARTITION_0;
+use vsr::io::Durability;
+use vsr::machine::codec::{Command as PartitionCommand, POLL_MAX};
+use vsr::machine::metadata::{self, TopicPath};
+
 use super::*;
-use crate::digest::mix;
-use crate::ids::GROUP_PARTITION_0;
-use crate::machine::codec::{Command as PartitionCommand, POLL_MAX};
-use crate::machine::metadata::{self, TopicPath};
-use crate::vsr::io::Durability;
 use crate::workload::outcome::Coverage;
 use crate::workload::testing::FakeCluster;
 
@@ -233,7 +234,7 @@ fn workload_renames_and_deletes_only_its_own_entities() {
     let stream = metadata::Command::CreateStream { name: "mine" }.encode();
     cluster.round_trip(ClientId(7), GROUP_METADATA, &stream);
     let topic = metadata::Command::CreateTopic {
-        stream: crate::ids::StreamId(2),
+        stream: vsr::ids::StreamId(2),
         name: "mine",
         durability: Durability::Persisted,
         partitions: 1,

@@ -2,9 +2,10 @@
 
 use std::fmt::Display;
 
-use crate::machine::metadata::{
+use vsr::machine::metadata::{
     Answer, Catalogue, ConsumerGroupView, StreamView, TopicView, UserView,
 };
+
 use crate::scenario::excerpt_for_error;
 
 const DIFFERENCES_MAX: usize = 2;
@@ -203,9 +204,9 @@ impl Properties {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ids::{ClientId, ConsumerGroupId, GroupId, StreamId, TopicId};
-    use crate::vsr::io::Durability;
     use crate::workload::model::reference::Expected;
+    use vsr::ids::{ClientId, ConsumerGroupId, GroupId, StreamId, TopicId};
+    use vsr::io::Durability;
 
     fn catalogue() -> Catalogue {
         let stream = |id| StreamView {

@@ -3,10 +3,11 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use crate::digest::checksum_bytes;
-use crate::ids::Checksum;
-use crate::machine::Retention;
-use crate::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
+use vsr::digest::checksum_bytes;
+use vsr::ids::Checksum;
+use vsr::machine::Retention;
+use vsr::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
+
 use crate::scenario::excerpt_for_error;
 use crate::workload::ops::{CONSUMERS, PartitionSummary};
 

@@ -1,11 +1,12 @@
 //! A common interface to the reference models of the metadata and of a topic partition.
 
+use vsr::machine::codec;
+use vsr::machine::metadata::{self, Answer};
+use vsr::message::Prepare;
+
 use super::difference;
 use super::metadata::MetadataModel;
 use super::partition::{self, PartitionModel};
-use crate::machine::codec;
-use crate::machine::metadata::{self, Answer};
-use crate::vsr::message::Prepare;
 
 /// The reference model of one consensus group.
 #[derive(Debug)]

@@ -1,11 +1,12 @@
 //! The sequential model of a topic partition, with undo, for the linearizability checker. It is
 //! separate from the auditor's model so that one bug cannot affect both.
 
-use crate::collections::VecMap;
-use crate::digest::{checksum_bytes, mix};
-use crate::ids::Checksum;
-use crate::machine::Retention;
-use crate::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
+use vsr::collections::VecMap;
+use vsr::digest::{checksum_bytes, mix};
+use vsr::ids::Checksum;
+use vsr::machine::Retention;
+use vsr::machine::codec::{Answer, Command, PINNED_MAX, Payloads, Refusal};
+
 use crate::oracle::{Operation, Sequential};
 
 /// Tracks the checksums of all messages, and the consumer offsets.

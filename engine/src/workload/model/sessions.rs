@@ -1,8 +1,8 @@
 //! The reference model of client sessions. It must share no code with the real session table.
 
-use crate::collections::VecMap;
-use crate::ids::{Checksum, ClientId, Op, RequestNumber};
-use crate::vsr::message::Header;
+use vsr::collections::VecMap;
+use vsr::ids::{Checksum, ClientId, Op, RequestNumber};
+use vsr::message::Header;
 
 /// How many replies per session a replica must be able to resend.
 const CACHED_REPLIES: usize = 5;

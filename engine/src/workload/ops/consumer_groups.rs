@@ -2,11 +2,12 @@
 
 use std::rc::Rc;
 
-use super::{RequestBuilder, is_created_by_workload, pick};
-use crate::ids::ConsumerGroupId;
-use crate::machine::metadata::{
+use vsr::ids::ConsumerGroupId;
+use vsr::machine::metadata::{
     CONSUMER_GROUPS_OF_TOPIC_MAX, Command, ConsumerGroupPath, MEMBERS_MAX, TopicPath,
 };
+
+use super::{RequestBuilder, is_created_by_workload, pick};
 use crate::prng::Rng;
 use crate::workload::outcome::Outcome;
 

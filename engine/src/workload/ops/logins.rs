@@ -3,9 +3,10 @@
 
 use std::rc::Rc;
 
+use vsr::login::{Credentials, LoginRefusal};
+
 use super::pick;
 use crate::prng::Rng;
-use crate::vsr::login::{Credentials, LoginRefusal};
 use crate::workload::audit::accounts::Accounts;
 
 /// Percentage of login attempts that are meant to be rejected.

@@ -8,12 +8,13 @@ pub(super) mod logins;
 
 use std::rc::Rc;
 
+use vsr::ids::{ClientId, StreamId, TopicId, UserId};
+use vsr::machine::metadata::{Command, TopicPath};
+
 use super::action::Action;
 use super::audit::accounts::Accounts;
 use super::model::metadata::MetadataModel;
 use super::outcome::Outcome;
-use crate::ids::{ClientId, StreamId, TopicId, UserId};
-use crate::machine::metadata::{Command, TopicPath};
 use crate::prng::Rng;
 
 mod consumer_groups;

@@ -2,9 +2,10 @@
 
 use std::rc::Rc;
 
+use vsr::ids::ClientId;
+use vsr::machine::codec::{Command, send_messages};
+
 use super::pick;
-use crate::ids::ClientId;
-use crate::machine::codec::{Command, send_messages};
 use crate::prng::Rng;
 use crate::workload::action::Action;
 use crate::workload::outcome::Outcome;

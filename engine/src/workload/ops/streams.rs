@@ -2,14 +2,15 @@
 
 use std::rc::Rc;
 
-use super::{RequestBuilder, pick};
-use crate::ids::StreamId;
-use crate::machine::metadata::{
+use vsr::ids::StreamId;
+use vsr::io::Durability;
+use vsr::machine::metadata::{
     Command, PARTITIONS_ALIVE_MAX, PARTITIONS_AT_ONCE_MAX, PARTITIONS_OF_TOPIC_MAX, STREAMS_MAX,
     TOPICS_OF_STREAM_MAX, TopicPath,
 };
+
+use super::{RequestBuilder, pick};
 use crate::prng::Rng;
-use crate::vsr::io::Durability;
 use crate::workload::outcome::Outcome;
 
 /// Maximum initial partitions of a generated topic. Small, because each is a consensus group.

@@ -4,9 +4,10 @@
 
 use std::rc::Rc;
 
+use vsr::ids::UserId;
+use vsr::machine::metadata::{Command, Password, ROOT, TOKENS_MAX, USERS_MAX};
+
 use super::{RequestBuilder, is_created_by_workload, pick};
-use crate::ids::UserId;
-use crate::machine::metadata::{Command, Password, ROOT, TOKENS_MAX, USERS_MAX};
 use crate::prng::Rng;
 use crate::workload::outcome::Outcome;
 

@@ -13,9 +13,10 @@ mod tests;
 
 use std::ops::RangeInclusive;
 
+use vsr::written::{RuleName, WrittenRules};
+
 use crate::error::InputError;
 use crate::trace::labels::count;
-use crate::vsr::written::{RuleName, WrittenRules};
 
 /// The longest log, the highest view, and the most requests of one session. It leaves room above a constant of 5,000.
 const RUN_SIZE_MAX: u64 = 5_100;

@@ -6,10 +6,9 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
+use vsr::written::expression::{ArithmeticError, Evaluated, Expression, Operator, precedence};
+
 use super::{Question, Situation, Size};
-use crate::vsr::written::expression::{
-    ArithmeticError, Evaluated, Expression, Operator, precedence,
-};
 
 /// From how many sizes the search goes on. A remainder has branches without end.
 const EXPANSIONS_MAX: usize = 200;

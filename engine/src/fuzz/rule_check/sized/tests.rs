@@ -1,12 +1,13 @@
 //! Checks each situation against the run that it describes.
 
+use vsr::ids::GROUP_PARTITION_0;
+use vsr::written::log_values;
+
 use super::super::tests::{RIGHT, rules, table};
 use super::*;
-use crate::ids::GROUP_PARTITION_0;
 use crate::run::Simulation;
 use crate::scenario::{LINK_BYTES_MAX, decode};
 use crate::trace::{Recorder, Recording};
-use crate::vsr::written::log_values;
 
 /// Plays a run with right rules, and says what is wrong with it, if anything.
 fn mismatch(link: &str, question: &Question) -> Option<String> {

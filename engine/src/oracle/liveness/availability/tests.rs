@@ -1,13 +1,14 @@
 //! Late replies, starved clients, endless view changes, and the exceptions to I16.
 
+use vsr::events::protocol::{EnterCause, LeaveCause, ProtocolEvent};
+use vsr::ids::{Checksum, Incarnation, Op, RequestNumber};
+use vsr::message::Message;
+use vsr::timeout::Timer;
+
 use super::*;
-use crate::ids::{Checksum, Incarnation, Op, RequestNumber};
 use crate::oracle::liveness::active_faults::{IDLE_CHECK_INTERVAL, LazyConnectivity, Timing};
 use crate::oracle::testing::{FakeCluster, GROUP, chain};
 use crate::trace::{EventKind, PacketOutcome};
-use crate::vsr::events::protocol::{EnterCause, LeaveCause, ProtocolEvent};
-use crate::vsr::message::Message;
-use crate::vsr::timeout::Timer;
 
 fn send_request(world: &mut FakeCluster) {
     world.event(EventKind::Requested {
@@ -238,7 +239,7 @@ fn healthy_quorum_is_the_previous_one_or_else_the_largest() {
     };
     let mut availability = Availability::new(
         &world.config,
-        Sizes::new(&world.config, crate::vsr::Deployment::default()),
+        Sizes::new(&world.config, vsr::Deployment::default()),
     );
     assert_eq!(find(&availability, &world), [0, 1, 2, 3, 4]);
     // R0 to R3 are fully connected, but R4 is not connected to R0 or R1.

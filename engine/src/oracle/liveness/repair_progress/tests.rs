@@ -2,12 +2,13 @@
 
 use std::rc::Rc;
 
+use vsr::events::protocol::{Ignored, ProtocolEvent, SnapshotEvent};
+use vsr::ids::Process;
+use vsr::io::Timer;
+use vsr::message::{Message, MessageKind, Prepare};
+
 use super::*;
-use crate::ids::Process;
 use crate::oracle::testing::{FakeCluster, chain, fork};
-use crate::vsr::events::protocol::{Ignored, ProtocolEvent, SnapshotEvent};
-use crate::vsr::io::Timer;
-use crate::vsr::message::{Message, MessageKind, Prepare};
 
 fn request_repair(world: &mut FakeCluster, from: u64, through: u64) {
     world.protocol_event(
@@ -115,7 +116,7 @@ fn requesting_new_or_dropped_ops_is_not_a_livelock() {
             ProtocolEvent::EntryDropped {
                 op: Op(20),
                 checksum: chain(1)[0].checksum,
-                view: crate::ids::View(0),
+                view: vsr::ids::View(0),
             },
         );
     }
@@ -359,7 +360,7 @@ fn no_repair_progress_is_required_under_exempt_conditions() {
             world.members[1].status = Status::Recovering;
         }),
         ("has not installed its view's log", |world| {
-            world.members[1].view = crate::ids::View(1);
+            world.members[1].view = vsr::ids::View(1);
         }),
         ("paused or slow", |world| {
             world.active_faults.unhealthy = vec![ReplicaId(1)];

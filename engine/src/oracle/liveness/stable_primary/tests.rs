@@ -1,15 +1,16 @@
 //! View changes with and without a valid cause.
 
+use vsr::Obstacle;
+use vsr::events::host::HostEvent;
+use vsr::events::protocol::EnterCause;
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::ShardId;
+use vsr::message::MessageKind;
+
 use super::*;
-use crate::ids::ShardId;
 use crate::oracle::testing::FakeCluster;
 use crate::scenario::{Action, Verb};
 use crate::trace::{Actor, EventKind, SourcedAction};
-use crate::vsr::Obstacle;
-use crate::vsr::events::host::HostEvent;
-use crate::vsr::events::protocol::EnterCause;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::MessageKind;
 
 /// Longer than the period in which a past fault can justify a view change.
 const LONG: u64 = 3_000;

@@ -1,9 +1,10 @@
 //! Tests of I4 on synthetic events.
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::Tick;
+
 use super::*;
-use crate::ids::Tick;
 use crate::oracle::testing::{FakeCluster, GROUP, chain, fork};
-use crate::vsr::events::protocol::ProtocolEvent;
 
 #[test]
 fn new_view_missing_an_acknowledged_op_is_a_violation() {

@@ -1,8 +1,9 @@
 //! Tests of the safety half of I17 on synthetic DoViewChange messages.
 
+use vsr::message::Message;
+
 use super::*;
 use crate::oracle::testing::{FakeCluster, chain, do_view_change};
-use crate::vsr::message::Message;
 
 fn send_vote(world: &mut FakeCluster, replica: u8, vote: &Rc<DoViewChange>) {
     world.send(replica, 1, Message::DoViewChange(Rc::clone(vote)));

@@ -2,17 +2,20 @@
 
 use std::rc::Rc;
 
+use vsr::events::reason::Ignored;
+use vsr::ids::{GROUP_PARTITION_0 as GROUP, Process};
+use vsr::kind::MessageKind;
+use vsr::message::{Frame, Header};
+use vsr::sync::snapshot::SnapshotManifest;
+use vsr::{Context, Input};
+
+use vsr::step::ReplicaStep;
+
 use super::*;
-use crate::ids::{GROUP_PARTITION_0 as GROUP, Process};
 use crate::testing::{recorded_protocol_events, simulate};
-use crate::vsr::events::reason::Ignored;
-use crate::vsr::kind::MessageKind;
-use crate::vsr::message::{Frame, Header};
-use crate::vsr::sync::snapshot::SnapshotManifest;
-use crate::vsr::{Context, Input};
 
 #[derive(Clone, Copy)]
-enum Step {
+enum Move {
     /// Asks a peer for entries, and skips this many missing ops.
     Repair(u8, u64),
     Fill,
@@ -22,10 +25,10 @@ enum Step {
     Chunks(u8, u64),
     Restart,
 }
-use Step::*;
+use Move::*;
 
 /// Returns what R2 of three replicas did wrong in these steps, or nothing.
-fn judge(steps: &[Step]) -> &'static str {
+fn judge(steps: &[Move]) -> &'static str {
     let sim = simulate("v=1&load=0&do=0.warm.1", 400);
     let shared = sim.simulator().group(ReplicaId(2), GROUP).unwrap();
     let group = &mut *shared.borrow_mut();
@@ -38,7 +41,7 @@ fn judge(steps: &[Step]) -> &'static str {
     };
     let idle = ReplicaStep::take(&mut group.replica, Input::Tick, ctx);
     let mut checker = CatchUp::default();
-    checker.check(&idle).unwrap();
+    checker.check(&Step(&idle)).unwrap();
     let effects = Vec::from_iter(steps.iter().map(|&step| match step {
         Repair(to, skipped) => {
             let (to, from) = (ReplicaId(to), Op(missing.0 + skipped));
@@ -84,7 +87,7 @@ fn judge(steps: &[Step]) -> &'static str {
         if let Offer(from, snapshot) | IgnoredOffer(from, snapshot) = step {
             forged.frame = Some(Frame {
                 from: Process::Replica(ReplicaId(from)),
-                to: Process::Replica(forged.id()),
+                to: Process::Replica(Step(&forged).id()),
                 group: GROUP,
                 view: View(0),
                 incarnation: Incarnation(1),
@@ -100,7 +103,7 @@ fn judge(steps: &[Step]) -> &'static str {
             });
         }
         forged.after.incarnation.0 += u32::from(matches!(step, Restart));
-        if let Err((_, what)) = checker.check(&forged) {
+        if let Err((_, what)) = checker.check(&Step(&forged)) {
             return what;
         }
     }

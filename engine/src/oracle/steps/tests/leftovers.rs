@@ -1,17 +1,18 @@
 //! What must end with a view or a role, and what a replica owes the peers of a newer view or configuration.
 
+use vsr::ids::GROUP_METADATA;
+use vsr::message::Header;
+use vsr::step::State;
+use vsr::sync::snapshot::SnapshotManifest;
+
 use super::*;
-use crate::ids::GROUP_METADATA;
-use crate::vsr::message::Header;
-use crate::vsr::step::State;
-use crate::vsr::sync::snapshot::SnapshotManifest;
 
 /// Returns what is wrong with a replica's timers, if a step changes its state but none of them.
 fn keep_timers(subject: &Subject, change: impl FnOnce(&mut State)) -> &'static str {
     let mut result = Ok(());
     subject.alter(Input::Tick, |step| {
         change(&mut step.after);
-        result = timer_roles::check(step);
+        result = timer_roles::check(&Step(step));
     });
     result.err().map_or("", |it| it.1)
 }
@@ -61,6 +62,7 @@ fn a_message_from_a_newer_view_draws_a_request_once_per_probe_interval() {
         let (op, checksum) = (Op(3), Checksum(1));
         let ack = backup.frame(1, 2, Message::PrepareOk { op, checksum });
         backup.forge(Input::Frame(ack), |step| {
+            let step = Step(step);
             let notes = step.events().cloned().map(Effect::Note);
             (!may_send).then(|| notes.collect())
         })
@@ -95,13 +97,13 @@ fn an_offer_ends_with_its_history() {
         let mut result = Ok(());
         backup.alter(Input::Tick, |idle| {
             let mut checker = histories::OfferViews::default();
-            let context = StepContext::of(idle, &Default::default());
-            checker.check(idle, context).unwrap();
+            let context = StepContext::of(&Step(idle), &Default::default());
+            checker.check(&Step(idle), context).unwrap();
             let mut step = copy(idle, &[]);
             step.before.view = View(offered_in);
             step.frame = Some(backup.frame(0, offered_in, offer));
-            checker.check(&step, context).unwrap();
-            result = checker.check(&copy(idle, &request), context);
+            checker.check(&Step(&step), context).unwrap();
+            result = checker.check(&Step(&copy(idle, &request)), context);
         });
         result.err().map_or("", |it| it.1)
     };

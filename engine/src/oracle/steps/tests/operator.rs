@@ -1,10 +1,11 @@
 //! The decisions after a survey. R2 is silent, so R0 and R1 are a bare quorum. A decision is wrong if the checker is
 //! shown another report from R1 than the primary gets.
 
+use vsr::events::reason::Ignored;
+use vsr::kind::MessageKind;
+use vsr::{Health, Wish};
+
 use super::*;
-use crate::vsr::events::reason::Ignored;
-use crate::vsr::kind::MessageKind;
-use crate::vsr::{Health, Wish};
 
 const ROUND_TICKS: u64 = 50;
 const READY: Health = Health {

@@ -1,9 +1,10 @@
 //! What a replica owes for an input. Each test takes the response out of a step that had one.
 
+use vsr::digest::checksum_bytes;
+use vsr::ids::{ClientId, RequestNumber};
+use vsr::message::{Operation, Request};
+
 use super::*;
-use crate::digest::checksum_bytes;
-use crate::ids::{ClientId, RequestNumber};
-use crate::vsr::message::{Operation, Request};
 
 /// Checks that a step is accepted as it is, and reported without its effects.
 #[track_caller]
@@ -136,7 +137,7 @@ impl Subject {
     fn sent_ping(&self) -> Message {
         let mut ping = None;
         self.alter(Input::StepDown, |step| {
-            ping = step.sent().next().map(|it| it.1.clone())
+            ping = Step(step).sent().next().map(|it| it.1.clone())
         });
         ping.unwrap()
     }

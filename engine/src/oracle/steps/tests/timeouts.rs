@@ -108,9 +108,10 @@ fn a_stale_message_ends_no_vote_even_with_a_step_down() {
         let backup = Subject::new(&format!("{WARM}_a0.step-down.0"), 2);
         let violation = backup.forge(Input::Frame(backup.frame(0, 0, HEARTBEAT)), |step| {
             let (from, view) = (View(1), View(2));
-            let cause = crate::vsr::events::protocol::EnterCause::StepDown;
+            let cause = vsr::events::protocol::EnterCause::StepDown;
             step.before.has_voted = had_voted;
             (step.after.view, step.after.status) = (view, Status::ViewChange);
+            let step = Step(step);
             let events =
                 step.events()
                     .cloned()

@@ -1,7 +1,8 @@
 //! The reasons for votes and view changes. Each test hides the reason from a step that had one.
 
+use vsr::events::protocol::EnterCause;
+
 use super::*;
-use crate::vsr::events::protocol::EnterCause;
 
 #[test]
 fn a_vote_needs_a_timeout_that_has_expired() {

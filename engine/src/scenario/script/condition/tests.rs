@@ -1,7 +1,8 @@
 //! Evaluates conditions against a synthetic cluster.
 
+use vsr::ids::{GROUP_METADATA, GROUP_PARTITION_0};
+
 use super::*;
-use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0};
 use crate::scenario::{Baseline, GroupCondition};
 
 const GROUPS: [GroupId; 2] = [GROUP_METADATA, GROUP_PARTITION_0];

@@ -1,8 +1,12 @@
 //! Parses, formats and checks the arguments of verbs.
 
+use vsr::ReplicaSet;
+use vsr::ids::{ClientId, Op, Process, REPLICAS_MAX, ReplicaId};
+use vsr::journal::COPIES;
+use vsr::kind::KindSet;
+use vsr::mutation::Mutation;
+
 use super::ACTION_TICKS_MAX;
-use crate::ids::{ClientId, Op, Process, REPLICAS_MAX, ReplicaId};
-use crate::journal::COPIES;
 use crate::prng::Stream;
 use crate::regions::Region;
 use crate::scenario::duration::parse_duration;
@@ -11,9 +15,6 @@ use crate::scenario::script::targets::{
     Links, OP_KINDS, PacketName, WalPart, check_process, parse_kinds, parse_op, parse_replica,
 };
 use crate::scenario::{Cluster, Condition, MessageText, Profile, Setting, Skew, suggest};
-use crate::vsr::ReplicaSet;
-use crate::vsr::kind::KindSet;
-use crate::vsr::mutation::Mutation;
 
 /// An argument that says which replicas a verb acts on.
 pub(crate) enum Target<'a> {

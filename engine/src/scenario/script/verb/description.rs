@@ -1,10 +1,10 @@
 //! What a verb does, in the terms that every other feature asks about.
 
 use serde::Serialize;
+use vsr::ids::ReplicaId;
 
 use super::table::TOOLS;
 use super::{ALIASES, Target, Verb};
-use crate::ids::ReplicaId;
 use crate::process_set::ProcessSet;
 use crate::scenario::Links;
 use crate::scenario::fault::FaultKind;
@@ -153,7 +153,7 @@ impl Verb {
 
 impl Links {
     pub(crate) fn of_replica(replica: ReplicaId) -> Self {
-        let from = ProcessSet::from_iter([crate::ids::Process::Replica(replica)]);
+        let from = ProcessSet::from_iter([vsr::ids::Process::Replica(replica)]);
         Self { from, to: from }
     }
 }

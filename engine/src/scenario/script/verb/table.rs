@@ -2,6 +2,12 @@
 
 use std::fmt;
 
+use vsr::ReplicaSet;
+use vsr::ids::{ClientId, Op, ReplicaId};
+use vsr::kind::KindSet;
+use vsr::machine::codec::quoted;
+use vsr::mutation::Mutation;
+
 use super::Effect::{
     Asserts, Configures, Damages, Directs, Ends, Opens, Operates, Packet, Request,
 };
@@ -9,8 +15,6 @@ use super::Needs::{Clock, Disk, Down, Link, Power, Running};
 use super::arguments::*;
 use super::description::{menu, switch, tool};
 use super::{ACTION_TICKS_MAX, ArgumentSource, Effect, SLOW_FACTOR_MAX, Tool, Usage, usage_error};
-use crate::ids::{ClientId, Op, ReplicaId};
-use crate::machine::codec::quoted;
 use crate::prng::Stream;
 use crate::regions::Region;
 use crate::scenario::duration::{duration_text, parse_duration};
@@ -22,9 +26,6 @@ use crate::scenario::regions::parse_region;
 use crate::scenario::script::targets::*;
 use crate::scenario::script::words::*;
 use crate::scenario::{Cluster, Condition, MessageText, Profile, Setting, Skew};
-use crate::vsr::ReplicaSet;
-use crate::vsr::kind::KindSet;
-use crate::vsr::mutation::Mutation;
 
 macro_rules! is_given {
     () => {

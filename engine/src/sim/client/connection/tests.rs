@@ -1,8 +1,9 @@
 //! Tests of client sessions, retries and reply validation.
 
+use vsr::ids::{Checksum, GROUP_PARTITION_0, Incarnation};
+use vsr::message::Rejection;
+
 use super::*;
-use crate::ids::{Checksum, GROUP_PARTITION_0, Incarnation};
-use crate::vsr::message::Rejection;
 
 /// A client of a three-replica cluster, with the effects of its latest input.
 struct Fixture {

@@ -2,16 +2,17 @@
 
 use std::rc::Rc;
 
-use crate::ids::{GROUP_PARTITION_0, Incarnation, Op, Process, ReplicaId, View};
+use vsr::events::protocol::ProtocolEvent;
+use vsr::events::snapshot::SnapshotEvent;
+use vsr::ids::{GROUP_PARTITION_0, Incarnation, Op, Process, ReplicaId, View};
+use vsr::message::{Frame, Message};
+
 use crate::scenario::decode;
 use crate::sim::StopAt;
 use crate::sim::simulator::Simulator;
 use crate::sim::world::Outgoing;
 use crate::testing::{count_protocol_events, simulate};
 use crate::trace::Recorder;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::events::snapshot::SnapshotEvent;
-use crate::vsr::message::{Frame, Message};
 
 #[test]
 fn duplicate_repair_responses_are_queued_once_on_a_full_link() {

@@ -1,6 +1,7 @@
 //! Discarded blocks before and after an fsync or a crash.
 
-use crate::journal::Sector;
+use vsr::journal::Sector;
+
 use crate::sim::disk::tests::{Fixture, fixture};
 
 /// Returns a disk with durable blocks at addresses 1 to 4.

@@ -4,9 +4,10 @@ use std::future::Future;
 use std::pin::Pin;
 use std::task::{Context, Poll, Waker};
 
+use vsr::journal::Sector::{Block as Intact, Empty};
+use vsr::shard::bus::{ReadFailed, SyncFailed};
+
 use super::*;
-use crate::journal::Sector::{Block as Intact, Empty};
-use crate::shard::bus::{ReadFailed, SyncFailed};
 use crate::sim::disk::tests::{Fixture, fixture};
 use crate::sim::disk::{CompletionKind, DiskOptions};
 use crate::sim::runtime::oneshot::Promise;
@@ -131,7 +132,7 @@ fn read_error_is_transient_but_corruption_persists() {
     fixture.disk.set_read_failing(true);
     let read = || await_result(&fixture, fixture.disk.read(vec![1, 2]));
     assert_eq!(read(), Err(ReadFailed));
-    assert_eq!(read(), Ok(vec![crate::journal::Sector::Damaged, Empty]));
+    assert_eq!(read(), Ok(vec![vsr::journal::Sector::Damaged, Empty]));
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! Each disk fault has its intended effect, and occurs only when injected.
 
+use vsr::journal::Sector::{Block as Intact, Damaged, Empty};
+
 use super::*;
-use crate::journal::Sector::{Block as Intact, Damaged, Empty};
 use crate::sim::disk::tests::{Fixture, fixture, fixture_with_seed};
 
 fn write_and_sync(fixture: &Fixture, address: u64, content: u32) {

@@ -1,10 +1,11 @@
 //! Kills, writeback and hangs on a single disk.
 
+use vsr::journal::Sector::{Block, Damaged, Empty};
+
 use crate::scenario::fault::FaultKind;
 use std::collections::BTreeSet;
 
 use super::*;
-use crate::journal::Sector::{Block, Damaged, Empty};
 use crate::sim::disk::tests::{fixture, fixture_with_seed};
 
 #[test]

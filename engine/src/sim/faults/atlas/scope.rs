@@ -10,7 +10,8 @@
 //!
 //! A request also forbids wipes of the old members, if one could stall the change with their quorums.
 
-use crate::ids::{GroupId, ReplicaId, View};
+use vsr::ids::{GroupId, ReplicaId, View};
+
 use crate::oracle::SurveyRound;
 use crate::sim::cluster::Cluster;
 use crate::sim::cluster::members::Voters;

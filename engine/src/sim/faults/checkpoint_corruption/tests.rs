@@ -1,15 +1,16 @@
 //! Recovery from corrupt snapshots and superblocks, inside and outside the fault atlas.
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::events::snapshot::SnapshotEvent;
+use vsr::ids::{GROUP_PARTITION_0, Op};
+
 use super::*;
-use crate::ids::{GROUP_PARTITION_0, Op};
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::Action;
 use crate::testing::{
     assert_verdict, count_protocol_events, rejection_reasons, simulate, simulate_and_quiesce,
     simulate_to_convergence,
 };
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::events::snapshot::SnapshotEvent;
 
 const TICKS: u32 = 1_500;
 

@@ -2,9 +2,10 @@
 
 use std::rc::Rc;
 
+use vsr::ids::{GROUP_METADATA, GROUP_PARTITION_0};
+use vsr::journal::Sector;
+
 use super::*;
-use crate::ids::{GROUP_METADATA, GROUP_PARTITION_0};
-use crate::journal::Sector;
 use crate::oracle::Invariant;
 use crate::scenario::{Action, DiskFaults, Setting};
 use crate::sim::faults::{atlas, random_damage};
@@ -347,13 +348,13 @@ fn fault_atlas_counts_a_stale_entry_as_corrupt() {
     let mut header = entry.header.as_ref().clone();
     header.timestamp_micros += 1;
     header.checksum = header.compute_checksum();
-    let older = Rc::new(crate::vsr::message::Prepare {
+    let older = Rc::new(vsr::message::Prepare {
         header: Rc::new(header),
         body: Rc::clone(&entry.body),
     });
     let is_allowed = |text| atlas_allows(&simulator, text);
     assert!(is_allowed("corrupt.1.op3.prepare") && is_allowed("corrupt.0.op3.header"));
-    disk.format(address, crate::journal::Block::Prepare(older));
+    disk.format(address, vsr::journal::Block::Prepare(older));
     assert!(
         !is_allowed("corrupt.1.op3.prepare"),
         "the replication quorum is 2"

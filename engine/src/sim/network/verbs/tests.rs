@@ -1,12 +1,13 @@
 //! Network actions, and replaying random network faults as a script.
 
+use vsr::message::MessageKind;
+
 use super::*;
 use crate::scenario::network::{NetworkOptions, PartitionMode};
 use crate::sim::network::NetworkFault;
 use crate::sim::network::tests::{
     ArrivalRecord, TestPayload, c, drain, network, prepare, r, send_on_all_links,
 };
-use crate::vsr::message::MessageKind;
 use MessageKind::{Commit, Prepare, Reply};
 use PacketOutcome::{Cut, Delivered, Filtered, Lost};
 

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use vsr::ids::{GROUP_PARTITION_0, Op};
+
 use super::*;
-use crate::ids::{GROUP_PARTITION_0, Op};
 use crate::prng::{Purpose, Rng};
 use crate::scenario::decode;
 use crate::sim::{Outcome, Quiesce, Simulator, StopAt};

@@ -2,8 +2,9 @@
 
 use std::task::Waker;
 
+use vsr::shard::TaskKind;
+
 use super::{Executor, TaskId, TaskPicker, owner_of};
-use crate::shard::TaskKind;
 
 pub(in crate::sim) struct LiveTask {
     pub(in crate::sim) id: TaskId,

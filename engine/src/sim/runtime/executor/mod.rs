@@ -12,10 +12,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::{Context, Wake, Waker};
 
 use thiserror::Error;
+use vsr::shard::TaskKind;
 
-use crate::digest::RunHash;
 use crate::prng::{Draw, Purpose};
-use crate::shard::TaskKind;
+use crate::run_hash::RunHash;
 pub(in crate::sim) use inspect::LiveTask;
 
 /// The poll budget of one round, which runs tasks until none is ready. Exceeding it is a livelock.

@@ -3,14 +3,14 @@
 use std::rc::Rc;
 
 use expect_test::expect;
+use vsr::ids::{ClientId, Op, RequestNumber};
+use vsr::io::Timer;
+use vsr::message::{MessageKind, Rejection};
+use vsr::mutation::Mutation;
 
 use super::*;
-use crate::ids::{ClientId, Op, RequestNumber};
 use crate::trace::event::EventKind;
 use crate::trace::text::tests::{CHECKSUM, assert_rows, prepare, protocol_event};
-use crate::vsr::io::Timer;
-use crate::vsr::message::{MessageKind, Rejection};
-use crate::vsr::mutation::Mutation;
 
 fn events_at_r1(events: impl IntoIterator<Item = ProtocolEvent>) -> Vec<EventKind> {
     events

@@ -1,11 +1,12 @@
 //! Logins are audited against the users and tokens that the replica had at the time.
 
+use vsr::ids::{ClientId, GROUP_METADATA};
+use vsr::login::Login;
+use vsr::machine::Genesis;
+use vsr::machine::metadata::{Command, Password, StoredPassword};
+use vsr::message::Header;
+
 use super::*;
-use crate::ids::{ClientId, GROUP_METADATA};
-use crate::machine::Genesis;
-use crate::machine::metadata::{Command, Password, StoredPassword};
-use crate::vsr::login::Login;
-use crate::vsr::message::Header;
 
 /// A fake hash that reverses the secret.
 fn hash(secret: &str) -> Rc<[u8]> {

@@ -2,12 +2,13 @@
 
 use std::rc::Rc;
 
+use vsr::ids::{Incarnation, RequestNumber};
+use vsr::login::{Credentials, Login, LoginRefusal};
+use vsr::machine::metadata::{Command, ROOT};
+use vsr::message::Request;
+
 use super::*;
-use crate::ids::{Incarnation, RequestNumber};
-use crate::machine::metadata::{Command, ROOT};
 use crate::testing::simulate;
-use crate::vsr::login::{Credentials, Login, LoginRefusal};
-use crate::vsr::message::Request;
 use crate::workload::audit::accounts::tests::{Fixture as Users, password, token};
 
 const R0: ReplicaId = ReplicaId(0);

@@ -3,11 +3,12 @@
 //! The model is never behind a replica, and an ended session stays ended. So whatever the model would still
 //! accept, no replica may refuse, however far it lags.
 
+use vsr::events::protocol::ProtocolEvent;
+use vsr::ids::{Checksum, ClientId, Op, Process, RequestNumber};
+use vsr::message::{Message, Rejection};
+
 use super::{AuditFinding, AuditInvariant, Auditor};
-use crate::ids::{Checksum, ClientId, Op, Process, RequestNumber};
 use crate::trace::EventKind;
-use crate::vsr::events::protocol::ProtocolEvent;
-use crate::vsr::message::{Message, Rejection};
 
 /// A replica's eviction of a session, or its rejection of a request.
 #[derive(Clone, Copy)]

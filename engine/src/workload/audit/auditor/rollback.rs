@@ -4,9 +4,10 @@
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+use vsr::ids::{ClientId, Op, View};
+use vsr::message::{Operation, Prepare};
+
 use super::Auditor;
-use crate::ids::{ClientId, Op, View};
-use crate::vsr::message::{Operation, Prepare};
 use crate::workload::model::partition::PartitionModel;
 use crate::workload::model::reference::ReferenceModel;
 use crate::workload::model::sessions::{Sessions, session_opened_by};

@@ -2,12 +2,13 @@
 
 use std::rc::Rc;
 
+use vsr::ids::{GROUP_PARTITION_0, Incarnation, Process, ReplicaId, Tick, View};
+use vsr::io::StateMachine;
+use vsr::machine::codec::{Answer, Command, send_messages};
+use vsr::machine::{Partition, RETENTION_DEFAULT};
+use vsr::message::{Frame, Message, Rejection};
+
 use super::*;
-use crate::ids::{GROUP_PARTITION_0, Incarnation, Process, ReplicaId, Tick, View};
-use crate::machine::codec::{Answer, Command, send_messages};
-use crate::machine::{Partition, RETENTION_DEFAULT};
-use crate::vsr::io::StateMachine;
-use crate::vsr::message::{Frame, Message, Rejection};
 
 const C0: ClientId = ClientId(0);
 const C1: ClientId = ClientId(1);
@@ -149,8 +150,8 @@ fn wrong_reply_to_any_command_is_detected() {
         Answer::Sent { first: 7, count: 1 },
         Answer::Sent { first: 0, count: 9 },
         Answer::Offset(Some(99)),
-        Answer::Refused(crate::machine::Refusal::UnknownConsumer),
-        Answer::Refused(crate::machine::Refusal::Undecodable),
+        Answer::Refused(vsr::machine::Refusal::UnknownConsumer),
+        Answer::Refused(vsr::machine::Refusal::Undecodable),
     ];
     for command in commands {
         for wrong_reply in wrong_replies {
@@ -595,7 +596,7 @@ fn observe_dispatches_events_to_the_auditor() {
     let mut fixture = Fixture::new();
     let body = send("a");
     let requested = |attempts| EventKind::Requested {
-        group: crate::ids::GROUP_PARTITION_0,
+        group: vsr::ids::GROUP_PARTITION_0,
         client: C0,
         to: ReplicaId(0),
         session: Op(1),
@@ -617,7 +618,7 @@ fn observe_dispatches_events_to_the_auditor() {
     });
     fixture.auditor.observe(&requested(1));
     let replied = EventKind::Replied {
-        group: crate::ids::GROUP_PARTITION_0,
+        group: vsr::ids::GROUP_PARTITION_0,
         client: C0,
         reply: Rc::new(Fixture::reply_to(&prepare, Op(1), result)),
         view: View(0),
@@ -631,7 +632,7 @@ fn observe_dispatches_events_to_the_auditor() {
     fixture.auditor.observe(&requested(0));
     let lost = EventKind::SessionLost {
         client: C0,
-        group: crate::ids::GROUP_PARTITION_0,
+        group: vsr::ids::GROUP_PARTITION_0,
     };
     fixture.auditor.observe(&lost);
     assert!(

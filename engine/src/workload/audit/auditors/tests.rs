@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
+use vsr::ids::{ClientId, GROUP_PARTITION_0, StreamId, TopicId};
+use vsr::io::Durability;
+use vsr::machine::codec::{Answer, Command, send_messages};
+use vsr::machine::metadata::{self, TopicPath};
+use vsr::message::Reply;
+
 use super::*;
-use crate::ids::{ClientId, GROUP_PARTITION_0, StreamId, TopicId};
-use crate::machine::codec::{Answer, Command, send_messages};
-use crate::machine::metadata::{self, TopicPath};
 use crate::scenario::Plane;
-use crate::vsr::io::Durability;
-use crate::vsr::message::Reply;
 use crate::workload::testing::FakeCluster;
 use crate::workload::{Generator, Load};
 

@@ -1,13 +1,14 @@
 //! Linearizability checks of synthetic histories and of real runs.
 
+use vsr::ids::GROUP_PARTITION_0;
+use vsr::ids::{Checksum, ReplicaId, Tick, View};
+use vsr::machine::RETENTION_DEFAULT;
+use vsr::machine::codec::{Answer, Command, send_messages};
+use vsr::message::{Frame, Operation as Requested, Reply, Request};
+
 use super::*;
-use crate::ids::GROUP_PARTITION_0;
-use crate::ids::{Checksum, ReplicaId, Tick, View};
-use crate::machine::RETENTION_DEFAULT;
-use crate::machine::codec::{Answer, Command, send_messages};
 use crate::run::Simulation;
 use crate::testing::simulation_from_url;
-use crate::vsr::message::{Frame, Operation as Requested, Reply, Request};
 
 type Bytes = Rc<[u8]>;
 
@@ -59,7 +60,7 @@ impl Fixture {
                 to: Process::Replica(ReplicaId(0)),
                 replica_count: 3,
                 view: View(0),
-                incarnation: crate::ids::Incarnation(0),
+                incarnation: vsr::ids::Incarnation(0),
                 message: Message::Request(Rc::new(Request {
                     client,
                     session: SESSION,

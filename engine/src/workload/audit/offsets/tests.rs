@@ -2,10 +2,11 @@
 
 use std::rc::Rc;
 
+use vsr::digest::checksum_bytes;
+use vsr::ids::{GROUP_PARTITION_0, Incarnation, View};
+use vsr::message::{Operation, Request};
+
 use super::*;
-use crate::digest::checksum_bytes;
-use crate::ids::{GROUP_PARTITION_0, Incarnation, View};
-use crate::vsr::message::{Operation, Request};
 
 #[derive(Clone, Copy)]
 enum Step {

@@ -1,11 +1,12 @@
 //! Consumer groups in the reference model.
 
-use super::{ConsumerGroupRow, MetadataModel, require};
-use crate::collections::sort_by;
-use crate::ids::{ClientId, ConsumerGroupId};
-use crate::machine::metadata::{
+use vsr::collections::sort_by;
+use vsr::ids::{ClientId, ConsumerGroupId};
+use vsr::machine::metadata::{
     Answer, CONSUMER_GROUPS_OF_TOPIC_MAX, ConsumerGroupPath, MEMBERS_MAX, Refusal, TopicPath,
 };
+
+use super::{ConsumerGroupRow, MetadataModel, require};
 
 impl MetadataModel {
     pub(super) fn create_consumer_group(

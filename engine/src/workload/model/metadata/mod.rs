@@ -6,15 +6,15 @@ mod consumer_groups;
 mod streams;
 mod users;
 
-use crate::collections::sort_by;
-use crate::ids::{ClientId, ConsumerGroupId, GroupId, StreamId, TopicId, UserId};
-use crate::machine::Genesis;
-use crate::machine::metadata::{
+use vsr::collections::sort_by;
+use vsr::ids::{ClientId, ConsumerGroupId, GroupId, StreamId, TopicId, UserId};
+use vsr::io::Durability;
+use vsr::machine::Genesis;
+use vsr::machine::metadata::{
     Answer, Catalogue, Command, ConsumerGroupPath, ConsumerGroupView, Refusal, StreamView,
     TopicPath, TopicView, UserView,
 };
-use crate::vsr::io::Durability;
-use crate::vsr::message::Header;
+use vsr::message::Header;
 
 /// The metadata state as flat tables. Rows are in creation order.
 #[derive(Debug)]

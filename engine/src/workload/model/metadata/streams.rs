@@ -1,12 +1,13 @@
 //! Streams, topics and topic partitions in the reference model.
 
-use super::{MetadataModel, PartitionRow, StreamRow, TopicRow, require};
-use crate::ids::{GroupId, Op, StreamId, TopicId};
-use crate::machine::metadata::{
+use vsr::ids::{GroupId, Op, StreamId, TopicId};
+use vsr::io::Durability;
+use vsr::machine::metadata::{
     Answer, PARTITIONS_ALIVE_MAX, PARTITIONS_OF_TOPIC_MAX, Refusal, STREAMS_MAX,
     TOPICS_OF_STREAM_MAX, TopicPath,
 };
-use crate::vsr::io::Durability;
+
+use super::{MetadataModel, PartitionRow, StreamRow, TopicRow, require};
 
 impl MetadataModel {
     pub(super) fn create_stream(&mut self, name: &str) -> Result<Answer, Refusal> {

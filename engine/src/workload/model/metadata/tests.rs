@@ -1,7 +1,8 @@
 //! Differential test: the model and the metadata state machine agree on random commands.
 
+use vsr::machine::metadata::testing::{Fixture, log_entry};
+
 use super::*;
-use crate::machine::metadata::testing::{Fixture, log_entry};
 
 #[test]
 fn model_and_state_machine_start_equal() {
@@ -13,7 +14,7 @@ fn model_and_state_machine_start_equal() {
         };
         let (model, metadata) = (
             MetadataModel::new(&genesis),
-            crate::machine::Metadata::new(&genesis),
+            vsr::machine::Metadata::new(&genesis),
         );
         assert_eq!(model.catalogue(), metadata.catalogue());
     }
@@ -46,7 +47,7 @@ mod properties {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::machine::metadata::testing::any_request;
+    use vsr::machine::metadata::testing::any_request;
 
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(512))]

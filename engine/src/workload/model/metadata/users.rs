@@ -1,8 +1,9 @@
 //! Users and access tokens in the reference model.
 
+use vsr::ids::UserId;
+use vsr::machine::metadata::{Answer, Password, Refusal, TOKENS_MAX, USERS_MAX};
+
 use super::{MetadataModel, ROOT, TokenRow, UserRow, require};
-use crate::ids::UserId;
-use crate::machine::metadata::{Answer, Password, Refusal, TOKENS_MAX, USERS_MAX};
 
 impl MetadataModel {
     pub(super) fn create_user(
