@@ -13,22 +13,22 @@ use crate::workload::{Action, Outcome};
 #[serde(default)]
 pub struct Gates {
     /// Ops executed by at least one replica.
-    pub min_commits: Option<u64>,
+    pub(crate) min_commits: Option<u64>,
     /// Ops executed by at least two replicas and compared between them.
-    pub min_ops_compared: Option<u64>,
+    pub(crate) min_ops_compared: Option<u64>,
     /// Like `min_ops_compared`, for the metadata group only.
-    pub min_metadata_ops_compared: Option<u64>,
+    pub(crate) min_metadata_ops_compared: Option<u64>,
     /// Messages compared across replicas at the end. Applies only if any were acknowledged.
-    pub min_messages_compared: Option<u64>,
+    pub(crate) min_messages_compared: Option<u64>,
     /// The minimum number of consumer group assignments that the auditor has checked.
-    pub min_owners_compared: Option<u64>,
+    pub(crate) min_owners_compared: Option<u64>,
     /// The minimum number of non-empty poll results that the auditor has checked.
-    pub min_polls_compared: Option<u64>,
+    pub(crate) min_polls_compared: Option<u64>,
     /// Requires that some replica's final state was compared with the auditor's model.
-    pub entity_oracle: bool,
+    pub(crate) entity_oracle: bool,
     /// Requires at least one random crash if crashes are enabled, and likewise for restarts. Rates
     /// chosen by a swarm profile do not count as enabled.
-    pub faults: bool,
+    pub(crate) faults: bool,
 }
 
 impl Gates {

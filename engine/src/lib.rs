@@ -98,7 +98,8 @@
 //! [`vsr::Replica`] is the protocol alone: it takes inputs, emits effects and performs no I/O. The
 //! `replica_without_simulator` example uses it to replicate a counter.
 //!
-//! Most programs need only the types at the crate root. The modules are the layers beneath them.
+//! Most programs need only the types at the crate root. What this page, the library guide and the examples show keeps
+//! working in later releases. Everything else is public for the CLI, the page and `vsr-node`, and may change.
 
 pub mod diagnosis;
 pub mod error;

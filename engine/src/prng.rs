@@ -12,25 +12,25 @@ pub(crate) use vsr::prng::{Chance, Draw, TickTrials};
 /// The child seeds, one per subsystem, derived from the run's seed in this order. Append only:
 /// reordering them would change the run that every seed produces.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Seeds {
+pub(crate) struct Seeds {
     /// Delays, losses, duplicates, partitions and clogs.
-    pub network: u64,
+    pub(crate) network: u64,
     /// The content and timing of client requests.
-    pub workload: u64,
+    pub(crate) workload: u64,
     /// Which ready task runs next.
-    pub executor: u64,
+    pub(crate) executor: u64,
     /// Which shard receives an incoming packet.
-    pub entry_shard: u64,
+    pub(crate) entry_shard: u64,
     /// Crashes and restarts.
-    pub faults: u64,
+    pub(crate) faults: u64,
     /// The settings that a swarm profile picks.
-    pub swarm: u64,
+    pub(crate) swarm: u64,
     /// Disk latencies and faults.
-    pub disk: u64,
+    pub(crate) disk: u64,
     /// Clock offsets and drift.
-    pub clock: u64,
+    pub(crate) clock: u64,
     /// The jitter in replicas' retry backoff.
-    pub jitter: u64,
+    pub(crate) jitter: u64,
 }
 
 /// A child seed that can be replaced mid-run. The swarm seed cannot: it is used before tick 0.
@@ -48,7 +48,7 @@ pub enum Stream {
 
 impl Stream {
     /// All streams, in the order they are derived.
-    pub const ALL: [Self; 8] = [
+    pub(crate) const ALL: [Self; 8] = [
         Self::Network,
         Self::Workload,
         Self::Executor,
@@ -61,7 +61,7 @@ impl Stream {
 
     /// Returns the stream's name in scripts.
     #[must_use]
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Network => "network",
             Self::Workload => "workload",
@@ -91,7 +91,7 @@ impl Seeds {
 
     /// Derives the per-subsystem seeds from a run's seed.
     #[must_use]
-    pub fn derive(seed: u64) -> Self {
+    pub(crate) fn derive(seed: u64) -> Self {
         let mut parent = Xoshiro256PlusPlus::seed_from_u64(seed);
         Self {
             network: parent.next_u64(),
@@ -108,7 +108,7 @@ impl Seeds {
 
     /// Mixes `salt` into every seed except the swarm seed, which determines the run's settings.
     #[must_use]
-    pub fn reseeded(self, salt: u32) -> Self {
+    pub(crate) fn reseeded(self, salt: u32) -> Self {
         let reseed = |child_seed| mix(child_seed, u64::from(salt));
         Self {
             network: reseed(self.network),

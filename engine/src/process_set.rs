@@ -5,7 +5,7 @@ use std::fmt::{self, Write as _};
 use vsr::collections::set_bit_indices;
 use vsr::ids::{CLIENTS_MAX, Process, REPLICAS_MAX};
 
-pub const PROCESSES_MAX: u8 = REPLICAS_MAX + CLIENTS_MAX;
+pub(crate) const PROCESSES_MAX: u8 = REPLICAS_MAX + CLIENTS_MAX;
 
 /// A set of replicas and clients.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -13,31 +13,31 @@ pub struct ProcessSet(u32);
 
 impl ProcessSet {
     #[must_use]
-    pub fn contains(self, process: Process) -> bool {
+    pub(crate) fn contains(self, process: Process) -> bool {
         self.0 & (1 << process.index()) != 0
     }
 
-    pub fn insert(&mut self, process: Process) {
+    pub(crate) fn insert(&mut self, process: Process) {
         self.0 |= 1 << process.index();
     }
 
     #[must_use]
-    pub fn is_empty(self) -> bool {
+    pub(crate) fn is_empty(self) -> bool {
         self.0 == 0
     }
 
     #[must_use]
-    pub fn len(self) -> u32 {
+    pub(crate) fn len(self) -> u32 {
         self.0.count_ones()
     }
 
     #[must_use]
-    pub fn intersection(self, other: Self) -> Self {
+    pub(crate) fn intersection(self, other: Self) -> Self {
         Self(self.0 & other.0)
     }
 
     /// Iterates over the members, replicas first.
-    pub fn iter(self) -> impl Iterator<Item = Process> {
+    pub(crate) fn iter(self) -> impl Iterator<Item = Process> {
         set_bit_indices(self.0).filter_map(Process::from_index)
     }
 }

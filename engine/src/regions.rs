@@ -37,7 +37,7 @@ impl Regions {
 
     /// Returns the ticks that their regions add to each packet between two processes.
     #[must_use]
-    pub fn latency_ticks(self, from: Process, to: Process) -> u8 {
+    pub(crate) fn latency_ticks(self, from: Process, to: Process) -> u8 {
         self.latency
             .between(self.region_of(from), self.region_of(to))
     }
@@ -87,7 +87,7 @@ impl Region {
 
     /// The name in prose, such as `A`.
     #[must_use]
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         ["A", "B", "C"][self as usize]
     }
 }

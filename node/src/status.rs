@@ -2,7 +2,7 @@
 
 use engine::ids::Checksum;
 use engine::shard::Group;
-use engine::sim::unstable;
+use engine::sim::shared;
 use engine::vsr::ReplicaSet;
 use engine::{GroupId, Op, ReplicaId, Status, View};
 use serde::{Deserialize, Serialize};
@@ -80,13 +80,13 @@ impl GroupStatus {
             digest: replica.digest(&group.machine),
             is_spare: replica.is_spare(),
             is_joining: replica.is_joining(),
-            has_entered: unstable::has_entered(replica),
+            has_entered: shared::has_entered(replica),
             has_joined_view: replica.status() == Status::Normal
                 && durable.log_view == replica.view(),
             is_sealed: replica.is_sealed(),
-            waits_for: unstable::unready_machines(replica).iter().collect(),
-            change_obstacle: unstable::change_obstacle(replica),
-            step_down_obstacle: unstable::step_down_obstacle(replica),
+            waits_for: shared::unready_machines(replica).iter().collect(),
+            change_obstacle: shared::change_obstacle(replica),
+            step_down_obstacle: shared::step_down_obstacle(replica),
             blocker: engine::diagnosis::replica_blocker(replica),
         }
     }

@@ -39,7 +39,7 @@ pub struct Field {
 }
 
 impl Field {
-    pub fn number(name: std::fmt::Arguments<'_>, value: u64) -> Self {
+    pub(crate) fn number(name: std::fmt::Arguments<'_>, value: u64) -> Self {
         let (name, is_hash) = (name.to_string(), false);
         Self {
             name,
@@ -48,7 +48,7 @@ impl Field {
         }
     }
 
-    pub fn hash(name: std::fmt::Arguments<'_>, hash: Checksum) -> Self {
+    pub(crate) fn hash(name: std::fmt::Arguments<'_>, hash: Checksum) -> Self {
         Self {
             is_hash: true,
             ..Self::number(name, hash.0)

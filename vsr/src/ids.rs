@@ -174,7 +174,7 @@ impl View {
         self.0 >> Self::CONFIGURATION_SHIFT > 0
     }
 
-    pub fn member_bits(self, replica_count: u8) -> u16 {
+    pub(crate) fn member_bits(self, replica_count: u8) -> u16 {
         let bits = match self.is_packed() {
             true => (self.0 >> Self::MEMBERS_SHIFT) % (1 << REPLICAS_MAX),
             false => (1 << replica_count.min(REPLICAS_MAX)) - 1,
@@ -203,7 +203,7 @@ impl View {
     }
 
     /// Whether the configuration has no further view.
-    pub fn is_last(self) -> bool {
+    pub(crate) fn is_last(self) -> bool {
         self.next().base() != self.base()
     }
 

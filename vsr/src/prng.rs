@@ -51,7 +51,7 @@ impl Draw {
     /// Maps the value to an exponential distribution with the given mean, rounded down. Uses
     /// `libm`, because the standard library's logarithm differs between targets.
     #[must_use]
-    pub fn exponential(self, mean: u32) -> u64 {
+    pub(crate) fn exponential(self, mean: u32) -> u64 {
         // The result is finite, not negative and below 23 times a `u32`.
         (-libm::log(self.unit_interval()) * f64::from(mean)) as u64
     }

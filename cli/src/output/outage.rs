@@ -6,7 +6,7 @@ use engine::Tick;
 use engine::command::replay_command;
 use engine::explain::cause::OutageCard;
 use engine::explain::narrative::WhatHappened;
-use engine::explain::proof::{PROOF_EVENTS, prove_worst_within};
+use engine::explain::proof::{PROOF_EVENTS, prove_worst};
 use engine::explain::strip::{Strip, StripRole, roles_near, strip};
 use engine::fuzz::compare::duration_text;
 use engine::run::Simulation;
@@ -51,7 +51,7 @@ impl WorstOutage {
             Prove::Quick => PROOF_EVENTS,
             Prove::Full => u64::MAX,
         };
-        let card = prove_worst_within(sim, events)?;
+        let card = prove_worst(sim, events)?;
         let run = decode(&sim.link()).ok()?;
         // Removing a fault from a story repeats the rest of its script in the link.
         let links = card.causes.iter().map(|it| it.removal.link(&run));

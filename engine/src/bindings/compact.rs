@@ -38,7 +38,7 @@ struct CheckText {
 
 #[must_use]
 pub fn frame_tables() -> FrameTables {
-    let mutations = Mutation::EVERY.iter().map(|&id| MutationText {
+    let mutations = Mutation::ALL.iter().map(|&id| MutationText {
         id,
         rule: id.rule(),
         instead: id.behaviour_when_disabled(),

@@ -41,18 +41,11 @@ pub fn follow_parts<'a>(
         .collect();
 }
 
-/// Plays a lesson's own attack on the bug and on each fix. Any other story passes.
+/// Plays a lesson's own attack on the bug and on each fix, and returns a warning for each goal part that never holds.
+/// Any other story passes.
 ///
 /// # Errors
 /// The first result that contradicts the lesson, at its line of the file `name`.
-pub fn check_lesson(name: &str, story: &ParsedStory) -> Result<(), InputError> {
-    lesson_warnings(name, story).map(drop)
-}
-
-/// Like [`check_lesson`], and returns a warning for each goal part that never holds.
-///
-/// # Errors
-/// As for [`check_lesson`].
 pub fn lesson_warnings(name: &str, story: &ParsedStory) -> Result<Vec<StoryProblem>, InputError> {
     let Some(plan) = LessonPlan::of(story) else {
         return Ok(Vec::new());
@@ -211,7 +204,7 @@ mod tests {
             .problems
             .first()
             .map(|it| format!("{}; {}", it.found, it.expected));
-        problem.or_else(|| Some(check_lesson("file", &story).err()?.found.to_string()))
+        problem.or_else(|| Some(lesson_warnings("file", &story).err()?.found.to_string()))
     }
 
     #[test]

@@ -138,8 +138,8 @@ impl From<&Simulation> for Series {
 #[derive(Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct AppliedAction {
-    pub act: String,
-    pub words: String,
+    pub(crate) act: String,
+    pub(crate) words: String,
 }
 
 impl From<TimedAction> for AppliedAction {

@@ -1,4 +1,4 @@
-//! Recognises a URL argument that a shell has cut at its first `&`. Shared by the CLI and `vsr-node`; not public API.
+//! Recognises a URL argument that a shell has cut at its first `&`. Shared by the CLI and `vsr-node`.
 
 use crate::error::InputError;
 use crate::scenario::excerpt_for_error;

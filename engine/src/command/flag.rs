@@ -38,7 +38,7 @@ macro_rules! flags {
 
             /// The setting that the flag overrides.
             #[must_use]
-            pub fn setting(self) -> Option<Setting> {
+            pub(crate) fn setting(self) -> Option<Setting> {
                 match self { $($($(Self::$flag => Some(Setting::$setting),)?)*)* _ => None }
             }
 
@@ -197,7 +197,7 @@ flags! {
 impl Flag {
     /// The flag with this name or alias.
     #[must_use]
-    pub fn from_name(name: &str) -> Option<Self> {
+    pub(crate) fn from_name(name: &str) -> Option<Self> {
         let mut all = Self::ALL.iter().copied();
         all.find(|flag| flag.name() == name || flag.alias() == Some(name))
     }

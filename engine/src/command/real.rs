@@ -1,5 +1,5 @@
 //! Which runs `vsr-node cluster` can play on real processes, according to the tables of settings and verbs. The page
-//! asks too, before it offers that command. Unstable: this module is not part of the library API.
+//! asks too, before it offers that command.
 
 use vsr::ids::Tick;
 

@@ -72,7 +72,7 @@ impl RunFlags {
         self.apply_overrides(self.apply_profile(base)?, true, None)
     }
 
-    /// The run of `sweep --all` for this seed and strategy, and its phases. Unstable.
+    /// The run of `sweep --all` for this seed and strategy, and its phases.
     ///
     /// # Errors
     /// As for [`RunFlags::to_run`].
@@ -107,7 +107,7 @@ impl RunFlags {
         Ok((plan, phases))
     }
 
-    /// The run of `sweep --link` for this seed, and its phases. Unstable.
+    /// The run of `sweep --link` for this seed, and its phases.
     ///
     /// # Errors
     /// As for [`RunFlags::to_run`].

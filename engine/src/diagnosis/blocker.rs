@@ -14,8 +14,7 @@ use crate::trace::labels::capitalised;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum GroupPhase {
+pub(crate) enum GroupPhase {
     /// Only recovering replicas are in the newest view.
     Recovery,
     Normal,
@@ -37,8 +36,7 @@ pub enum GroupPhase {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum WaitCause {
+pub(crate) enum WaitCause {
     NoQuorum,
     /// The replicas have restarted and know of no primary.
     Recovering,
@@ -295,7 +293,7 @@ impl Blocker {
 }
 
 /// What a replica is waiting for and why it is silent, for `vsr-node status`. `None` if it is serving or following without
-/// a gap. Unstable.
+/// a gap.
 #[must_use]
 pub fn replica_blocker(replica: &Replica) -> Option<String> {
     Blocker::all_of(replica)

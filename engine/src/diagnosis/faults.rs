@@ -9,7 +9,7 @@ use crate::scenario::duration::duration_text;
 use crate::scenario::fault::Impact;
 use crate::scenario::{Links, Verb};
 use crate::sim::Simulator;
-pub use crate::sim::faults::spans::FaultKind;
+pub(crate) use crate::sim::faults::spans::FaultKind;
 use crate::sim::faults::spans::{Fault, Span, Target};
 use crate::trace::{Actor, group_label};
 
@@ -19,20 +19,20 @@ use crate::trace::{Actor, group_label};
 #[non_exhaustive]
 pub struct FaultSpan {
     #[cfg_attr(test, ts(as = "String"))]
-    pub kind: FaultKind,
+    pub(crate) kind: FaultKind,
     /// Such as `R1 disk full` or `R0 → R1 clogged`.
-    pub label: String,
+    pub(crate) label: String,
     /// `None` if a replica stopped by itself.
-    pub by: Option<Actor>,
-    pub from: Tick,
+    pub(crate) by: Option<Actor>,
+    pub(crate) from: Tick,
     /// When the fault ended, or when a clog will. `None` while it lasts until it is undone.
-    pub until: Option<Tick>,
+    pub(crate) until: Option<Tick>,
     /// The affected links, such as `0to1`. Empty for a fault of a replica, and for random clogs and holds.
-    pub links: Vec<String>,
+    pub(crate) links: Vec<String>,
     /// The ticks of a delay, or zero.
-    pub delay_ticks: u64,
+    pub(crate) delay_ticks: u64,
     /// The actions that undo the fault. Only `heal` undoes a random network fault.
-    pub undo: Vec<String>,
+    pub(crate) undo: Vec<String>,
     /// The label of the button for `undo`.
     pub(crate) button: &'static str,
     /// The tool that an embed or a challenge must allow to get that button.
@@ -69,7 +69,7 @@ impl Extent {
 
 /// The faults that are active now, oldest first.
 #[must_use]
-pub fn active_faults(simulator: &Simulator) -> Vec<FaultSpan> {
+pub(crate) fn active_faults(simulator: &Simulator) -> Vec<FaultSpan> {
     let mut reported = Vec::new();
     report(&simulator.active_faults(), &mut reported);
     reported

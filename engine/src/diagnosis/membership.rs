@@ -12,29 +12,27 @@ use crate::trace::labels;
 /// The members of one consensus group, and any change of them.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct MembershipFrame {
+pub(crate) struct MembershipFrame {
     /// It is 1 until the members first change.
-    pub configuration: u8,
-    pub members: ReplicaSet,
+    pub(crate) configuration: u8,
+    pub(crate) members: ReplicaSet,
     /// The members that were asked for, until every group has them.
-    pub wanted: Option<ReplicaSet>,
+    pub(crate) wanted: Option<ReplicaSet>,
     /// By machine.
-    pub roles: Vec<MachineRole>,
+    pub(crate) roles: Vec<MachineRole>,
     /// The group's handover ops: those that committed, and those in a running replica's log.
-    pub handovers: Vec<Op>,
+    pub(crate) handovers: Vec<Op>,
     /// The quorums for one member, two members and so on.
-    pub quorums_by_size: Vec<Quorums>,
+    pub(crate) quorums_by_size: Vec<Quorums>,
     /// One sentence about a change that is in progress, or that has left a removed machine running, or about a refusal to step down.
-    pub text: Option<String>,
+    pub(crate) text: Option<String>,
 }
 
 /// A machine's part in a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum MachineRole {
+pub(crate) enum MachineRole {
     Member,
     /// It is being added, and has not entered the new configuration.
     Joining,

@@ -6,7 +6,7 @@ mod context;
 mod decide;
 pub mod faults;
 mod members;
-pub mod membership;
+pub(crate) mod membership;
 mod obstacle;
 mod quorum;
 pub(crate) mod quorum_log;
@@ -29,8 +29,8 @@ use crate::sim::Simulator;
 use crate::sim::client::connection::Connection;
 use crate::sim::faults::healing::undo_all;
 use crate::sim::faults::spans::Span;
-pub(crate) use blocker::{Blocker, Kind};
-pub use blocker::{GroupPhase, WaitCause, replica_blocker};
+pub use blocker::replica_blocker;
+pub(crate) use blocker::{Blocker, GroupPhase, Kind, WaitCause};
 pub(crate) use context::describe_faults;
 use faults::{action_texts, names};
 pub(crate) use members::{Members, connections, longest_wait, select};
@@ -62,33 +62,32 @@ const QUOTED_MAX: usize = 4;
 /// The state of one consensus group, as a type and in words.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct Diagnosis {
-    pub phase: GroupPhase,
+pub(crate) struct Diagnosis {
+    pub(crate) phase: GroupPhase,
     /// What keeps the group from committing. `None` if it is healthy.
-    pub cause: Option<WaitCause>,
+    pub(crate) cause: Option<WaitCause>,
     /// The view that the group is in or is changing to.
-    pub view: View,
+    pub(crate) view: View,
     /// That view's primary.
-    pub primary: ReplicaId,
+    pub(crate) primary: ReplicaId,
     /// The primary's followers, if they are a replication quorum. Otherwise empty.
-    pub quorum: ReplicaSet,
+    pub(crate) quorum: ReplicaSet,
     /// The replicas that act as primary without a quorum, although a later view has started.
-    pub stale_primaries: ReplicaSet,
+    pub(crate) stale_primaries: ReplicaSet,
     /// Whether a disabled rule lets a primary commit with fewer replicas than a quorum.
-    pub may_miscount: bool,
+    pub(crate) may_miscount: bool,
     /// Whether any client is connected to the primary.
-    pub is_reachable: bool,
+    pub(crate) is_reachable: bool,
     /// How long a request has waited while nothing committed.
-    pub waited_ticks: u64,
+    pub(crate) waited_ticks: u64,
     /// Whether that wait is unusually long.
-    pub is_stalled: bool,
+    pub(crate) is_stalled: bool,
     /// Sentences that name active faults, which need not be the cause. Empty, or ends in a space.
-    pub context: String,
+    pub(crate) context: String,
     /// Sentences that say what the group is doing or waiting for.
-    pub text: String,
+    pub(crate) text: String,
     /// The actions that undo the faults named in `context`.
-    pub undo: Vec<String>,
+    pub(crate) undo: Vec<String>,
     /// The ops that hold the group up, or else the first commit of a new view.
     ops: Vec<Op>,
     /// The replicas that wait, or that are waited for.
@@ -108,7 +107,7 @@ pub struct Diagnosis {
 }
 
 #[must_use]
-pub fn diagnose(simulator: &Simulator, group: GroupId) -> Diagnosis {
+pub(crate) fn diagnose(simulator: &Simulator, group: GroupId) -> Diagnosis {
     diagnose_with(simulator, group, simulator.active_faults())
 }
 

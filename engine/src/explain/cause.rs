@@ -38,13 +38,13 @@ const CAUSES_MAX: usize = 3;
 /// A cause must hold in this many reseeded runs, and may fail in one more.
 const CONFIRMATIONS: u32 = 3;
 
-/// An outage's facts, and the causes proved so far. Unstable.
+/// An outage's facts, and the causes proved so far.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct OutageCard {
     /// Such as `No reply for 5.6 s`.
-    pub title: String,
+    pub(crate) title: String,
     pub from: Tick,
     /// When the longest wait began.
     since: Tick,
@@ -60,7 +60,7 @@ pub struct OutageCard {
     pub is_forgotten: bool,
 }
 
-/// Faults without which an outage is gone, or much shorter. Unstable.
+/// Faults without which an outage is gone, or much shorter.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(rename = "OutageCause"))]
 #[non_exhaustive]
@@ -73,7 +73,7 @@ pub struct Cause {
     left_ticks: u32,
 }
 
-/// The card of the outage that began at `from`, as of now. `results` are those of the trials that it has asked for so far. Unstable.
+/// The card of the outage that began at `from`, as of now. `results` are those of the trials that it has asked for so far.
 #[must_use]
 pub fn outage_card(sim: &Simulation, from: Tick, results: &[u32]) -> Option<OutageCard> {
     let card = search(sim, sim.simulator().story_ticks(), from, results)?;

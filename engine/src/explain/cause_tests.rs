@@ -4,7 +4,7 @@ use vsr::ids::Tick;
 
 use super::cause::{OutageCard, outage_card};
 use super::outage::{explain_outage, shared_outages, tenths};
-use super::proof::{prove, prove_worst, prove_worst_within};
+use super::proof::{PROOF_EVENTS, prove, prove_worst};
 use super::removal::without_fault;
 use crate::diagnosis::{GroupPhase, diagnose};
 use crate::run::VerdictKind;
@@ -219,8 +219,8 @@ fn no_cause_is_named_before_its_trial_or_without_the_budget() {
     let from = shared_outages(&sim)[0].from;
     for card in [
         outage_card(&sim, from, &[]).unwrap(),
-        prove_worst_within(&sim, 0).unwrap(),
-        prove_worst_within(&sim, sim.event_count()).unwrap(),
+        prove_worst(&sim, 0).unwrap(),
+        prove_worst(&sim, sim.event_count()).unwrap(),
     ] {
         assert!(card.causes.is_empty() && card.trial.is_some());
     }
@@ -230,7 +230,10 @@ fn no_cause_is_named_before_its_trial_or_without_the_budget() {
             .causes
             .is_empty()
     );
-    assert_eq!(causes(&prove_worst(&sim).unwrap()), ["R0 crashed"]);
+    assert_eq!(
+        causes(&prove_worst(&sim, PROOF_EVENTS).unwrap()),
+        ["R0 crashed"]
+    );
 }
 
 #[test]
@@ -268,7 +271,7 @@ fn blamed_bystanders(runs: usize) -> Vec<String> {
                     FAULTS[index % FAULTS.len()],
                 );
                 let url = format!("v=1&seed={}&{settings}&act={fault}", index + 1);
-                Some((prove_worst_within(&simulate(&url, 4_000), u64::MAX)?, url))
+                Some((prove_worst(&simulate(&url, 4_000), u64::MAX)?, url))
             })
             .take(runs),
     );
@@ -306,7 +309,7 @@ fn a_script_is_replayed_at_its_original_ticks() {
         "v=1&load=1&do=100.crash.1_100.crash.0&act=100.omit.1",
     ] {
         let sim = simulate(url, 1_500);
-        let card = prove_worst(&sim).unwrap();
+        let card = prove_worst(&sim, PROOF_EVENTS).unwrap();
         assert_eq!(causes(&card), ["R0 crashed"], "{url}");
         let without = simulate(&card.causes[0].removal.link(sim.run()), 4_000);
         assert_eq!(without.verdict().kind, VerdictKind::Running, "{url}");
@@ -429,9 +432,12 @@ fn a_forgotten_fault_is_admitted_and_then_found_by_replay() {
     let mut url = "v=1&load=0&do=0.warm.1&act=100.cut.c0-0_101.write.c0_115.heal".to_owned();
     url.extend((20_000..20_520).map(|tick| format!("_{tick}.clog.1to2.2")));
     let sim = simulate(&url, 21_000);
-    let unproved = prove_worst_within(&sim, 0).unwrap();
+    let unproved = prove_worst(&sim, 0).unwrap();
     assert!(unproved.is_forgotten && unproved.causes.is_empty());
-    assert_eq!(causes(&prove_worst(&sim).unwrap()), ["C0–R0 cut"]);
+    assert_eq!(
+        causes(&prove_worst(&sim, PROOF_EVENTS).unwrap()),
+        ["C0–R0 cut"]
+    );
 }
 
 /// The facts of the last outage, without any replay.

@@ -24,7 +24,7 @@ use crate::trace::{MomentKind, drop_reason, leave_cause, loss_reason};
 const FIRST_FACTS_MAX: usize = 50;
 const LAST_FACTS_MAX: usize = 20;
 
-/// An event of the trace. Unstable.
+/// An event of the trace.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(rename = "OutageFact"))]
 #[non_exhaustive]

@@ -1,4 +1,4 @@
-//! The released `impact` call of the wasm module, which an embed's `status` message also reads. The page draws the `strip`.
+//! The `impact` call of the wasm module, which an embed's `status` message also reads. The page draws the `strip`.
 
 use serde::Serialize;
 use vsr::ids::Tick;
@@ -13,7 +13,7 @@ const ENTRIES_MAX: usize = 24;
 const BARS: u64 = 60;
 const BAR_TICKS: u64 = 50;
 
-/// What the clients have seen so far. Unstable.
+/// What the clients have seen so far.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
@@ -46,7 +46,6 @@ struct ImpactEntry {
     text: String,
 }
 
-/// Unstable.
 #[must_use]
 pub fn impact(sim: &Simulation) -> Impact {
     let (record, last) = (sim.record(), sim.now().0 / BAR_TICKS);

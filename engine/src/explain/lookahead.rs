@@ -47,32 +47,32 @@ pub enum Question {
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct Prediction {
-    pub from: Tick,
-    pub until: Tick,
+    pub(crate) from: Tick,
+    pub(crate) until: Tick,
     /// False if what did not happen may still happen: running ahead cost too much, failed or ended too early.
-    pub is_complete: bool,
+    pub(crate) is_complete: bool,
     /// The ticks with a commit. Only in a timeline, like the next four.
-    pub commits: Vec<Tick>,
-    pub abdications: Vec<Tick>,
+    pub(crate) commits: Vec<Tick>,
+    pub(crate) abdications: Vec<Tick>,
     /// The replica of each abdication.
     pub(crate) abdicating: Vec<ReplicaId>,
     /// Each tick in which a replica begins a view change, with the view.
-    pub view_changes: Vec<(Tick, View)>,
+    pub(crate) view_changes: Vec<(Tick, View)>,
     /// The start and end of each wait of more than two seconds without a commit. One that a later action
     /// causes starts with that action.
-    pub stalls: Vec<(Tick, Tick)>,
+    pub(crate) stalls: Vec<(Tick, Tick)>,
     /// The replicas that commit a new write under the current primary.
-    pub committing: ReplicaSet,
+    pub(crate) committing: ReplicaSet,
     /// The replicas that commit one after a view change.
-    pub electing: ReplicaSet,
+    pub(crate) electing: ReplicaSet,
     /// The replicas that end up with a primary and a quorum that no client reaches.
-    pub unreached: ReplicaSet,
+    pub(crate) unreached: ReplicaSet,
     /// Whether the remedy ended the stall.
-    pub recovers: bool,
+    pub(crate) recovers: bool,
     /// Whether the remedy had enough time to end the stall, and did not.
     pub(crate) is_futile: bool,
     /// The op that a merge after the remedy could neither keep nor truncate, if no later merge has chosen a log.
-    pub undecidable: Option<Op>,
+    pub(crate) undecidable: Option<Op>,
     /// By replica. Only for the sides of a partition.
     pub(crate) outlooks: Vec<Outlook>,
 }

@@ -16,17 +16,17 @@ use crate::trace::outage::Wait;
 /// A longer list is cut short, and says how much it left out.
 const LISTED_MAX: usize = 4;
 
-/// One client's outage with its facts. Unstable.
+/// One client's outage with its facts.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct Outage {
     #[serde(flatten)]
-    pub wait: Wait,
+    pub(crate) wait: Wait,
     /// The time before, in and after a view change, as labels and ticks. They add up to the wait.
-    pub parts: Vec<(&'static str, u32)>,
+    pub(crate) parts: Vec<(&'static str, u32)>,
     /// The facts, as sentences.
-    pub text: String,
+    pub(crate) text: String,
 }
 
 /// The outages of clients that were all waiting at one moment. The strip, the card and the account count it as one.
@@ -114,7 +114,7 @@ pub(super) fn tenths(ticks: u64) -> String {
     format!("{}.{} s", tenths / 10, tenths % 10)
 }
 
-/// Says for how long the selected group has been stalled, and why. Unstable.
+/// Says for how long the selected group has been stalled, and why.
 pub fn describe_stall(sim: &Simulation) -> Option<String> {
     let it = diagnose(sim.simulator(), sim.selected_group());
     let (ticks, text) = (it.waited_ticks, it.context + &it.text);
@@ -130,7 +130,7 @@ pub(super) fn shortened(mut texts: Vec<String>) -> Vec<String> {
     texts
 }
 
-/// Tells one of [`Simulation::outages`]. Unstable.
+/// Tells one of [`Simulation::outages`].
 #[must_use]
 pub fn explain_outage(sim: &Simulation, wait: Wait) -> Outage {
     let parts = parts(&wait, &sim.record().courses.of(&wait));

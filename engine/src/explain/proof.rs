@@ -11,18 +11,12 @@ use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use crate::trace::{Recorder, Recording};
 
-/// The budget of [`prove_worst`], which is about a second. Unstable.
+/// The budget of [`prove_worst`], which is about a second.
 pub const PROOF_EVENTS: u64 = 1_000_000;
 
-/// [`prove_worst_within`] the default budget. Unstable.
+/// The card of the run's longest outage. It is incomplete if its replays take more than this many events.
 #[must_use]
-pub fn prove_worst(sim: &Simulation) -> Option<OutageCard> {
-    prove_worst_within(sim, PROOF_EVENTS)
-}
-
-/// The card of the run's longest outage. It is incomplete if its replays take more than this many events. Unstable.
-#[must_use]
-pub fn prove_worst_within(sim: &Simulation, events: u64) -> Option<OutageCard> {
+pub fn prove_worst(sim: &Simulation, events: u64) -> Option<OutageCard> {
     let worst = shared_outages(sim)
         .into_iter()
         .max_by_key(|it| it.worst.ticks)?;

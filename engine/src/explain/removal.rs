@@ -24,7 +24,7 @@ pub(super) const PACKET_LOSS: usize = 0;
 /// For how long a run is replayed to find the ticks of its script.
 const SCRIPT_TICKS_MAX: u32 = 50_000;
 
-/// A run without some of its faults. Unstable.
+/// A run without some of its faults.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
@@ -246,7 +246,7 @@ pub(super) fn whole_script(sim: &Simulation) -> Vec<Tick> {
     sim.simulator().story_ticks().to_vec()
 }
 
-/// The run without one fault of the strip. `None` if no action began that fault. Unstable.
+/// The run without one fault of the strip. `None` if no action began that fault.
 #[must_use]
 pub fn without_fault(sim: &Simulation, id: u32) -> Option<Removal> {
     let mut incidents = sim.simulator().fault_log().incidents.iter();

@@ -48,7 +48,7 @@ fn describe(before: Service, during: Service) -> String {
     format!("Before it: {}. During it: {}.", text(before), text(during))
 }
 
-/// What clients got before and during a fault of the strip, as sentences. `None` if there is too little to compare. Unstable.
+/// What clients got before and during a fault of the strip, as sentences. `None` if there is too little to compare.
 #[must_use]
 pub fn service_during(sim: &Simulation, id: u32) -> Option<String> {
     let mut incidents = sim.simulator().fault_log().incidents.iter();

@@ -30,7 +30,7 @@ const TIMEOUT_COLUMNS_MIN: u64 = 6;
 /// Up to this many ticks per column, even the briefest role is listed, so that every view change shows.
 const EXACT_COLUMN_TICKS: u64 = 20;
 
-/// What happened in a range of ticks. The roles are those of the selected group. Unstable.
+/// What happened in a range of ticks. The roles are those of the selected group.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
@@ -48,7 +48,7 @@ pub struct Strip {
     /// Oldest first, like `faults`.
     pub outages: Vec<StripOutage>,
     /// By replica, and then by tick.
-    pub roles: Vec<StripRole>,
+    pub(crate) roles: Vec<StripRole>,
     pub faults: Vec<StripFault>,
     /// Those that overlap an outage and are wide enough to be seen, and loops of state transfers.
     timeouts: Vec<LaneWait>,
@@ -72,14 +72,14 @@ pub(super) struct Headline {
     is_harmed: bool,
 }
 
-/// The outage of one or more clients. Unstable.
+/// The outage of one or more clients.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct StripOutage {
-    pub from: Tick,
+    pub(crate) from: Tick,
     /// Null while a client still waits.
-    pub until: Option<Tick>,
+    pub(crate) until: Option<Tick>,
     /// Such as `no reply for 5.6 s`.
     title: String,
     /// Such as `5.6 s`.
@@ -90,7 +90,6 @@ pub struct StripOutage {
     who: Option<String>,
 }
 
-/// Unstable.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
@@ -101,12 +100,12 @@ pub struct StripRole {
     view: View,
     /// Such as `view 3`.
     name: String,
-    pub from: Tick,
+    pub(crate) from: Tick,
     /// Null if it lasts.
-    pub until: Option<Tick>,
+    pub(crate) until: Option<Tick>,
 }
 
-/// A fault, or another action that can cause an outage. Unstable.
+/// A fault, or another action that can cause an outage.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
@@ -196,7 +195,7 @@ impl Headline {
     }
 }
 
-/// Summarises a range of ticks, for a drawing of this many columns. Its size does not depend on the run's length. Unstable.
+/// Summarises a range of ticks, for a drawing of this many columns. Its size does not depend on the run's length.
 #[must_use]
 pub fn strip(sim: &Simulation, ticks: Range<Tick>, columns: u32) -> Strip {
     let (record, now) = (sim.record(), sim.now());
@@ -335,7 +334,7 @@ fn roles(sim: &Simulation, ticks: &Range<Tick>, width: u64) -> Vec<StripRole> {
     roles
 }
 
-/// The roles of all replicas at one moment: at `tick` or, in a long run, at most a 500th of the run before it. Unstable.
+/// The roles of all replicas at one moment: at `tick` or, in a long run, at most a 500th of the run before it.
 #[must_use]
 pub fn roles_near(sim: &Simulation, tick: Tick) -> Vec<StripRole> {
     let sampled = Tick((tick.0 - tick.0 % sampling_step(sim.now())).max(1));

@@ -13,7 +13,7 @@ use crate::trace::Wait;
 /// The ticks that a trial simulates per call.
 const STEP_TICKS: u64 = 20;
 
-/// A replay to run, with the arguments of [`TrialRun`]. Unstable.
+/// A replay to run, with the arguments of [`TrialRun`].
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(rename = "OutageTrial"))]
 #[non_exhaustive]
@@ -29,7 +29,7 @@ pub struct Trial {
     pub(super) salt: u32,
 }
 
-/// Measures what is left of an outage in a replay. It changes how the simulation counts outages, so give it a copy. Unstable.
+/// Measures what is left of an outage in a replay. It changes how the simulation counts outages, so give it a copy.
 #[derive(Debug)]
 pub struct TrialRun {
     window: Range<Tick>,

@@ -279,11 +279,11 @@ pub fn story_settings(run: Run) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::scenario::{ParsedStory, STORY_FIELDS, decode};
+    use crate::scenario::{ParsedStory, decode};
 
     #[test]
     fn every_story_field_is_offered() {
-        for field in STORY_FIELDS {
+        for field in ["Topic", "Level", "Tags", "Settings", "Rules", "Source"] {
             assert!(FIELDS.iter().any(|(name, _)| *name == field), "{field}");
         }
     }

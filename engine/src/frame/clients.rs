@@ -10,21 +10,21 @@ use crate::sim::client::connection::{Connection, ConnectionState};
 /// A client's state in the selected consensus group.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct ClientFrame {
-    pub id: u8,
-    pub state: ConnectionState,
-    pub session: Op,
-    pub request: RequestNumber,
-    pub target: ReplicaId,
-    pub since_tick: Option<Tick>,
-    pub attempts: u32,
-    pub replies: u64,
+pub(crate) struct ClientFrame {
+    pub(crate) id: u8,
+    pub(crate) state: ConnectionState,
+    pub(crate) session: Op,
+    pub(crate) request: RequestNumber,
+    pub(crate) target: ReplicaId,
+    pub(crate) since_tick: Option<Tick>,
+    pub(crate) attempts: u32,
+    pub(crate) replies: u64,
     /// A description of the request in flight.
-    pub asks: Option<String>,
+    pub(crate) asks: Option<String>,
     /// Whether a new request would be sent immediately.
-    pub free: bool,
+    pub(crate) free: bool,
     /// The number of requests waiting to be sent.
-    pub queued: usize,
+    pub(crate) queued: usize,
 }
 
 pub(super) fn client_frames(simulator: &Simulator, group: GroupId) -> Vec<ClientFrame> {

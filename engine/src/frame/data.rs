@@ -19,27 +19,27 @@ use crate::workload::Action;
 /// The scripted requests of the selected consensus group.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct DataFrame {
+pub(crate) struct DataFrame {
     /// The latest writes, oldest first.
-    pub writes: Vec<WriteFrame>,
+    pub(crate) writes: Vec<WriteFrame>,
     /// The result of the latest `read-back` or `read-local` action.
-    pub read: Option<ReadFrame>,
+    pub(crate) read: Option<ReadFrame>,
     /// The ops of the latest user-written messages, newest first. The UI keeps them on screen.
-    pub pinned_ops: Vec<Op>,
-    pub message_bytes_max: usize,
+    pub(crate) pinned_ops: Vec<Op>,
+    pub(crate) message_bytes_max: usize,
 }
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct WriteFrame {
-    pub client: ClientId,
-    pub by: Option<Actor>,
+pub(crate) struct WriteFrame {
+    pub(crate) client: ClientId,
+    pub(crate) by: Option<Actor>,
     /// `None` for a generated payload.
-    pub text: Option<String>,
-    pub state: RequestState,
+    pub(crate) text: Option<String>,
+    pub(crate) state: RequestState,
     /// The op number in the reply.
-    pub op: Option<Op>,
-    pub checksum: Option<Checksum>,
+    pub(crate) op: Option<Op>,
+    pub(crate) checksum: Option<Checksum>,
     id: u32,
     stage: WriteStage,
     /// When it was given to its client.
@@ -51,14 +51,14 @@ pub struct WriteFrame {
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct ReadFrame {
-    pub client: ClientId,
-    pub tick: Tick,
-    pub state: RequestState,
+pub(crate) struct ReadFrame {
+    pub(crate) client: ClientId,
+    pub(crate) tick: Tick,
+    pub(crate) state: RequestState,
     /// The replica that answered a `read-local`.
-    pub replica: Option<ReplicaId>,
+    pub(crate) replica: Option<ReplicaId>,
     /// Decoded from the reply that the client received.
-    pub texts: Option<Vec<String>>,
+    pub(crate) texts: Option<Vec<String>>,
     /// False while it is queued at its client.
     is_sent: bool,
     /// The ids of the writes that were acknowledged before it was sent, and that it should have returned but did not.
@@ -68,17 +68,17 @@ pub struct ReadFrame {
 /// The request in a log entry.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct EntryLabel {
-    pub kind: &'static str,
-    pub client: ClientId,
-    pub request: RequestNumber,
+pub(crate) struct EntryLabel {
+    pub(crate) kind: &'static str,
+    pub(crate) client: ClientId,
+    pub(crate) request: RequestNumber,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, ts(optional))]
-    pub text: Option<String>,
+    pub(crate) text: Option<String>,
     /// The next members, if the entry is a handover. It then has no client or request.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, ts(optional))]
-    pub hands_over_to: Option<ReplicaSet>,
+    pub(crate) hands_over_to: Option<ReplicaSet>,
 }
 
 pub(super) fn data_frame(simulator: &Simulator, group: GroupId) -> DataFrame {
@@ -159,7 +159,7 @@ fn missed_writes(earlier: &[&WriteFrame], texts: &[String]) -> Vec<u32> {
     unread.iter().rev().map(|it| it.id).collect()
 }
 
-/// By machine, the copies of an op of the selected group. Unstable.
+/// By machine, the copies of an op of the selected group.
 #[must_use]
 pub fn copies(sim: &crate::run::Simulation, op: Op) -> Vec<OpCopies> {
     sim.simulator().copies(sim.selected_group(), op)

@@ -18,36 +18,35 @@ const RINGS: [Zone; 2] = [Zone::Prepares, Zone::Headers];
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct DiskStatus {
+pub(crate) struct DiskStatus {
     /// The disk ignores fsync.
-    pub lies: bool,
+    pub(crate) lies: bool,
     /// The next crash will tear the writes in flight.
-    pub tears: bool,
-    pub slow_factor: u32,
+    pub(crate) tears: bool,
+    pub(crate) slow_factor: u32,
     /// The disk has no space for new data.
-    pub full: bool,
+    pub(crate) full: bool,
     /// The next fsync will fail, which stops the replica's process.
-    pub fails_sync: bool,
-    pub fails_read: bool,
+    pub(crate) fails_sync: bool,
+    pub(crate) fails_read: bool,
     /// The tick at which the supervisor restarts a replica that stopped itself.
-    pub starts_again: Option<Tick>,
+    pub(crate) starts_again: Option<Tick>,
     /// The number of I/O operations in flight.
-    pub pending: usize,
+    pub(crate) pending: usize,
     /// The number of completed writes that are not durable yet.
-    pub unsynced: usize,
+    pub(crate) unsynced: usize,
 }
 
 /// The faults of a replica's page cache and writeback.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct CacheFaults {
+pub(crate) struct CacheFaults {
     /// No fsync or read completes until the disk is released.
-    pub hangs: bool,
+    pub(crate) hangs: bool,
     /// The next crash will keep a random subset of the unsynced writes.
-    pub partial_writeback: bool,
+    pub(crate) partial_writeback: bool,
     /// The process is down after a kill, so the page cache survives. False after a power cut.
-    pub killed: bool,
+    pub(crate) killed: bool,
     /// Every fault of the replica's process, disk and clock.
     faults: Vec<ReplicaFault>,
     /// The ops of the selected group that are in the page cache only, whatever the replica believes.
@@ -83,49 +82,49 @@ impl ReplicaFault {
 /// One consensus group's data on a replica's disk.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct DiskView {
-    pub replica: ReplicaId,
+pub(crate) struct DiskView {
+    pub(crate) replica: ReplicaId,
     /// The number of slots in each WAL ring.
-    pub slots: u32,
+    pub(crate) slots: u32,
     /// The WAL slots that have ever been written, in slot order.
-    pub rings: Vec<SlotView>,
-    pub superblocks: Vec<SuperblockCopyView>,
-    pub snapshots: Vec<SnapshotSlotView>,
+    pub(crate) rings: Vec<SlotView>,
+    pub(crate) superblocks: Vec<SuperblockCopyView>,
+    pub(crate) snapshots: Vec<SnapshotSlotView>,
 }
 
 /// One of the two on-disk snapshot slots.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct SnapshotSlotView {
-    pub place: u32,
-    pub state: BlockState,
+pub(crate) struct SnapshotSlotView {
+    pub(crate) place: u32,
+    pub(crate) state: BlockState,
     /// The op at which the snapshot was taken.
-    pub op: Option<Op>,
-    pub bytes: Option<u64>,
+    pub(crate) op: Option<Op>,
+    pub(crate) bytes: Option<u64>,
 }
 
 /// One WAL slot: its block in the prepare ring and in the header ring.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct SlotView {
-    pub slot: u32,
-    pub prepare: BlockView,
-    pub header: BlockView,
+pub(crate) struct SlotView {
+    pub(crate) slot: u32,
+    pub(crate) prepare: BlockView,
+    pub(crate) header: BlockView,
 }
 
 /// One disk block. A damaged block shows its original op, which only the simulator knows.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct BlockView {
-    pub state: BlockState,
-    pub op: Option<Op>,
-    pub view: Option<View>,
+pub(crate) struct BlockView {
+    pub(crate) state: BlockState,
+    pub(crate) op: Option<Op>,
+    pub(crate) view: Option<View>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-pub enum BlockState {
+pub(crate) enum BlockState {
     Empty,
     /// Readable and at the correct address.
     Whole,
@@ -137,27 +136,27 @@ pub enum BlockState {
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct SuperblockCopyView {
-    pub copy: u32,
-    pub state: BlockState,
-    pub sequence: Option<u64>,
-    pub view: Option<View>,
-    pub log_view: Option<View>,
-    pub commit_max: Option<Op>,
-    pub checkpoint: Option<Op>,
-    pub incarnation: Option<Incarnation>,
+pub(crate) struct SuperblockCopyView {
+    pub(crate) copy: u32,
+    pub(crate) state: BlockState,
+    pub(crate) sequence: Option<u64>,
+    pub(crate) view: Option<View>,
+    pub(crate) log_view: Option<View>,
+    pub(crate) commit_max: Option<Op>,
+    pub(crate) checkpoint: Option<Op>,
+    pub(crate) incarnation: Option<Incarnation>,
 }
 
 /// An op that cannot be read back from disk.
 #[derive(Debug)]
-pub struct DamagedOp {
-    pub op: Op,
+pub(crate) struct DamagedOp {
+    pub(crate) op: Op,
     /// The op's view and checksum, if its redundant header is readable.
-    pub header: Option<(View, Checksum)>,
+    pub(crate) header: Option<(View, Checksum)>,
 }
 
 #[must_use]
-pub fn disk_status(simulator: &Simulator, replica: ReplicaId) -> DiskStatus {
+pub(crate) fn disk_status(simulator: &Simulator, replica: ReplicaId) -> DiskStatus {
     let disk = simulator.world().disk(replica);
     DiskStatus {
         lies: disk.ignores_fsync(),
@@ -199,7 +198,7 @@ pub(super) fn cache_faults(
 }
 
 #[must_use]
-pub fn disk(sim: &Simulation, replica: ReplicaId, group: GroupId) -> DiskView {
+pub(crate) fn disk(sim: &Simulation, replica: ReplicaId, group: GroupId) -> DiskView {
     let simulator = sim.simulator();
     let written = written_slots(simulator, replica, group);
     DiskView {
@@ -225,7 +224,7 @@ pub fn disk(sim: &Simulation, replica: ReplicaId, group: GroupId) -> DiskView {
 
 /// Whether `op` is corrupt or missing on disk. `is_synced` means that its fsync has completed.
 #[must_use]
-pub fn is_damaged(
+pub(crate) fn is_damaged(
     simulator: &Simulator,
     replica: ReplicaId,
     group: GroupId,
@@ -259,7 +258,11 @@ pub fn is_damaged(
 
 /// Returns the ops that were written but are unreadable, and so would be missing after a restart.
 #[must_use]
-pub fn damaged_ops(simulator: &Simulator, replica: ReplicaId, group: GroupId) -> Vec<DamagedOp> {
+pub(crate) fn damaged_ops(
+    simulator: &Simulator,
+    replica: ReplicaId,
+    group: GroupId,
+) -> Vec<DamagedOp> {
     let disk = simulator.world().disk(replica);
     let header_of = |slot| {
         let address = journal::address(group, Zone::Headers, slot);

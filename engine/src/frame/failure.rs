@@ -22,7 +22,7 @@ impl Simulation {
             return Ok(());
         };
         let told = (self.failure_account).get_or_init(|| self.what_happened_until(violation.tick));
-        violation.what_happened = Some(told.clone());
+        violation.what_happened = Some(told.as_str().into());
         Err(violation)
     }
 

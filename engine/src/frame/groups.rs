@@ -11,23 +11,23 @@ use crate::sim::Simulator;
 /// A summary of one consensus group across all replicas.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct GroupFrame {
-    pub id: GroupId,
-    pub name: String,
-    pub plane: Plane,
-    pub shard: u8,
+pub(crate) struct GroupFrame {
+    pub(crate) id: GroupId,
+    pub(crate) name: String,
+    pub(crate) plane: Plane,
+    pub(crate) shard: u8,
     /// The primary of the latest view, if that view has started.
-    pub primary: Option<ReplicaId>,
-    pub view: View,
-    pub commit_max: Op,
-    pub head: Op,
+    pub(crate) primary: Option<ReplicaId>,
+    pub(crate) view: View,
+    pub(crate) commit_max: Op,
+    pub(crate) head: Op,
 }
 
 /// The kind of state that a consensus group replicates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-pub enum Plane {
+pub(crate) enum Plane {
     /// Cluster metadata, including which topic partitions exist.
     Metadata,
     /// The messages of one topic partition.

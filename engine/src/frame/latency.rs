@@ -29,7 +29,7 @@ struct LatencyPhase {
 }
 
 /// Explains the reply that a client accepted in event `number`. Returns `None` if the request has no op, or
-/// some of its events are no longer kept. Unstable: only for the page.
+/// some of its events are no longer kept.
 #[must_use]
 pub fn latency_breakdown(sim: &Simulation, number: u64) -> Option<Breakdown> {
     let record = sim.record();

@@ -8,20 +8,20 @@ use crate::sim::network::link::FOR_EVER;
 /// One direction of the network path between two processes.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct LinkFrame {
-    pub from: String,
-    pub to: String,
-    pub cut: bool,
-    pub partitioned: bool,
-    pub filtered: Vec<&'static str>,
-    pub held_kinds: Vec<&'static str>,
-    pub clogged: bool,
+pub(crate) struct LinkFrame {
+    pub(crate) from: String,
+    pub(crate) to: String,
+    pub(crate) cut: bool,
+    pub(crate) partitioned: bool,
+    pub(crate) filtered: Vec<&'static str>,
+    pub(crate) held_kinds: Vec<&'static str>,
+    pub(crate) clogged: bool,
     /// The tick at which a clog ends. `None` if there is no clog, or it lasts until healed.
-    pub clogged_until: Option<u64>,
-    pub extra_delay_ticks: u32,
-    pub loss_per_million: Option<u32>,
-    pub in_flight: u32,
-    pub waiting: u32,
+    pub(crate) clogged_until: Option<u64>,
+    pub(crate) extra_delay_ticks: u32,
+    pub(crate) loss_per_million: Option<u32>,
+    pub(crate) in_flight: u32,
+    pub(crate) waiting: u32,
 }
 
 pub(super) fn link_frame(link: &LinkView) -> LinkFrame {

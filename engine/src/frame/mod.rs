@@ -25,22 +25,22 @@ mod violations;
 
 pub use authoring::{Vocabulary, story_settings, vocabulary};
 pub use catalog::{Catalog, catalog};
-pub use clients::ClientFrame;
-pub use disk::{CacheFaults, DiskView, disk};
-pub use event_detail::{EventDetail, ManualSection, SourceLine};
-pub use groups::{GroupFrame, Plane};
+pub(crate) use clients::ClientFrame;
+pub(crate) use disk::CacheFaults;
+pub use event_detail::{EventDetail, ManualSection};
+pub(crate) use groups::GroupFrame;
 #[cfg(test)]
 pub(crate) use latency::Breakdown;
 #[doc(hidden)]
 pub use latency::latency_breakdown;
-pub use links::LinkFrame;
+pub(crate) use links::LinkFrame;
 pub use outcome::{ChosenOutcome, choose_outcome};
-pub use packets::{PACKET_STRIDE, packets};
-pub use replicas::{
-    AckFrame, ClockFrame, OpFrame, OpState, ReplicaFrame, ReplicaStatus, SessionFrame, TimerFrame,
-    TransferFrame, log_entries,
-};
-pub use settings::{FaultsView, RegionFrame, WorkloadView};
+#[cfg(test)]
+pub(crate) use packets::PACKET_STRIDE;
+pub use packets::packets;
+pub(crate) use replicas::ReplicaFrame;
+pub use replicas::{OpFrame, log_entries};
+pub(crate) use settings::{FaultsView, RegionFrame, WorkloadView};
 pub(crate) use tables::message_text;
 pub use tables::{
     DiskTable, RecentChanges, ViewChangeTable, disk_table, recent_changes, view_change_table,
@@ -79,49 +79,49 @@ use crate::sim::record::Totals;
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Frame {
-    pub tick: Tick,
-    pub step: u32,
-    pub hash: Checksum,
-    pub schedule_hash: Checksum,
-    pub virtual_micros: u64,
-    pub seed: String,
-    pub replica_count: u8,
-    pub client_count: u8,
+    pub(crate) tick: Tick,
+    pub(crate) step: u32,
+    pub(crate) hash: Checksum,
+    pub(crate) schedule_hash: Checksum,
+    pub(crate) virtual_micros: u64,
+    pub(crate) seed: String,
+    pub(crate) replica_count: u8,
+    pub(crate) client_count: u8,
     /// The number of topic partitions that the cluster started with.
-    pub partition_count: u8,
-    pub shards: Shards,
+    pub(crate) partition_count: u8,
+    pub(crate) shards: Shards,
     /// Those of the selected group's current configuration.
-    pub quorums: Quorums,
-    pub knobs: Knobs,
-    pub faults: FaultsView,
-    pub workload: WorkloadView,
-    pub replicas: Vec<ReplicaFrame>,
-    pub clients: Vec<ClientFrame>,
-    pub data: data::DataFrame,
-    pub links: Vec<LinkFrame>,
-    pub groups: Vec<GroupFrame>,
+    pub(crate) quorums: Quorums,
+    pub(crate) knobs: Knobs,
+    pub(crate) faults: FaultsView,
+    pub(crate) workload: WorkloadView,
+    pub(crate) replicas: Vec<ReplicaFrame>,
+    pub(crate) clients: Vec<ClientFrame>,
+    pub(crate) data: data::DataFrame,
+    pub(crate) links: Vec<LinkFrame>,
+    pub(crate) groups: Vec<GroupFrame>,
     /// The name of the group that `replicas`, `clients` and `diagnosis` describe.
-    pub group: String,
-    pub checks: Vec<Check>,
-    pub violations: Vec<ViolationFrame>,
-    pub totals: Totals,
-    pub mutations: Vec<MutationState>,
-    pub story: StoryView,
-    pub settle: Option<QuiesceView>,
-    pub verdict: Verdict,
-    pub next_event: u64,
-    pub diagnosis: Diagnosis,
-    pub active_faults: Vec<FaultSpan>,
+    pub(crate) group: String,
+    pub(crate) checks: Vec<Check>,
+    pub(crate) violations: Vec<ViolationFrame>,
+    pub(crate) totals: Totals,
+    pub(crate) mutations: Vec<MutationState>,
+    pub(crate) story: StoryView,
+    pub(crate) settle: Option<QuiesceView>,
+    pub(crate) verdict: Verdict,
+    pub(crate) next_event: u64,
+    pub(crate) diagnosis: Diagnosis,
+    pub(crate) active_faults: Vec<FaultSpan>,
     /// The actions that undo every active fault.
-    pub heal: Vec<String>,
+    pub(crate) heal: Vec<String>,
     /// One for each replica.
-    pub cache_faults: Vec<CacheFaults>,
+    pub(crate) cache_faults: Vec<CacheFaults>,
     /// The regions that have a replica or client, or none if all are in one.
-    pub regions: Vec<RegionFrame>,
-    pub retries_to_all: bool,
-    pub membership: MembershipFrame,
+    pub(crate) regions: Vec<RegionFrame>,
+    pub(crate) retries_to_all: bool,
+    pub(crate) membership: MembershipFrame,
     /// The quorum sizes that the selected group's replicas use, which disabled rules can shrink.
-    pub effective_quorums: Quorums,
+    pub(crate) effective_quorums: Quorums,
     /// By replica, as far as is known without running ahead. Empty if no link is cut.
     outlooks: Vec<Outlook>,
     /// The acknowledged ops that are lost without a violation. `totals` counts them only once a checker has accepted the loss.
@@ -154,7 +154,7 @@ pub struct Frame {
     /// The same for the view of the diagnosis.
     view: ViewParts,
     /// For how long, and why, each liveness check was suspended.
-    pub suspensions: Vec<Suspension>,
+    pub(crate) suspensions: Vec<Suspension>,
 }
 
 /// A view number, taken apart.
@@ -183,21 +183,21 @@ impl ViewParts {
 /// The progress of the story's script.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct StoryView {
-    pub name: Option<&'static str>,
-    pub done: usize,
-    pub steps: usize,
+pub(crate) struct StoryView {
+    pub(crate) name: Option<&'static str>,
+    pub(crate) done: usize,
+    pub(crate) steps: usize,
     /// Why the script failed. The verdict omits this once an invariant is violated.
-    pub stuck: Option<String>,
+    pub(crate) stuck: Option<String>,
 }
 
 /// The progress of the quiesce phase.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct QuiesceView {
-    pub core: Vec<ReplicaId>,
-    pub deadline: Tick,
-    pub over: bool,
+pub(crate) struct QuiesceView {
+    pub(crate) core: Vec<ReplicaId>,
+    pub(crate) deadline: Tick,
+    pub(crate) over: bool,
 }
 
 /// Captures the simulation's current state for display.

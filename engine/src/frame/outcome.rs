@@ -30,7 +30,7 @@ pub struct ChosenOutcome {
     /// Its index among the question's outcomes.
     pub index: usize,
     /// The name and value of each placeholder that has a value.
-    pub values: Vec<(&'static str, String)>,
+    pub(crate) values: Vec<(&'static str, String)>,
     /// The replicas, op or write that each of those values names.
     pub(crate) marks: Vec<(&'static str, Marks)>,
 }
@@ -487,7 +487,7 @@ mod tests {
 
     /// Each URL is followed by its phase, cause, quorum, stale primaries, outcome and text. Programs rely on these.
     #[test]
-    fn released_diagnoses_and_outcomes_stay_the_same() {
+    fn pinned_diagnoses_and_outcomes_stay_the_same() {
         let conditions = "lost-write no-quorum surviving-write serving_acked-write serving acked-write pending-write otherwise";
         let lines = Vec::from_iter(include_str!("pinned_answers.txt").lines());
         for case in lines.chunks(2) {

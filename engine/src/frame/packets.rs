@@ -6,9 +6,9 @@ use crate::run::Simulation;
 use crate::sim::network::packet::PacketState;
 
 /// The number of array elements per packet in [`packets`].
-pub const PACKET_STRIDE: usize = 11;
+pub(crate) const PACKET_STRIDE: usize = 11;
 
-/// Returns [`PACKET_STRIDE`] numbers for each packet on a link: sender index, receiver index,
+/// Returns `PACKET_STRIDE` numbers for each packet on a link: sender index, receiver index,
 /// packet number, message type, view, op (−1 for none), send tick, delivery tick, flags (1 if held
 /// back), the number of the message's own type if it shares a kind (else 0), and group id.
 #[must_use]
@@ -20,7 +20,7 @@ pub fn packets(sim: &Simulation) -> Vec<f64> {
         let op = frame.message.op().map_or(-1.0, |op| op.0 as f64);
         let (kind, own) = (frame.message.kind() as u8, frame.message.own_type() as u8);
         let index = |process: Process| f64::from(process.index());
-        numbers.extend([
+        numbers.extend::<[f64; PACKET_STRIDE]>([
             index(view.from),
             index(view.to),
             view.packet.number as f64,

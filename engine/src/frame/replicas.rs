@@ -19,78 +19,78 @@ const OPS_SHOWN: u64 = 64;
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct ReplicaFrame {
-    pub id: ReplicaId,
-    pub up: bool,
-    pub paused: bool,
-    pub status: ReplicaStatus,
-    pub primary: bool,
-    pub view: View,
-    pub log_view: View,
-    pub durable_view: View,
-    pub durable_log_view: View,
-    pub head: Op,
+pub(crate) struct ReplicaFrame {
+    pub(crate) id: ReplicaId,
+    pub(crate) up: bool,
+    pub(crate) paused: bool,
+    pub(crate) status: ReplicaStatus,
+    pub(crate) primary: bool,
+    pub(crate) view: View,
+    pub(crate) log_view: View,
+    pub(crate) durable_view: View,
+    pub(crate) durable_log_view: View,
+    pub(crate) head: Op,
     /// The log has no missing bodies up to this op.
-    pub held: Op,
+    pub(crate) held: Op,
     /// Ops from here to the head are verified against the hash chain.
-    pub proven_from: Op,
-    pub commit_min: Op,
-    pub commit_max: Op,
-    pub checkpoint: Op,
-    pub journal_limit: Op,
-    pub transfer: Option<TransferFrame>,
-    pub asked: Option<RepairRequestFrame>,
-    pub incarnation: Incarnation,
-    pub writes_pending: u32,
-    pub inbox: usize,
-    pub abdicated: bool,
-    pub timers: Vec<TimerFrame>,
+    pub(crate) proven_from: Op,
+    pub(crate) commit_min: Op,
+    pub(crate) commit_max: Op,
+    pub(crate) checkpoint: Op,
+    pub(crate) journal_limit: Op,
+    pub(crate) transfer: Option<TransferFrame>,
+    pub(crate) asked: Option<RepairRequestFrame>,
+    pub(crate) incarnation: Incarnation,
+    pub(crate) writes_pending: u32,
+    pub(crate) inbox: usize,
+    pub(crate) abdicated: bool,
+    pub(crate) timers: Vec<TimerFrame>,
     /// Senders of the StartViewChange votes that this replica holds.
-    pub leave_votes: Vec<ReplicaId>,
+    pub(crate) leave_votes: Vec<ReplicaId>,
     /// Senders of the DoViewChange messages that this replica holds.
-    pub log_votes: Vec<ReplicaId>,
-    pub acks: Vec<AckFrame>,
-    pub log: Vec<OpFrame>,
+    pub(crate) log_votes: Vec<ReplicaId>,
+    pub(crate) acks: Vec<AckFrame>,
+    pub(crate) log: Vec<OpFrame>,
     /// Entries outside `log` that stay on screen: the latest messages, recently checkpointed ops, and ops
     /// that are only in the WAL, which may be above the head.
-    pub pinned: Vec<OpFrame>,
-    pub sessions: Vec<SessionFrame>,
-    pub digest: Checksum,
-    pub clock: ClockFrame,
-    pub disk: DiskStatus,
+    pub(crate) pinned: Vec<OpFrame>,
+    pub(crate) sessions: Vec<SessionFrame>,
+    pub(crate) digest: Checksum,
+    pub(crate) clock: ClockFrame,
+    pub(crate) disk: DiskStatus,
 }
 
 #[derive(Clone, Copy, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct ClockFrame {
-    pub offset_micros: i64,
-    pub drift_ppm: i32,
+pub(crate) struct ClockFrame {
+    pub(crate) offset_micros: i64,
+    pub(crate) drift_ppm: i32,
 }
 
 /// The progress of a state transfer: `have` of `of` chunks are received.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct TransferFrame {
-    pub checkpoint: Op,
-    pub have: u32,
-    pub of: u32,
+pub(crate) struct TransferFrame {
+    pub(crate) checkpoint: Op,
+    pub(crate) have: u32,
+    pub(crate) of: u32,
 }
 
 /// A replica's log repair request. `times` counts consecutive requests that started at the same op.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct RepairRequestFrame {
-    pub to: ReplicaId,
-    pub from: Op,
-    pub through: Op,
-    pub times: u32,
+pub(crate) struct RepairRequestFrame {
+    pub(crate) to: ReplicaId,
+    pub(crate) from: Op,
+    pub(crate) through: Op,
+    pub(crate) times: u32,
 }
 
 /// A replica's protocol status, extended with `Booting` and `Crashed`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-pub enum ReplicaStatus {
+pub(crate) enum ReplicaStatus {
     Normal,
     ViewChange,
     Recovering,
@@ -103,40 +103,40 @@ pub enum ReplicaStatus {
 /// A running timer, with `left` of `of` ticks remaining.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct TimerFrame {
-    pub timer: Timer,
-    pub left: u64,
-    pub of: u32,
+pub(crate) struct TimerFrame {
+    pub(crate) timer: Timer,
+    pub(crate) left: u64,
+    pub(crate) of: u32,
 }
 
 /// The replicas that have acked an op that is still waiting for a quorum.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct AckFrame {
-    pub op: Op,
-    pub from: Vec<ReplicaId>,
+pub(crate) struct AckFrame {
+    pub(crate) op: Op,
+    pub(crate) from: Vec<ReplicaId>,
 }
 
 /// One op in one replica's log.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct OpFrame {
-    pub op: Op,
-    pub view: Option<View>,
-    pub checksum: Option<Checksum>,
-    pub state: OpState,
+    pub(crate) op: Op,
+    pub(crate) view: Option<View>,
+    pub(crate) checksum: Option<Checksum>,
+    pub(crate) state: OpState,
     /// `None` if the replica lacks the op's body.
-    pub label: Option<EntryLabel>,
+    pub(crate) label: Option<EntryLabel>,
     /// Whether the op's copy on disk is corrupt or missing.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub damaged: bool,
+    pub(crate) damaged: bool,
 }
 
 /// The state of one op in a replica's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-pub enum OpState {
+pub(crate) enum OpState {
     /// Executed by this replica.
     Committed,
     /// Written to the WAL and fsynced.
@@ -153,10 +153,10 @@ pub enum OpState {
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct SessionFrame {
-    pub client: u8,
-    pub session: Op,
-    pub request: RequestNumber,
+pub(crate) struct SessionFrame {
+    pub(crate) client: u8,
+    pub(crate) session: Op,
+    pub(crate) request: RequestNumber,
 }
 
 pub(super) fn replica_frame(

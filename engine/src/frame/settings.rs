@@ -10,43 +10,42 @@ use crate::scenario::{ClockFaults, DiskFaults, Plane, Profile, Run};
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct FaultsView {
-    pub profile: Profile,
+pub(crate) struct FaultsView {
+    pub(crate) profile: Profile,
     #[serde(flatten)]
-    pub network: NetworkOptions,
+    pub(crate) network: NetworkOptions,
     #[serde(flatten)]
-    pub disk: DiskFaults,
+    pub(crate) disk: DiskFaults,
     #[serde(flatten)]
-    pub clock: ClockFaults,
-    pub crash_per_million: u32,
-    pub restart_per_million: u32,
-    pub crash_primary: bool,
+    pub(crate) clock: ClockFaults,
+    pub(crate) crash_per_million: u32,
+    pub(crate) restart_per_million: u32,
+    pub(crate) crash_primary: bool,
 }
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct WorkloadView {
-    pub load_per_million: u32,
-    pub retry_ticks: u32,
-    pub plane: Plane,
-    pub ack_quorum_ratio_per_million: u32,
-    pub durability: Durability,
-    pub shell: bool,
-    pub retention: u32,
-    pub running: bool,
+pub(crate) struct WorkloadView {
+    pub(crate) load_per_million: u32,
+    pub(crate) retry_ticks: u32,
+    pub(crate) plane: Plane,
+    pub(crate) ack_quorum_ratio_per_million: u32,
+    pub(crate) durability: Durability,
+    pub(crate) shell: bool,
+    pub(crate) retention: u32,
+    pub(crate) running: bool,
 }
 
 /// A region, and what is in it.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct RegionFrame {
+pub(crate) struct RegionFrame {
     /// `A`, `B` or `C`.
-    pub name: &'static str,
-    pub replicas: Vec<ReplicaId>,
-    pub clients: Vec<ClientId>,
+    pub(crate) name: &'static str,
+    pub(crate) replicas: Vec<ReplicaId>,
+    pub(crate) clients: Vec<ClientId>,
     /// The one-way latency to regions A, B and C.
-    pub latency_ticks: [u8; 3],
+    pub(crate) latency_ticks: [u8; 3],
 }
 
 pub(super) fn region_frames(run: &Run) -> Vec<RegionFrame> {

@@ -60,7 +60,7 @@ impl FuzzRun {
         })
     }
 
-    /// Reports every tick to a watchdog. Unstable.
+    /// Reports every tick to a watchdog.
     #[doc(hidden)]
     #[must_use]
     pub fn monitored(mut self, monitor: Monitor) -> Self {
@@ -73,13 +73,13 @@ impl FuzzRun {
         self.start_fuzzer(Source::Strategy(strategy), Pacing::default());
     }
 
-    /// Drives the fault phase by the plan that the run came from. Unstable.
+    /// Drives the fault phase by the plan that the run came from.
     #[doc(hidden)]
     pub fn follow(&mut self, plan: &Plan) {
         self.start_fuzzer(plan.source(), plan.pacing);
     }
 
-    /// Ends the fault phase, and the run, soon after a violation, which already decides the verdict. Unstable.
+    /// Ends the fault phase, and the run, soon after a violation, which already decides the verdict.
     #[doc(hidden)]
     pub fn stop_at_violation(&mut self) {
         self.stops_at_violation = true;

@@ -18,14 +18,14 @@ pub trait Goal {
     fn invariant(&self) -> Option<Invariant> {
         None
     }
-    /// The monitor of the runs that are simulated in search of the goal. Unstable.
+    /// The monitor of the runs that are simulated in search of the goal.
     #[doc(hidden)]
     fn monitor(&self) -> Monitor {
         Monitor::default()
     }
 }
 
-/// A goal whose runs report every tick to a watchdog. Unstable.
+/// A goal whose runs report every tick to a watchdog.
 #[doc(hidden)]
 pub struct MonitoredGoal<'a>(pub &'a dyn Goal, pub Monitor);
 

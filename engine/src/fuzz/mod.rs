@@ -45,11 +45,12 @@ pub use fuzz_run::{FuzzOptions, FuzzRun};
 pub use goal::MonitoredGoal;
 pub use goal::{EngineFails, Goal, Reaches};
 pub use mutants::{MUTANTS, Mutant, Trial};
-pub use odds::{Jump, JumpSearch, OutcomeQuery, TickSample, fork_reseeded, jumps};
+pub use odds::{Jump, JumpSearch, OutcomeQuery, TickSample, jumps};
 pub use probe::{GoalMet, Limit, Probe, play, play_unless};
 pub use regression_test::{test_name, test_source};
 pub use reproduction::Reproduction;
-pub use rewrite::faults_to_script;
+#[cfg(test)]
+pub(crate) use rewrite::faults_to_script;
 pub use search::{Continuation, Explorer, Hit, Search, SearchTerms, Tried};
 pub use shrink::{Progress, ShrinkError, ShrinkInput, Shrunk, shrink, shrink_and_describe};
 #[doc(hidden)]

@@ -20,11 +20,11 @@ const FAULT_PHASE_TICKS: u32 = 10_000;
 pub struct Mutant {
     pub mutation: Mutation,
     /// Other rules that must be disabled too, because they would mask the mutation.
-    pub beside: &'static [Mutation],
+    pub(crate) beside: &'static [Mutation],
     /// The id of the built-in story that exposes the mutation.
     pub story: &'static str,
     /// The invariants that the story must violate.
-    pub breaks: &'static [Invariant],
+    pub(crate) breaks: &'static [Invariant],
 }
 
 const fn mutant(mutation: Mutation, story: &'static str, breaks: &'static [Invariant]) -> Mutant {
@@ -458,7 +458,7 @@ impl Mutant {
     /// # Panics
     /// If the story is not built in. A test checks that it is.
     #[must_use]
-    pub fn story_run(&self, mutations: Mutations) -> Run {
+    pub(crate) fn story_run(&self, mutations: Mutations) -> Run {
         let run = StoryScript::find(self.story).map(StoryScript::run);
         let mut run = run.expect("a story of the table is built in");
         run.mutations = mutations;

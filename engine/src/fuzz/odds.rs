@@ -68,12 +68,6 @@ impl OutcomeQuery {
         &self.awaited
     }
 
-    /// Simulates a reseeded run and returns whether it has the outcome. A violation also counts if
-    /// it appears after the cluster is healed, because data loss may be invisible until then.
-    pub fn is_met(&self, fork: &mut Simulation) -> bool {
-        self.is_met_unless(fork, &|| false) == Some(true)
-    }
-
     /// Reseeds a run after a tick and tests the outcome. Abandons a long run and returns `None` once
     /// `stop` is true.
     ///
@@ -128,17 +122,6 @@ impl OutcomeQuery {
     fn awaits_violation(&self) -> bool {
         matches!(self.awaited.condition.claim, Predicate::Violation(_))
     }
-}
-
-/// Simulates a run to the end of tick `after`, then drops its remaining actions and reseeds it.
-///
-/// # Errors
-/// If the run is invalid.
-pub fn fork_reseeded(run: &Run, after: Tick, seed: u32) -> Result<Simulation, InputError> {
-    let mut sim = Simulation::new(run.clone(), Recorder::new(Recording::Nothing, 0))?;
-    sim.advance_ticks(u32::try_from(after.0).unwrap_or(u32::MAX));
-    sim.cancel_actions_and_reseed(seed);
-    Ok(sim)
 }
 
 /// The outcomes of the reseeded runs forked at one tick.

@@ -23,7 +23,7 @@ pub enum Limit {
 pub struct GoalMet {
     /// The first tick at whose end the goal was met.
     pub tick: Tick,
-    pub hash: u64,
+    pub(crate) hash: u64,
 }
 
 /// The result of simulating a run in search of a goal.
@@ -32,7 +32,7 @@ pub struct Probe {
     /// Where the goal was met, or `None` if it never was.
     pub found: Option<GoalMet>,
     /// The random faults injected up to that point, as equivalent script actions.
-    pub injected: Vec<TimedAction>,
+    pub(crate) injected: Vec<TimedAction>,
 }
 
 /// Ticks between two checks of a time limit.

@@ -19,7 +19,7 @@ use crate::trace::{EventKind, PacketOutcome, Recorder, Recording};
 
 /// Converts a run into a script, replacing its random faults with the actions in `injected`.
 #[must_use]
-pub fn faults_to_script(run: &Run, injected: &[TimedAction]) -> Run {
+pub(crate) fn faults_to_script(run: &Run, injected: &[TimedAction]) -> Run {
     let mut script = run.clone();
     script.at = None;
     script.expected_hash = None;

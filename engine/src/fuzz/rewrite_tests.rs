@@ -2,8 +2,8 @@
 
 use vsr::ids::Tick;
 
-use crate::fuzz::rewrite::packet_faults_to_script;
-use crate::fuzz::{Goal, Limit, faults_to_script, play};
+use crate::fuzz::rewrite::{faults_to_script, packet_faults_to_script};
+use crate::fuzz::{Goal, Limit, play};
 use crate::run::Simulation;
 use crate::scenario::{Run, Setting, decode};
 use crate::testing::simulation_from_run;

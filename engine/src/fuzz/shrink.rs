@@ -108,7 +108,7 @@ pub fn shrink_and_describe(
     shrink_within(input, Scope::Everything, &mut |it, _| on_progress(it))
 }
 
-/// What shrinking may change. Unstable.
+/// What shrinking may change.
 #[doc(hidden)]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scope {
@@ -117,7 +117,7 @@ pub enum Scope {
     Faults,
 }
 
-/// Like [`shrink_and_describe`]. `on_progress` also gets the smallest run so far. Unstable.
+/// Like [`shrink_and_describe`]. `on_progress` also gets the smallest run so far.
 ///
 /// # Errors
 /// The same as [`shrink`].

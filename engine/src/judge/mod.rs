@@ -63,11 +63,11 @@ pub struct Ruling {
     /// The tick at which the attempt was decided. Later actions do not count.
     pub tick: u64,
     /// The last tick of the setup script.
-    pub start: u64,
+    pub(crate) start: u64,
     /// Each tick that has actions, with the budget used so far.
     pub spent: Vec<(u64, usize)>,
     /// The first and last tick of each stretch in which the goal was true.
-    pub streaks: Vec<(u64, u64)>,
+    pub(crate) streaks: Vec<(u64, u64)>,
 }
 
 impl Ruling {
@@ -121,7 +121,7 @@ impl Judge {
         })
     }
 
-    /// Reports every tick to a watchdog. Unstable.
+    /// Reports every tick to a watchdog.
     #[doc(hidden)]
     #[must_use]
     pub fn monitored(mut self, monitor: Monitor) -> Self {
@@ -164,7 +164,7 @@ impl Judge {
         self.ruling
     }
 
-    /// Like [`finish`](Self::finish), for a caller that relies on the goal not being reached. Unstable.
+    /// Like [`finish`](Self::finish), for a caller that relies on the goal not being reached.
     ///
     /// # Errors
     /// If a replay stopped at its memory limit, before the attempt was decided.

@@ -8,14 +8,14 @@ use crate::scenario::challenge::Challenge;
 use crate::trace::{Recorder, Recording};
 
 pub(super) struct Replay {
-    pub sim: Simulation,
+    pub(crate) sim: Simulation,
     /// The last tick of the setup script, once it has passed.
-    pub start: Option<u64>,
-    pub goal: GoalTracker,
+    pub(crate) start: Option<u64>,
+    pub(crate) goal: GoalTracker,
 }
 
 impl Replay {
-    pub fn new(run: Run) -> Result<Self, InputError> {
+    pub(crate) fn new(run: Run) -> Result<Self, InputError> {
         let start = run.story.actions().is_empty().then_some(0);
         let sim = Simulation::new(run, Recorder::new(Recording::Nothing, 1))?;
         let mut goal = GoalTracker::default();
@@ -24,7 +24,7 @@ impl Replay {
     }
 
     /// Runs one tick. Returns whether the goal has now held for long enough.
-    pub fn step(&mut self, challenge: &Challenge) -> bool {
+    pub(crate) fn step(&mut self, challenge: &Challenge) -> bool {
         self.sim.advance_ticks(1);
         let (simulator, run) = (self.sim.simulator(), self.sim.run());
         self.goal.observe(simulator, challenge);

@@ -12,7 +12,7 @@ macro_rules! invariants {
             $(#[doc = $meaning] #[cfg_attr(test, ts(rename = stringify!($code)))] $property,)+
         }
 
-        pub const INVARIANT_COUNT: usize = Invariant::CHECKED.len();
+        pub(crate) const INVARIANT_COUNT: usize = Invariant::CHECKED.len();
 
         impl Invariant {
             /// Every invariant, in order of code.
@@ -41,7 +41,7 @@ macro_rules! invariants {
 
             /// Returns a one-sentence definition.
             #[must_use]
-            pub fn meaning(self) -> &'static str {
+            pub(crate) fn meaning(self) -> &'static str {
                 match self { $(Self::$property => $meaning,)+ }
             }
         }
@@ -119,7 +119,7 @@ impl Invariant {
 
     /// Whether a client can observe a violation: a lost write, a duplicate write or a stale read.
     #[must_use]
-    pub fn is_client_visible(self) -> bool {
+    pub(crate) fn is_client_visible(self) -> bool {
         matches!(
             self,
             Self::Durability | Self::ExactlyOnce | Self::Linearizability

@@ -6,8 +6,8 @@ use vsr::ids::Op;
 
 /// Acknowledged ops that no longer exist.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Loss {
-    pub count: u64,
+pub(crate) struct Loss {
+    pub(crate) count: u64,
     /// The lowest and highest lost op.
     span: Option<(Op, Op)>,
 }

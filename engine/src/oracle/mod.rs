@@ -30,22 +30,24 @@ mod violation;
 
 pub(crate) use configurations::Configuration;
 use configurations::{Configurations, Sizes};
-pub use explain::assumptions::BrokenAssumption;
-pub use invariant::{INVARIANT_COUNT, Invariant};
-pub use liveness::active_faults::{ActiveFaults, Timing};
-pub use liveness::convergence::{Unconverged, check_converged};
+pub(crate) use explain::assumptions::BrokenAssumption;
+pub use invariant::Invariant;
+pub(crate) use liveness::active_faults::{ActiveFaults, Timing};
+pub(crate) use liveness::convergence::{Unconverged, check_converged};
 pub(crate) use liveness::deadlines::{Deadlines, ShortTimeout};
-pub use liveness::stall::{
+pub(crate) use liveness::stall::{
     DurableSlot, DurableState, Slot, Stall, prove_missing_body, prove_view_change_stall,
 };
 #[doc(hidden)]
 pub use liveness::suspension::Suspension;
-pub use loss::Loss;
+pub(crate) use loss::Loss;
 pub(crate) use prerequisites::SyncedDisks;
-pub use safety::linearizability::{Operation, SearchResult, Sequential, search};
+pub use safety::linearizability::SearchResult;
+pub(crate) use safety::linearizability::{Operation, Sequential, search};
 pub(crate) use surveys::SurveyRound;
-pub use view::{Bounds, ClusterConfig, ClusterView, FullestLink, Logs, MemberView, Timers};
-pub use violation::{Violation, ViolationLog};
+pub(crate) use view::{Bounds, ClusterConfig, ClusterView, FullestLink, Logs, MemberView, Timers};
+pub use violation::Violation;
+pub(crate) use violation::ViolationLog;
 
 use serde::Serialize;
 use vsr::Deployment;
@@ -82,26 +84,26 @@ use violation::{Report, format_seconds};
 pub struct Check {
     /// The invariant's code, such as `I4`.
     pub id: &'static str,
-    pub name: &'static str,
-    pub state: CheckState,
+    pub(crate) name: &'static str,
+    pub(crate) state: CheckState,
     /// How many times the invariant was checked.
     pub compared: u64,
-    pub found: u64,
+    pub(crate) found: u64,
     /// The invariant's definition or, once violated, the description of the first violation.
-    pub text: String,
+    pub(crate) text: String,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-pub enum CheckState {
+pub(crate) enum CheckState {
     Holds,
     Violated,
 }
 
 /// The invariant checkers of a run.
 #[derive(Debug)]
-pub struct Oracles {
+pub(crate) struct Oracles {
     config: ClusterConfig,
     sizes: Sizes,
     groups: Vec<Group>,
@@ -135,7 +137,7 @@ pub struct Oracles {
 
 impl Oracles {
     #[must_use]
-    pub fn new(config: ClusterConfig) -> Self {
+    pub(crate) fn new(config: ClusterConfig) -> Self {
         Self::with_sizes(config, Sizes::new(&config, Deployment::default()))
     }
 
@@ -170,7 +172,7 @@ impl Oracles {
 
     /// Sets the deployment, and the disabled and written rules that violations name. Call it first.
     #[must_use]
-    pub fn with_rules(mut self, rules: &Rules) -> Self {
+    pub(crate) fn with_rules(mut self, rules: &Rules) -> Self {
         self = Self::with_sizes(self.config, Sizes::new(&self.config, rules.deployment));
         for mutation in rules.mutations.iter() {
             self.causes.set_disabled(mutation, true);
@@ -183,7 +185,7 @@ impl Oracles {
 
     /// Checks one event. Must be called for every event of the run in order, except for the end of a packet.
     #[inline]
-    pub fn observe(&mut self, event: &Event) {
+    pub(crate) fn observe(&mut self, event: &Event) {
         self.is_idle &= is_idle_event(&event.kind);
         self.record_context(&event.kind);
         match &event.kind {
@@ -357,12 +359,12 @@ impl Oracles {
     /// Whether a periodic check is due at the end of `tick`, even if no replica changed. Periodic
     /// checks detect liveness timeouts, and are less frequent while the cluster is idle.
     #[must_use]
-    pub fn is_check_due(&self, tick: Tick) -> bool {
+    pub(crate) fn is_check_due(&self, tick: Tick) -> bool {
         tick.0.is_multiple_of(self.check_interval())
     }
 
     #[must_use]
-    pub fn next_check_tick(&self, after: Tick) -> Tick {
+    pub(crate) fn next_check_tick(&self, after: Tick) -> Tick {
         Tick((after.0 + 1).next_multiple_of(self.check_interval()))
     }
 
@@ -377,7 +379,7 @@ impl Oracles {
     /// Runs the end-of-tick checks. Changed replicas are checked in every group. The background log
     /// scan advances in only one group per call, round-robin, because few bugs alter existing
     /// entries.
-    pub fn end_of_tick(&mut self, view: &ClusterView) {
+    pub(crate) fn end_of_tick(&mut self, view: &ClusterView) {
         self.ticks_checked += 1;
         self.claimed_overflows.clear();
         let scanned = self.ticks_checked % view.moved.len().max(1);
@@ -442,7 +444,7 @@ impl Oracles {
     }
 
     /// Runs the full durability and storage checks, once, after the cluster has converged.
-    pub fn check_after_convergence(&mut self, view: &ClusterView) {
+    pub(crate) fn check_after_convergence(&mut self, view: &ClusterView) {
         let replica_count = self.config.replica_count;
         for members in view.members.chunk_by(|one, other| one.group == other.group) {
             let (group, mut report) = self.group_and_report(view.tick, members[0].group);
@@ -453,7 +455,7 @@ impl Oracles {
     /// Checks that every acknowledged op above the newest snapshot has a copy, unless faults
     /// destroyed all copies. `checkpoints` holds the newest checkpoint with an intact snapshot,
     /// then the newest overall.
-    pub fn audit_durability(
+    pub(crate) fn audit_durability(
         &mut self,
         tick: Tick,
         group: GroupId,
@@ -550,8 +552,16 @@ impl Oracles {
         }
     }
 
+    /// Whether a group lost acknowledged ops in a permitted way: disks ignored fsync, or faults
+    /// destroyed every copy of an op in a `replicated` group.
+    #[cfg(test)]
+    pub(crate) fn has_permitted_loss(&self, group: GroupId) -> bool {
+        let known = self.groups.iter().find(|known| known.id == group);
+        known.is_some_and(|known| known.durability.has_permitted_loss())
+    }
+
     /// Returns the groups that lost acknowledged ops in a way that is not a violation.
-    pub fn losses(&self) -> impl Iterator<Item = (GroupId, Loss)> {
+    pub(crate) fn losses(&self) -> impl Iterator<Item = (GroupId, Loss)> {
         let live = self
             .groups
             .iter()
@@ -585,7 +595,7 @@ impl Oracles {
     }
 
     /// Records a fault that the protocol is not designed to survive. Later violations name it.
-    pub fn assumption_broken(&mut self, tick: Tick, fault: BrokenAssumption) {
+    pub(crate) fn assumption_broken(&mut self, tick: Tick, fault: BrokenAssumption) {
         self.causes.assumptions.record(tick, fault);
     }
 
@@ -618,7 +628,7 @@ impl Oracles {
     }
 
     /// Reports that the healed replicas missed their deadline to converge, with no excuse (I12).
-    pub fn report_stuck(
+    pub(crate) fn report_stuck(
         &mut self,
         tick: Tick,
         group: GroupId,
@@ -632,7 +642,7 @@ impl Oracles {
     }
 
     /// Counts a successful convergence check (I12).
-    pub fn record_convergence(&mut self, tick: Tick, group: GroupId) {
+    pub(crate) fn record_convergence(&mut self, tick: Tick, group: GroupId) {
         let (_, mut report) = self.group_and_report(tick, group);
         report.count_check(Invariant::Convergence);
     }
@@ -640,7 +650,7 @@ impl Oracles {
     /// Records that an injected fault (corruption, a torn or misdirected write, a punched hole)
     /// damaged `op` on a replica's disk. Such damage may stall the cluster but must not lose
     /// committed ops, so only this replica is exempt from having the op.
-    pub fn record_disk_damage(&mut self, replica: ReplicaId, group: GroupId, op: Op) {
+    pub(crate) fn record_disk_damage(&mut self, replica: ReplicaId, group: GroupId, op: Op) {
         self.group_and_report(Tick(0), group)
             .0
             .damaged_ops
@@ -649,27 +659,27 @@ impl Oracles {
 
     /// Whether injected damage explains why `op` is missing from the replica's disk.
     #[must_use]
-    pub fn is_damaged(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool {
+    pub(crate) fn is_damaged(&self, replica: ReplicaId, group: GroupId, op: Op) -> bool {
         let known = self.groups.iter().find(|known| known.id == group);
         known.is_some_and(|known| known.damaged_ops.contains(replica, op))
     }
 
     /// Whether a disk that held an op was wiped.
     #[must_use]
-    pub fn was_wiped(&self, group: GroupId, op: Op) -> bool {
+    pub(crate) fn was_wiped(&self, group: GroupId, op: Op) -> bool {
         let known = self.groups.iter().find(|known| known.id == group);
         known.is_some_and(|known| known.durability.was_wiped(op))
     }
 
     /// Records that a disk ignored fsync and lost `op`, so it no longer counts as a copy.
-    pub fn record_ignored_fsync(&mut self, replica: ReplicaId, group: GroupId, op: Op) {
+    pub(crate) fn record_ignored_fsync(&mut self, replica: ReplicaId, group: GroupId, op: Op) {
         let (group, _) = self.group_and_report(Tick(0), group);
         group.damaged_ops.insert(replica, op);
         group.durability.on_ignored_fsync(replica, op);
     }
 
     /// Records that an ignored fsync lost a superblock write, so the replica's view may regress.
-    pub fn superblock_lost(&mut self, replica: ReplicaId, group: GroupId) {
+    pub(crate) fn superblock_lost(&mut self, replica: ReplicaId, group: GroupId) {
         self.lost_disks = self.lost_disks.with(replica);
         self.group_and_report(Tick(0), group)
             .0
@@ -678,7 +688,7 @@ impl Oracles {
     }
 
     /// Records a disk wipe, which voids the replica's acks. Acknowledged ops must still survive.
-    pub fn disk_wiped(&mut self, replica: ReplicaId) {
+    pub(crate) fn disk_wiped(&mut self, replica: ReplicaId) {
         self.lost_disks = self.lost_disks.with(replica);
         for group in &mut self.groups {
             let (_, executed) = group.canonical_log.range();
@@ -692,7 +702,7 @@ impl Oracles {
     }
 
     /// Records a violation found by an external checker, such as the auditor of client replies.
-    pub fn report(&mut self, violation: Violation) {
+    pub(crate) fn report(&mut self, violation: Violation) {
         let executed = self.executed_max(violation.group);
         let no_owners = RequestOwners::default();
         let index = self.find_group(violation.group);
@@ -710,19 +720,19 @@ impl Oracles {
     fn report_with_summary(&mut self, mut violation: Violation, summary: &str) {
         violation.text = self.causes.with_assumptions(violation.text);
         self.violation_log
-            .report_with(violation, || summary.to_owned(), &|it| {
+            .report(violation, || summary.to_owned(), &|it| {
                 self.causes.format_summary(it)
             });
     }
 
     /// Adds to an invariant's check count for an external checker, such as the reply auditor.
-    pub fn count_checks(&mut self, invariant: Invariant, times: u64) {
+    pub(crate) fn count_checks(&mut self, invariant: Invariant, times: u64) {
         self.violation_log.count_checks(invariant, times);
     }
 
     /// Returns the first few violations of each invariant, in the order they were found.
     #[must_use]
-    pub fn violations(&self) -> &[Violation] {
+    pub(crate) fn violations(&self) -> &[Violation] {
         self.violation_log.violations()
     }
 
@@ -733,13 +743,14 @@ impl Oracles {
 
     /// Returns the violations, and the check and violation counts of each invariant.
     #[must_use]
-    pub fn violation_log(&self) -> &ViolationLog {
+    #[cfg(test)]
+    pub(crate) fn violation_log(&self) -> &ViolationLog {
         &self.violation_log
     }
 
     /// Returns the number of ops that at least two replicas executed with the same result.
     #[must_use]
-    pub fn ops_compared(&self) -> u64 {
+    pub(crate) fn ops_compared(&self) -> u64 {
         let known = self
             .groups
             .iter()
@@ -749,18 +760,18 @@ impl Oracles {
 
     /// Like [`Self::ops_compared`], for one group.
     #[must_use]
-    pub fn ops_compared_in(&self, group: GroupId) -> u64 {
+    pub(crate) fn ops_compared_in(&self, group: GroupId) -> u64 {
         let known = self.groups.iter().find(|known| known.id == group);
         known.map_or(0, |known| known.canonical_log.confirmed_count())
     }
 
     /// Returns the ids of the tracked groups, in ascending order.
-    pub fn groups(&self) -> impl Iterator<Item = GroupId> {
+    pub(crate) fn groups(&self) -> impl Iterator<Item = GroupId> {
         self.groups.iter().map(|group| group.id)
     }
 
     /// Stops tracking a group that no replica has any more. Its violations and counts are kept.
-    pub fn remove_group(&mut self, id: GroupId) {
+    pub(crate) fn remove_group(&mut self, id: GroupId) {
         self.freed.forget(id);
         if let Ok(index) = self.find_group(id) {
             self.owners.remove(index);
@@ -774,20 +785,12 @@ impl Oracles {
     }
 
     #[must_use]
-    pub fn ops_repaired(&self) -> u64 {
+    pub(crate) fn ops_repaired(&self) -> u64 {
         let known = self
             .groups
             .iter()
             .map(|group| group.damaged_ops.repaired_count());
         self.past_ops_repaired + known.sum::<u64>()
-    }
-
-    /// Whether a group lost acknowledged ops in a permitted way: disks ignored fsync, or faults
-    /// destroyed every copy of an op in a `replicated` group.
-    #[must_use]
-    pub fn has_permitted_loss(&self, group: GroupId) -> bool {
-        let known = self.groups.iter().find(|known| known.id == group);
-        known.is_some_and(|known| known.durability.has_permitted_loss())
     }
 
     /// Whether ignored fsyncs have left a group's replicas with different histories.
@@ -817,13 +820,13 @@ impl Oracles {
 
     /// Returns the highest op that any replica of the group has executed.
     #[must_use]
-    pub fn executed_max(&self, group: GroupId) -> Op {
+    pub(crate) fn executed_max(&self, group: GroupId) -> Op {
         let known = self.groups.iter().find(|known| known.id == group);
         known.map_or(Op(0), |known| known.canonical_log.range().1)
     }
 
     #[must_use]
-    pub fn checks(&self) -> Vec<Check> {
+    pub(crate) fn checks(&self) -> Vec<Check> {
         Invariant::CHECKED
             .into_iter()
             .map(|invariant| {

@@ -9,16 +9,16 @@ use vsr::quorum::Quorums;
 use super::liveness::active_faults::ActiveFaults;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Timers(pub(crate) u16);
+pub(crate) struct Timers(pub(crate) u16);
 
 impl Timers {
     #[must_use]
-    pub fn with(self, timer: Timer) -> Self {
+    pub(crate) fn with(self, timer: Timer) -> Self {
         Self(self.0 | 1 << timer as u16)
     }
 
     #[must_use]
-    pub fn contains(self, timer: Timer) -> bool {
+    pub(crate) fn contains(self, timer: Timer) -> bool {
         self.0 & (1 << timer as u16) != 0
     }
 }
@@ -31,62 +31,62 @@ impl FromIterator<Timer> for Timers {
 
 /// The state of one replica in one consensus group at the end of a tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct MemberView {
-    pub replica: ReplicaId,
-    pub group: GroupId,
+pub(crate) struct MemberView {
+    pub(crate) replica: ReplicaId,
+    pub(crate) group: GroupId,
     /// Whether the replica is running. If not, only the durable fields are meaningful.
-    pub up: bool,
+    pub(crate) up: bool,
     /// Whether the replica is up but frozen, processing nothing.
-    pub paused: bool,
-    pub incarnation: Incarnation,
-    pub status: Status,
-    pub view: View,
+    pub(crate) paused: bool,
+    pub(crate) incarnation: Incarnation,
+    pub(crate) status: Status,
+    pub(crate) view: View,
     /// The last view whose log the replica installed.
-    pub log_view: View,
+    pub(crate) log_view: View,
     /// The view in the superblock.
-    pub durable_view: View,
+    pub(crate) durable_view: View,
     /// The log_view in the superblock.
-    pub durable_log_view: View,
+    pub(crate) durable_log_view: View,
     /// The highest op in the log.
-    pub head: Op,
+    pub(crate) head: Op,
     /// The replica has the body of every entry up to this op.
-    pub held: Op,
+    pub(crate) held: Op,
     /// The view change timeout in ticks, including backoff.
-    pub view_change_wait: u32,
+    pub(crate) view_change_wait: u32,
     /// The last executed op.
-    pub commit_min: Op,
+    pub(crate) commit_min: Op,
     /// The highest op known to be committed.
-    pub commit_max: Op,
+    pub(crate) commit_max: Op,
     /// The op of the durable checkpoint.
-    pub checkpoint: Op,
+    pub(crate) checkpoint: Op,
     /// The checkpoint last loaded, at boot or by state transfer. Execution resumes after it.
-    pub restored: Op,
+    pub(crate) restored: Op,
     /// Digest of the state after executing `commit_min`.
-    pub digest: Checksum,
-    pub timers: Timers,
+    pub(crate) digest: Checksum,
+    pub(crate) timers: Timers,
     /// Whether the replica is a primary that has deliberately stopped sending heartbeats.
-    pub abdicated: bool,
+    pub(crate) abdicated: bool,
     /// Whether the replica has every op that it acked. A restart loses ops acked before fsync.
-    pub trusted: bool,
+    pub(crate) trusted: bool,
     /// Whether an op in (checkpoint, head] is missing its body.
-    pub holes: bool,
+    pub(crate) holes: bool,
     /// Whether one of the missing bodies has a WAL slot available, so that repair can fetch it.
-    pub fetchable: bool,
+    pub(crate) fetchable: bool,
     /// Whether the replica can catch up only by state transfer.
-    pub needs_state: bool,
+    pub(crate) needs_state: bool,
     /// Disk writes in flight.
-    pub writes_pending: u32,
+    pub(crate) writes_pending: u32,
     /// Prepares waiting for a quorum of acks.
-    pub pipeline: u32,
-    pub sessions: u32,
+    pub(crate) pipeline: u32,
+    pub(crate) sessions: u32,
     /// Frames currently in the inboxes of the replica's shards.
-    pub inbox: u32,
+    pub(crate) inbox: u32,
     /// The peak length of any inbox during this tick, if it exceeded the limit.
-    pub inbox_high: u32,
+    pub(crate) inbox_high: u32,
     /// Frames currently in the channels between the replica's shards.
-    pub between: u32,
+    pub(crate) between: u32,
     /// The peak length of any inter-shard channel during this tick, if it exceeded the limit.
-    pub between_high: u32,
+    pub(crate) between_high: u32,
 }
 
 impl MemberView {
@@ -105,7 +105,7 @@ impl MemberView {
 
     /// Returns the state of a replica that is not running.
     #[must_use]
-    pub fn down(replica: ReplicaId, group: GroupId) -> Self {
+    pub(crate) fn down(replica: ReplicaId, group: GroupId) -> Self {
         Self {
             replica,
             group,
@@ -144,29 +144,29 @@ impl MemberView {
 
 /// The configured size limits of queues and tables.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Bounds {
+pub(crate) struct Bounds {
     /// Packets on one directed link, excluding those stopped by a `hold` action.
-    pub link: u32,
+    pub(crate) link: u32,
     /// Frames in one inbox.
-    pub inbox: u32,
+    pub(crate) inbox: u32,
     /// Frames in the channel to one shard.
-    pub channel: u32,
+    pub(crate) channel: u32,
     /// Prepares waiting for a quorum of acks.
-    pub pipeline: u32,
-    pub sessions: u32,
+    pub(crate) pipeline: u32,
+    pub(crate) sessions: u32,
 }
 
 /// The directed link with the most packets in flight during a tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct FullestLink {
-    pub from: Process,
-    pub to: Process,
+pub(crate) struct FullestLink {
+    pub(crate) from: Process,
+    pub(crate) to: Process,
     /// The peak number of packets in flight, excluding those stopped by a `hold` action.
-    pub in_flight: u32,
+    pub(crate) in_flight: u32,
 }
 
 /// Read-only lookups into the replicas' logs and disks.
-pub trait Logs {
+pub(crate) trait Logs {
     /// The checksum of a running replica's entry at `op`, if held and above the checkpoint.
     fn checksum_at(&self, replica: ReplicaId, group: GroupId, op: Op) -> Option<Checksum>;
 
@@ -187,7 +187,6 @@ pub trait Logs {
         true
     }
 
-    #[doc(hidden)]
     fn synced_disks(&self) -> Option<&dyn super::SyncedDisks> {
         None
     }
@@ -200,17 +199,17 @@ pub trait Logs {
 
 /// The cluster at the end of a tick.
 #[derive(Clone, Copy)]
-pub struct ClusterView<'a> {
-    pub tick: Tick,
+pub(crate) struct ClusterView<'a> {
+    pub(crate) tick: Tick,
     /// The state of every replica in every group, ordered by group and then by replica.
-    pub members: &'a [MemberView],
+    pub(crate) members: &'a [MemberView],
     /// For each group, the replicas whose state changed in this tick.
-    pub moved: &'a [ReplicaSet],
+    pub(crate) moved: &'a [ReplicaSet],
     /// The fullest link, if a packet moved in this tick.
-    pub fullest_link: Option<FullestLink>,
-    pub logs: &'a dyn Logs,
+    pub(crate) fullest_link: Option<FullestLink>,
+    pub(crate) logs: &'a dyn Logs,
     /// The faults currently affecting replicas and links.
-    pub weather: &'a dyn ActiveFaults,
+    pub(crate) weather: &'a dyn ActiveFaults,
 }
 
 impl<'a> ClusterView<'a> {
@@ -222,7 +221,7 @@ impl<'a> ClusterView<'a> {
     }
 
     #[must_use]
-    pub fn member(&self, replica: ReplicaId, group: GroupId) -> Option<&MemberView> {
+    pub(crate) fn member(&self, replica: ReplicaId, group: GroupId) -> Option<&MemberView> {
         self.members
             .iter()
             .find(|member| member.replica == replica && member.group == group)
@@ -230,8 +229,8 @@ impl<'a> ClusterView<'a> {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ClusterConfig {
-    pub replica_count: u8,
-    pub quorums: Quorums,
-    pub bounds: Bounds,
+pub(crate) struct ClusterConfig {
+    pub(crate) replica_count: u8,
+    pub(crate) quorums: Quorums,
+    pub(crate) bounds: Bounds,
 }

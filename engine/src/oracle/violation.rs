@@ -27,13 +27,13 @@ pub struct Violation {
     pub text: String,
     /// What the checker found, in plain language, without a capital or a full stop.
     #[serde(skip)]
-    pub(crate) clause: String,
+    pub(crate) clause: Box<str>,
     /// The clause as a sentence, with the disabled rules and broken assumptions that may have caused it.
     #[serde(skip)]
     pub(crate) summary: String,
     /// What happened until then. Only the error of [`check_invariants`](crate::Simulation::check_invariants) has it.
     #[serde(skip)]
-    pub what_happened: Option<String>,
+    pub what_happened: Option<Box<str>>,
 }
 
 impl std::fmt::Display for Violation {
@@ -75,7 +75,7 @@ impl Violation {
             op: None,
             replicas: ReplicaSet::NONE,
             text,
-            clause: String::new(),
+            clause: Box::default(),
             summary: String::new(),
             what_happened: None,
         }
@@ -90,7 +90,7 @@ impl Violation {
 
     /// Converts the violation to the payload of a trace event.
     #[must_use]
-    pub fn to_event(&self) -> ViolationSummary {
+    pub(crate) fn to_event(&self) -> ViolationSummary {
         let alone = self.replicas.len() == 1;
         ViolationSummary {
             property: self.property.id(),
@@ -108,7 +108,7 @@ const KEPT_PER_INVARIANT: u64 = 16;
 
 /// The first violations of each invariant, in order, with counts of all violations and checks.
 #[derive(Debug, Default)]
-pub struct ViolationLog {
+pub(crate) struct ViolationLog {
     pub(super) kept: Vec<Violation>,
     violation_counts: [u64; INVARIANT_COUNT],
     check_counts: [u64; INVARIANT_COUNT],
@@ -122,13 +122,8 @@ pub struct ViolationLog {
 }
 
 impl ViolationLog {
-    /// Records a violation. `summary` is called only if the violation is kept.
-    pub fn report(&mut self, violation: Violation, summary: impl FnOnce() -> String) {
-        self.report_with(violation, summary, &str::to_owned);
-    }
-
-    /// Like [`Self::report`]. The summary is made from the clause.
-    pub(super) fn report_with(
+    /// Records a violation. Only if it is kept is its clause built, and then summarised.
+    pub(super) fn report(
         &mut self,
         violation: Violation,
         clause: impl FnOnce() -> String,
@@ -140,7 +135,7 @@ impl ViolationLog {
             let clause = clause();
             self.kept.push(Violation {
                 summary: summarize(&clause),
-                clause,
+                clause: clause.into(),
                 ..violation
             });
         }
@@ -148,24 +143,24 @@ impl ViolationLog {
 
     /// Returns the kept violations, in the order they were found.
     #[must_use]
-    pub fn violations(&self) -> &[Violation] {
+    pub(crate) fn violations(&self) -> &[Violation] {
         &self.kept
     }
 
     /// Returns how many times an invariant was violated, including violations that were not kept.
     #[must_use]
-    pub fn violation_count(&self, invariant: Invariant) -> u64 {
+    pub(crate) fn violation_count(&self, invariant: Invariant) -> u64 {
         self.violation_counts[invariant as usize]
     }
 
     /// Adds `times` to an invariant's check count.
-    pub fn count_checks(&mut self, invariant: Invariant, times: u64) {
+    pub(crate) fn count_checks(&mut self, invariant: Invariant, times: u64) {
         self.check_counts[invariant as usize] += times;
     }
 
     /// Returns how many times an invariant was checked. Zero means that the run did not test it.
     #[must_use]
-    pub fn check_count(&self, invariant: Invariant) -> u64 {
+    pub(crate) fn check_count(&self, invariant: Invariant) -> u64 {
         self.check_counts[invariant as usize]
     }
 }
@@ -243,7 +238,7 @@ impl Report<'_> {
             )
         };
         self.violation_log
-            .report_with(violation, || summary(owners), &|it| {
+            .report(violation, || summary(owners), &|it| {
                 causes.format_summary(it)
             });
     }
@@ -276,6 +271,7 @@ mod tests {
                     ..Violation::new(Invariant::EqualState, Tick(op), GroupId(1), String::new())
                 },
                 || format!("{op}"),
+                &str::to_owned,
             );
         }
         assert_eq!(log.violations().len(), 16);

@@ -117,7 +117,7 @@ impl Simulation {
 
     /// Schedules an action such as `crash.0` for the next tick. It is skipped if impossible by
     /// then.
-    pub fn act(&mut self, text: &str) -> Result<TimedAction, InputError> {
+    pub(crate) fn act(&mut self, text: &str) -> Result<TimedAction, InputError> {
         let action = Action::from_text(text)?;
         self.check_targets(action)?;
         Ok(self.schedule_action(action))
@@ -144,7 +144,7 @@ impl Simulation {
     }
 
     /// Cancels all future actions, including the story's, and reseeds the run in the next tick.
-    pub fn cancel_actions_and_reseed(&mut self, seed: u32) {
+    pub(crate) fn cancel_actions_and_reseed(&mut self, seed: u32) {
         let now = self.simulator.tick();
         self.run.acts.retain(|timed| timed.tick <= now);
         self.simulator.replace_actions(&self.run.acts);

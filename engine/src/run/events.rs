@@ -40,7 +40,7 @@ impl Simulation {
 
     /// Like [`event_log`](Self::event_log), with only replies and major events such as crashes and view changes.
     #[must_use]
-    pub fn timeline(&self, first: u64, max: usize) -> Vec<Row> {
+    pub(crate) fn timeline(&self, first: u64, max: usize) -> Vec<Row> {
         let replicas = self.run.cluster.replicas;
         self.record().recorder().timeline_rows(first, max, replicas)
     }
@@ -76,7 +76,7 @@ impl Simulation {
         milestones
     }
 
-    /// The name of the message that a row is about, if that is not the row's `kind`. Unstable.
+    /// The name of the message that a row is about, if that is not the row's `kind`.
     #[doc(hidden)]
     #[must_use]
     pub fn message_name(&self, row: &Row) -> Option<&'static str> {
@@ -87,11 +87,11 @@ impl Simulation {
 
     /// Statistics for each simulated second, derived from the recorded events.
     #[must_use]
-    pub fn stats_per_second(&self) -> Vec<SecondStats> {
+    pub(crate) fn stats_per_second(&self) -> Vec<SecondStats> {
         self.record().recorder().series().seconds()
     }
 
-    /// The clients' outages so far. A simulation that records nothing has none. Unstable: only for the CLI.
+    /// The clients' outages so far. A simulation that records nothing has none.
     #[doc(hidden)]
     #[must_use]
     pub fn outages(&self) -> Vec<Wait> {
@@ -100,7 +100,7 @@ impl Simulation {
 
     /// The recorded replies with the highest latency.
     #[must_use]
-    pub fn slowest_replies(&self) -> Vec<SlowReply> {
+    pub(crate) fn slowest_replies(&self) -> Vec<SlowReply> {
         self.record().recorder().series().slowest().to_vec()
     }
 }

@@ -70,7 +70,7 @@ impl Simulation {
         self.memory.peak_bytes > self.memory.limit_bytes
     }
 
-    /// If the run has stopped at its memory limit, says so, and what to change. Unstable.
+    /// If the run has stopped at its memory limit, says so, and what to change.
     #[doc(hidden)]
     #[must_use]
     pub fn memory_stop(&self) -> Option<String> {
@@ -90,7 +90,7 @@ impl Simulation {
         Err(InputError::new("run", found, expected))
     }
 
-    /// Why no copy or second replay of the run may be made, if it is too large. Unstable.
+    /// Why no copy or second replay of the run may be made, if it is too large.
     #[doc(hidden)]
     #[must_use]
     pub fn copy_refusal(&self) -> Option<String> {
@@ -101,7 +101,7 @@ impl Simulation {
         })
     }
 
-    /// Why What happened cannot be told, if the run is too large or too long. Unstable.
+    /// Why What happened cannot be told, if the run is too large or too long.
     #[doc(hidden)]
     #[must_use]
     pub fn what_happened_refusal(&self) -> Option<String> {

@@ -8,7 +8,7 @@ use crate::sim::requests::TrackedRequest;
 use crate::trace::moment::{Compared, Counted};
 use crate::trace::{Context, Event, Moment, MomentKind};
 
-/// Which moments to read. Unstable.
+/// Which moments to read.
 #[derive(Clone, Debug, Default)]
 pub struct MomentFilter {
     kinds: Vec<MomentKind>,
@@ -42,7 +42,7 @@ impl MomentFilter {
 }
 
 impl Simulation {
-    /// Up to `max` moments from event number `first` on. A violation belongs to every group. Unstable.
+    /// Up to `max` moments from event number `first` on. A violation belongs to every group.
     #[doc(hidden)]
     #[must_use]
     pub fn moments(&self, first: u64, max: usize, filter: &MomentFilter) -> Vec<Moment> {

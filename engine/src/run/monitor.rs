@@ -1,5 +1,4 @@
 //! Tells a watchdog which tick of which run is executing, so that it can report a tick that never ends.
-//! Unstable: this module is not part of the library API.
 //!
 //! The engine has no clock or thread, so the watchdogs are in `cli` and `sim-wasm`. It has no statics either, so code
 //! that starts a new run must pass a [`Monitor`] on. Replaying ticks that have already ended needs none.
@@ -92,7 +91,7 @@ impl Monitoring {
 }
 
 impl Simulation {
-    /// Reports every further tick to a watchdog. Unstable.
+    /// Reports every further tick to a watchdog.
     #[doc(hidden)]
     #[must_use]
     pub fn monitored(mut self, monitor: Monitor) -> Self {

@@ -75,7 +75,7 @@ impl Simulation {
 
     /// The replicas that must not be switched off: the members, and during a change also the old and the new ones.
     #[must_use]
-    pub fn needed_replicas(&self) -> ReplicaSet {
+    pub(crate) fn needed_replicas(&self) -> ReplicaSet {
         self.simulator.needed_machines()
     }
 
@@ -160,7 +160,7 @@ impl Simulation {
 
     /// The selected group. Defaults to the first topic partition, or the metadata group if there is none.
     #[must_use]
-    pub fn selected_group(&self) -> GroupId {
+    pub(crate) fn selected_group(&self) -> GroupId {
         let groups = self.simulator.group_ids();
         if groups.contains(&self.selected) {
             return self.selected;

@@ -126,7 +126,7 @@ impl Simulation {
     }
 
     /// Starts or continues the quiesce phase for at most `ticks` ticks. Returns whether it has finished.
-    pub fn quiesce_for(&mut self, ticks: u32) -> bool {
+    pub(crate) fn quiesce_for(&mut self, ticks: u32) -> bool {
         for _ in 0..ticks {
             if self.is_quiesced() {
                 return true;

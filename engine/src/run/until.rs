@@ -30,7 +30,7 @@ enum Goal {
 #[non_exhaustive]
 pub struct Reached {
     /// The event that reached it, or `None` for a condition.
-    pub row: Option<Row>,
+    pub(crate) row: Option<Row>,
 }
 
 /// # Running until an event

@@ -56,7 +56,7 @@ impl VerdictKind {
 
 /// # Checking invariants
 impl Simulation {
-    /// The error of [`check_invariants`](Self::check_invariants), without what happened, which takes replays. Unstable.
+    /// The error of [`check_invariants`](Self::check_invariants), without what happened, which takes replays.
     #[doc(hidden)]
     #[must_use]
     pub fn first_violation(&self) -> Option<Violation> {
@@ -91,28 +91,28 @@ impl Simulation {
         self.record().oracles.checks()
     }
 
-    /// For how long, and why, each liveness check was suspended. Unstable.
+    /// For how long, and why, each liveness check was suspended.
     #[doc(hidden)]
     #[must_use]
     pub fn suspensions(&self) -> Vec<Suspension> {
         self.record().oracles.suspensions()
     }
 
-    /// Describes the longest outage that availability (I16) could not be judged in. Unstable.
+    /// Describes the longest outage that availability (I16) could not be judged in.
     #[doc(hidden)]
     #[must_use]
     pub fn unjudged_wait(&self) -> Option<String> {
         self.record().oracles.unjudged_wait()
     }
 
-    /// Why the acknowledged ops that [`Totals`](crate::Totals) counts as lost violate no invariant. Unstable.
+    /// Why the acknowledged ops that [`Totals`](crate::Totals) counts as lost violate no invariant.
     #[doc(hidden)]
     #[must_use]
     pub fn loss_reason(&self) -> Option<&'static str> {
         self.simulator.loss_reason()
     }
 
-    /// Says which action the script is waiting at, unless it has finished, failed or been cancelled. Unstable.
+    /// Says which action the script is waiting at, unless it has finished, failed or been cancelled.
     #[doc(hidden)]
     #[must_use]
     pub fn unfinished_script(&self) -> Option<String> {

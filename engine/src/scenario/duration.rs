@@ -62,7 +62,7 @@ where
     })
 }
 
-/// Parses a duration as a number of ticks. `what` names the input in errors. Unstable: only for the CLI.
+/// Parses a duration as a number of ticks. `what` names the input in errors.
 ///
 /// # Errors
 /// If it is no duration from `low` to `high`.

@@ -67,8 +67,7 @@ macro_rules! faults {
         /// A kind of fault that lasts until it is undone or expires.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
         #[serde(rename_all = "kebab-case")]
-        #[non_exhaustive]
-        pub enum FaultKind {
+        pub(crate) enum FaultKind {
             $($(#[$doc])* $kind,)+
         }
 

@@ -37,7 +37,7 @@ pub enum Profile {
 
 impl Profile {
     /// All profiles, oldest first.
-    pub const EVERY: &[Self] = &[
+    pub(crate) const ALL: &[Self] = &[
         Self::None,
         Self::Light,
         Self::Heavy,
@@ -48,9 +48,9 @@ impl Profile {
         Self::Chaos,
     ];
 
-    /// Iterates over [`Self::EVERY`].
+    /// Iterates over [`Self::ALL`].
     pub fn all() -> impl DoubleEndedIterator<Item = Self> {
-        Self::EVERY.iter().copied()
+        Self::ALL.iter().copied()
     }
 
     /// Returns the profile's name in URLs and scripts.
@@ -128,7 +128,7 @@ pub struct Faults {
 impl Faults {
     /// Whether all random crash and restart rates are zero.
     #[must_use]
-    pub fn has_no_crashes_or_restarts(&self) -> bool {
+    pub(crate) fn has_no_crashes_or_restarts(&self) -> bool {
         let chances = [
             self.crash_per_million,
             self.restart_per_million,
@@ -197,7 +197,7 @@ pub(crate) struct PageCacheFaults {
 
 impl DiskFaults {
     #[must_use]
-    pub fn is_disabled(&self) -> bool {
+    pub(crate) fn is_disabled(&self) -> bool {
         let none = Self {
             atlas: self.atlas,
             ..Self::default()
@@ -209,7 +209,7 @@ impl DiskFaults {
 impl ClockFaults {
     /// Picks one replica's random clock skew. Offset and drift use separate PRNG streams.
     #[must_use]
-    pub fn draw(self, seed: u64, replica: ReplicaId) -> Skew {
+    pub(crate) fn draw(self, seed: u64, replica: ReplicaId) -> Skew {
         let signed = |key: u64, max: u32| {
             if max == 0 {
                 return 0;
@@ -247,7 +247,7 @@ impl Default for DiskFaults {
 impl Faults {
     /// The `none` profile: network latency, but no faults.
     #[must_use]
-    pub fn none() -> Self {
+    pub(crate) fn none() -> Self {
         Self {
             profile: Profile::None,
             network: NetworkOptions::none(),
@@ -267,13 +267,13 @@ impl Faults {
 
     /// Whether the user explicitly enabled random crashes.
     #[must_use]
-    pub fn has_explicit_crashes(&self) -> bool {
+    pub(crate) fn has_explicit_crashes(&self) -> bool {
         self.is_explicit(self.cluster_crash_per_million, self.crash_per_million)
     }
 
     /// Whether the user explicitly enabled random restarts.
     #[must_use]
-    pub fn has_explicit_restarts(&self) -> bool {
+    pub(crate) fn has_explicit_restarts(&self) -> bool {
         self.is_explicit(self.cluster_restart_per_million, self.restart_per_million)
     }
 

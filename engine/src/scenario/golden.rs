@@ -6,9 +6,9 @@
 pub struct GoldenRun {
     pub name: &'static str,
     /// The run in URL syntax. If `seeds` is above 1, only the keys that follow the seed.
-    pub link: &'static str,
+    pub(crate) link: &'static str,
     /// The number of seeds to run, starting from seed 1. Their hashes are combined into one.
-    pub seeds: u32,
+    pub(crate) seeds: u32,
     /// The tick whose hash is pinned.
     pub ticks: u32,
 }

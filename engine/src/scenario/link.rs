@@ -25,7 +25,7 @@ use crate::error::InputError;
 use crate::scenario::written::read_url_rule;
 
 /// The maximum length of an encoded run.
-pub const LINK_BYTES_MAX: usize = 16 * 1024;
+pub(crate) const LINK_BYTES_MAX: usize = 16 * 1024;
 
 /// The URL format version that this build reads and writes. Released versions must stay decodable.
 const FORMAT_VERSION: &str = "1";

@@ -39,32 +39,36 @@ pub use epoch::{EPOCH, commit_of_epoch};
 pub(crate) use faults::PageCacheFaults;
 pub use faults::{ClockFaults, DiskFaults, Faults, Profile};
 pub use golden::{GOLDEN, GoldenRun};
-pub use link::{LINK_BYTES_MAX, decode, encode, seed_from_text};
-pub(crate) use link::{decode_unchecked, keys as url_keys};
-pub use mutations::{mutations_from_text, write_mutations};
+pub(crate) use link::{LINK_BYTES_MAX, decode_unchecked, keys as url_keys};
+pub use link::{decode, encode, seed_from_text};
+pub(crate) use mutations::mutations_from_text;
+pub use mutations::write_mutations;
 pub use pasted::{FoundLink, TEXT_BYTES_MAX, find_link, text_from_bytes};
 #[doc(hidden)]
 pub use pasted::{has_different_runs, sender_note, url_parameter, url_with_note};
 pub use plane::Plane;
 pub(crate) use problem::excerpt_for_error;
 pub use problem::whole_number;
-pub use rate::{MILLION, millionths_to_text};
+pub(crate) use rate::{MILLION, millionths_to_text};
 pub use run::{Cursor, Run, Story};
-pub use script::condition::{
-    ClientFacts, Condition, GroupBaseline, ObservedCluster, Predicate, ReplicaCondition,
-    ReplicaFacts, ReplicaPredicate,
-};
-pub use script::group_condition::{Baseline, GroupCondition};
+pub(crate) use script::condition::{ClientFacts, ObservedCluster, ReplicaFacts};
+pub use script::condition::{Condition, Predicate, ReplicaCondition, ReplicaPredicate};
+pub(crate) use script::group_condition::Baseline;
+pub use script::group_condition::GroupCondition;
 pub use script::group_name::GroupName;
-pub use script::message_text::{MESSAGE_BYTES_MAX, MessageText};
+pub(crate) use script::message_text::MESSAGE_BYTES_MAX;
+pub use script::message_text::MessageText;
 pub(crate) use script::outcome_term::{OutcomeTerm, PLACEHOLDERS, WriteTerm};
-pub use script::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX, Skew};
+#[cfg(test)]
+pub(crate) use script::parse_story;
+pub use script::skew::Skew;
+pub(crate) use script::skew::{DRIFT_PPM_MAX, OFFSET_MS_MAX};
 pub use script::targets::{Links, PacketName, WalPart};
 pub use script::trigger::Trigger;
 pub(crate) use script::verb::{ACTION_TICKS_MAX, ArgumentSource, Effect, Needs, Target, Tool};
 pub use script::verb::{Action, Verb};
-pub(crate) use script::words;
-pub use script::{StoryAction, TimedAction, parse_acts, parse_story, write_acts, write_story};
+pub use script::{StoryAction, TimedAction, write_acts, write_story};
+pub(crate) use script::{parse_acts, words};
 #[doc(hidden)]
 pub use seeds::seeds_from_text;
 pub use setting::Setting;
@@ -73,10 +77,9 @@ pub use setting::fault_sources;
 pub(crate) use setting::{Syntax, Topic};
 pub use stories::{BUILT_IN, BuiltIn};
 pub use story::{
-    ActionButton, Answer, CARD_WORDS_MAX, Card, Cue, Field, Formatted, ParsedStory,
-    STORY_BYTES_MAX, STORY_FIELDS, Span, StoryProblem,
+    ActionButton, Answer, Card, Field, Formatted, ParsedStory, STORY_BYTES_MAX, Span, StoryProblem,
 };
-pub use story::{Alternative, BrokenRun, Outcome, PlaybackCue, PlaybackSetting, Question, Staging};
+pub use story::{Alternative, BrokenRun, Outcome, Question, Staging};
 pub(crate) use story::{CARD_MARKS, LessonPlan, Marks, STORY_TERMS};
 pub(crate) use story_scripts::StoryScript;
 pub use values::{Cluster, Shards, Values, Workload};

@@ -37,6 +37,6 @@ pub fn write_mutations(mutations: Mutations) -> String {
 ///
 /// # Errors
 /// If a mutation is unknown or repeated.
-pub fn mutations_from_text(what: &str, text: &str) -> Result<Mutations, InputError> {
+pub(crate) fn mutations_from_text(what: &str, text: &str) -> Result<Mutations, InputError> {
     parse_mutations(text).map_err(|problem| problem.at(what))
 }

@@ -69,7 +69,7 @@ pub enum PartitionSymmetry {
 impl NetworkOptions {
     /// A network with latency but no faults.
     #[must_use]
-    pub fn none() -> Self {
+    pub(crate) fn none() -> Self {
         Self {
             delay_min_ticks: 1,
             delay_mean_ticks: 3,
@@ -92,7 +92,7 @@ impl NetworkOptions {
 
     /// A network with occasional packet loss, clogs and isolated replicas.
     #[must_use]
-    pub fn light() -> Self {
+    pub(crate) fn light() -> Self {
         Self {
             loss_per_million: 20_000,
             replay_per_million: 10_000,
@@ -110,7 +110,7 @@ impl NetworkOptions {
 
     /// A network with high latency, and frequent packet loss, clogs and partitions.
     #[must_use]
-    pub fn heavy() -> Self {
+    pub(crate) fn heavy() -> Self {
         Self {
             delay_mean_ticks: 8,
             loss_per_million: 100_000,

@@ -25,7 +25,7 @@ pub enum Plane {
 }
 
 impl Plane {
-    pub const ALL: [Self; 7] = [
+    pub(crate) const ALL: [Self; 7] = [
         Self::Partition,
         Self::Metadata,
         Self::Mixed,

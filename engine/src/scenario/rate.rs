@@ -3,7 +3,7 @@
 use super::problem::{Problem, excerpt_for_error, parse_u32};
 
 /// A probability of 1, in ppm.
-pub const MILLION: u32 = 1_000_000;
+pub(crate) const MILLION: u32 = 1_000_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Rate {
@@ -94,7 +94,7 @@ pub(crate) fn parse_rate(text: &str) -> Result<u32, Problem> {
 
 /// Formats a value in ppm as the shortest decimal, such as `0.02`.
 #[must_use]
-pub fn millionths_to_text(per_million: u32) -> String {
+pub(crate) fn millionths_to_text(per_million: u32) -> String {
     let whole = per_million / MILLION;
     let fraction = per_million % MILLION;
     if fraction == 0 {

@@ -34,7 +34,7 @@ pub struct Story {
 impl Story {
     /// Creates a custom story. An empty list of actions means that the run has no story.
     #[must_use]
-    pub fn custom(actions: Vec<StoryAction>) -> Self {
+    pub(crate) fn custom(actions: Vec<StoryAction>) -> Self {
         Self {
             name: None,
             actions,
@@ -150,7 +150,7 @@ impl Run {
     }
 
     /// Adjusts a swarm profile's random settings to fit the explicit ones. Call this last.
-    pub fn reconcile(&mut self) {
+    pub(crate) fn reconcile(&mut self) {
         if self.faults.profile.is_swarm() {
             let mut drawn = self.clone();
             drawn.set_profile(self.faults.profile);

@@ -25,7 +25,7 @@ fn parse_count(text: &str) -> Option<u64> {
         .filter(|_| groups.all(|it| it.len() == 3))
 }
 
-/// Parses a number of seeds, which start at 1, or a range. Unstable: only for the CLI.
+/// Parses a number of seeds, which start at 1, or a range.
 ///
 /// # Errors
 /// If the text is neither, or the range is empty.

@@ -139,8 +139,8 @@ fn predicate() -> impl Strategy<Value = Predicate> {
 }
 
 fn setting_value() -> impl Strategy<Value = (Setting, u32)> {
-    (0..Setting::EVERY.len(), any::<u32>()).prop_map(|(index, draw)| {
-        let setting = Setting::EVERY[index];
+    (0..Setting::ALL.len(), any::<u32>()).prop_map(|(index, draw)| {
+        let setting = Setting::ALL[index];
         let high = (0..21).rev().map(|bit| 1_u32 << bit);
         let value = high
             .map(|size| draw % size)
@@ -236,7 +236,7 @@ fn verb() -> impl Strategy<Value = Verb> {
         (1..=1_000_u32).prop_map(Verb::Warm),
         (0..=MILLION).prop_map(Verb::Load),
         set.prop_map(|(setting, value)| Verb::Set(setting, value)),
-        (0..4_usize).prop_map(|index| Verb::Profile(Profile::EVERY[index])),
+        (0..4_usize).prop_map(|index| Verb::Profile(Profile::ALL[index])),
         (1..=u32::MAX).prop_map(Verb::Luck),
         (1..=u32::MAX, 0..Stream::ALL.len())
             .prop_map(|(reseed, index)| Verb::Reseed(reseed, Stream::ALL[index])),
@@ -244,8 +244,8 @@ fn verb() -> impl Strategy<Value = Verb> {
         Just(Verb::Settle),
         Just(Verb::EndStory),
         (1..=u32::MAX).prop_map(Verb::Omit),
-        (0..Mutation::EVERY.len(), any::<bool>())
-            .prop_map(|(index, on)| Verb::Mutate(Mutation::EVERY[index], on)),
+        (0..Mutation::ALL.len(), any::<bool>())
+            .prop_map(|(index, on)| Verb::Mutate(Mutation::ALL[index], on)),
         (condition(), option::of(ticks())).prop_map(|(what, ticks)| Verb::Expect(what, ticks)),
         (condition(), any::<bool>()).prop_map(|(what, on)| Verb::Never(what, on)),
     ]
@@ -297,7 +297,7 @@ fn story() -> impl Strategy<Value = Run> {
 pub(super) fn run() -> impl Strategy<Value = Run> {
     let settings = vec(setting_value(), 0..10);
     let position = option::of((0..=TICK_MAX, any::<u32>(), option::of(any::<u64>())));
-    let mutations = vec(0..Mutation::EVERY.len(), 0..3);
+    let mutations = vec(0..Mutation::ALL.len(), 0..3);
     let parts = (
         story(),
         (any::<u64>(), 1..=PARTITIONS_MAX),
@@ -320,10 +320,7 @@ pub(super) fn run() -> impl Strategy<Value = Run> {
                 position,
                 mutations,
             )| {
-                run.mutations = mutations
-                    .into_iter()
-                    .map(|at| Mutation::EVERY[at])
-                    .collect();
+                run.mutations = mutations.into_iter().map(|at| Mutation::ALL[at]).collect();
                 run.seed = seed;
                 run.epoch = epoch;
                 run.cluster = Cluster {
@@ -333,7 +330,7 @@ pub(super) fn run() -> impl Strategy<Value = Run> {
                 };
                 if let Some(position) = profile {
                     let cluster = run.cluster;
-                    run.set_profile(Profile::EVERY[position]);
+                    run.set_profile(Profile::ALL[position]);
                     run.cluster = cluster;
                 }
                 for (setting, value) in settings {

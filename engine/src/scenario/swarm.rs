@@ -139,7 +139,7 @@ impl SwarmRng {
 impl Profile {
     /// Returns the profile's network settings. Swarm profiles derive them from the seed.
     #[must_use]
-    pub fn network(self, seed: u64) -> NetworkOptions {
+    pub(crate) fn network(self, seed: u64) -> NetworkOptions {
         match self {
             Self::None => NetworkOptions::none(),
             Self::Chaos => NetworkOptions {

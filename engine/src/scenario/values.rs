@@ -74,7 +74,7 @@ impl Values {
 
     /// Returns the configured quorum sizes of the first members, regardless of disabled rules.
     #[must_use]
-    pub fn quorums(&self) -> Quorums {
+    pub(crate) fn quorums(&self) -> Quorums {
         self.deployment.quorums(self.member_count())
     }
 
@@ -86,18 +86,18 @@ impl Values {
 
     /// Whether a view change quorum can miss a replication quorum, and so lose committed ops.
     #[must_use]
-    pub fn has_unsafe_quorums(&self) -> bool {
+    pub(crate) fn has_unsafe_quorums(&self) -> bool {
         !self.quorums().intersect(self.member_count())
     }
 
     /// Explains why the quorums are unsafe, if they are.
     #[must_use]
-    pub fn quorum_warning(&self) -> Option<String> {
+    pub(crate) fn quorum_warning(&self) -> Option<String> {
         self.quorums()
             .warning("Unsafe quorums", self.member_count())
     }
 
-    /// The warnings about configured quorums, one line each. Unstable: only for the CLI.
+    /// The warnings about configured quorums, one line each.
     #[doc(hidden)]
     #[must_use]
     pub fn quorum_warnings(&self) -> Vec<String> {

@@ -27,7 +27,7 @@ type ConnectionId = (ClientId, GroupId);
 
 /// A script's initial writes. They end once all running replicas have executed them.
 #[derive(Clone, Debug)]
-pub struct WarmUp {
+pub(crate) struct WarmUp {
     group: GroupId,
     /// The remaining writes of each client.
     left: Vec<u32>,

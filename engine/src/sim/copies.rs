@@ -8,7 +8,7 @@ use super::Simulator;
 use super::cluster::storage::{BlockState, Storage};
 use crate::scenario::{Verb, WalPart};
 
-/// One machine's copies of an op. Unstable.
+/// One machine's copies of an op.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]

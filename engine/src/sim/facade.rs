@@ -35,24 +35,24 @@ use crate::sim::world::World;
 impl Simulator {
     /// The current tick, or the last one if the simulator is between ticks.
     #[must_use]
-    pub fn tick(&self) -> Tick {
+    pub(crate) fn tick(&self) -> Tick {
         self.cluster.tick
     }
 
     /// The number of steps completed in this tick.
     #[must_use]
-    pub fn step(&self) -> u32 {
+    pub(crate) fn step(&self) -> u32 {
         self.cluster.record().step()
     }
 
     #[must_use]
-    pub fn is_between_ticks(&self) -> bool {
+    pub(crate) fn is_between_ticks(&self) -> bool {
         self.phase == Phase::BetweenTicks
     }
 
     /// The run, with the settings that are in effect now.
     #[must_use]
-    pub fn current_settings(&self) -> &Run {
+    pub(crate) fn current_settings(&self) -> &Run {
         &self.cluster.run
     }
 
@@ -62,7 +62,7 @@ impl Simulator {
     }
 
     #[must_use]
-    pub fn network(&self) -> &Network<WireFrame> {
+    pub(crate) fn network(&self) -> &Network<WireFrame> {
         &self.cluster.network
     }
 
@@ -73,7 +73,7 @@ impl Simulator {
 
     /// The nodes, indexed by replica.
     #[must_use]
-    pub fn nodes(&self) -> &[Node] {
+    pub(crate) fn nodes(&self) -> &[Node] {
         &self.cluster.nodes
     }
 
@@ -85,19 +85,19 @@ impl Simulator {
 
     /// The existing groups in ascending order, so the metadata group is first.
     #[must_use]
-    pub fn group_ids(&self) -> &[GroupId] {
+    pub(crate) fn group_ids(&self) -> &[GroupId] {
         &self.cluster.groups
     }
 
     /// Resolves a group name from a script against the groups that exist now.
     #[must_use]
-    pub fn group_by_name(&self, name: GroupName) -> Option<GroupId> {
+    pub(crate) fn group_by_name(&self, name: GroupName) -> Option<GroupId> {
         self.cluster.group_by_name(name)
     }
 
     /// The name that a script would use for a group now.
     #[must_use]
-    pub fn group_name(&self, group: GroupId) -> Option<GroupName> {
+    pub(crate) fn group_name(&self, group: GroupId) -> Option<GroupName> {
         self.cluster.group_name(group)
     }
 
@@ -220,13 +220,13 @@ impl Simulator {
 
     /// The state of the quiesce phase, if it has begun.
     #[must_use]
-    pub fn quiesce_state(&self) -> Option<&Quiesce> {
+    pub(crate) fn quiesce_state(&self) -> Option<&Quiesce> {
         self.quiesce.as_ref()
     }
 
     /// Describes the story's first rejected action, timeout or violated `never` condition.
     #[must_use]
-    pub fn story_failure(&self) -> Option<&str> {
+    pub(crate) fn story_failure(&self) -> Option<&str> {
         self.script.story.failure()
     }
 
@@ -236,7 +236,7 @@ impl Simulator {
 
     /// The number of completed story actions. A warm-up in progress does not count.
     #[must_use]
-    pub fn story_actions_done(&self) -> usize {
+    pub(crate) fn story_actions_done(&self) -> usize {
         let done = self.script.story.next;
         let last = done
             .checked_sub(1)
@@ -257,7 +257,7 @@ impl Simulator {
     }
 
     /// Removes the story actions that have not started, and returns the shortened story.
-    pub fn truncate_story(&mut self) -> &Story {
+    pub(crate) fn truncate_story(&mut self) -> &Story {
         let (begun, actions) = (self.script.story.next, self.cluster.run.story.actions());
         if begun < actions.len() {
             self.cluster.run.story = Story::custom(actions[..begun].to_vec());
@@ -266,17 +266,17 @@ impl Simulator {
     }
 
     /// Schedules a user action for a future tick.
-    pub fn add_action(&mut self, timed: TimedAction) {
+    pub(crate) fn add_action(&mut self, timed: TimedAction) {
         self.cluster.run.add_act(timed);
     }
 
     /// Replaces the user's actions. Those in past ticks must be unchanged.
-    pub fn replace_actions(&mut self, actions: &[TimedAction]) {
+    pub(crate) fn replace_actions(&mut self, actions: &[TimedAction]) {
         self.cluster.run.acts = actions.to_vec();
     }
 
     /// Restricts random fault injection to these faults.
-    pub fn mask_faults(&mut self, kept: &[TimedAction]) {
+    pub(crate) fn mask_faults(&mut self, kept: &[TimedAction]) {
         self.faults.restrict_to(kept);
     }
 
@@ -291,7 +291,7 @@ impl Simulator {
     }
 
     /// Explains why an action would be rejected if it ran next, without changing the run.
-    pub fn refusal_reason(&mut self, action: Action) -> Option<String> {
+    pub(crate) fn refusal_reason(&mut self, action: Action) -> Option<String> {
         self.refusal_reason_at(action, Tick(self.cluster.tick.0 + 1))
     }
 

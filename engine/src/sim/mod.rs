@@ -9,7 +9,7 @@ pub mod copies;
 mod deleted_groups;
 pub mod disk;
 mod facade;
-pub mod faults;
+pub(crate) mod faults;
 mod loss;
 mod memory;
 pub mod network;
@@ -19,22 +19,22 @@ mod quiesce;
 pub mod record;
 pub(crate) mod requests;
 pub mod roles;
-pub mod runtime;
+pub(crate) mod runtime;
 mod schedule;
 mod script;
 mod settings;
+#[cfg(feature = "encoding")]
+#[doc(hidden)]
+pub mod shared;
 pub mod simulator;
 mod stall_cause;
 #[cfg(test)]
 mod tests;
-#[cfg(feature = "encoding")]
-#[doc(hidden)]
-pub mod unstable;
 mod wakeups;
 pub mod world;
 
-pub use client_pool::WarmUp;
 pub(crate) use cluster::checks::running_member;
-pub use quiesce::{Outcome, Quiesce};
-pub use simulator::{Node, Simulator, StopAt};
-pub use stall_cause::{StallCause, StallCounts};
+pub(crate) use quiesce::{Outcome, Quiesce};
+pub use simulator::Simulator;
+pub(crate) use simulator::{Node, StopAt};
+pub use stall_cause::StallCounts;

@@ -12,7 +12,7 @@ use crate::trace::activity::{is_forgettable, sampling_step};
 /// A lane forgets old, brief roles at every multiple of this length.
 const THINNING_INTERVAL: usize = 256;
 
-/// What a replica does in a group. Unstable.
+/// What a replica does in a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(rename = "LaneRole"))]
 #[serde(rename_all = "kebab-case")]

@@ -19,8 +19,7 @@ use crate::sim::{deleted_groups, settings};
 use crate::trace::schedule::ScheduleEffect;
 use crate::trace::{Actor, Recorder, SourcedAction};
 
-pub use crate::sim::cluster::WireFrame;
-pub use crate::sim::cluster::node::{DurableState, INBOX_FRAMES_MAX, Node};
+pub(crate) use crate::sim::cluster::node::Node;
 
 /// How often expired pages are written back, and the state of deleted groups is freed.
 pub(crate) const BACKGROUND_INTERVAL_TICKS: u64 = 64;
@@ -39,7 +38,7 @@ pub(super) enum Phase {
 
 /// Where [`Simulator::advance`] stops.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StopAt {
+pub(crate) enum StopAt {
     /// The end of the tick.
     Tick,
     /// The next event, or the end of the tick.
@@ -66,7 +65,7 @@ pub struct Simulator {
 impl Simulator {
     /// Formats and starts the cluster of a run, at tick 0.
     #[must_use]
-    pub fn new(run: Run, recorder: Recorder) -> Self {
+    pub(crate) fn new(run: Run, recorder: Recorder) -> Self {
         let fault_log = FaultLog::new(recorder.is_recording());
         let mut cluster = Cluster::new(run, recorder);
         for replica in cluster.replica_ids() {
@@ -94,7 +93,7 @@ impl Simulator {
     ///
     /// # Errors
     /// Fails if tasks wake each other forever, which is a bug in the engine.
-    pub fn advance(&mut self, stop: StopAt) -> Result<bool, Livelock> {
+    pub(crate) fn advance(&mut self, stop: StopAt) -> Result<bool, Livelock> {
         if let Some(livelock) = self.livelock {
             return Err(livelock);
         }
@@ -385,7 +384,7 @@ impl Simulator {
 
     /// Skips the ticks before the next one in which anything is due, but not beyond `last`. The
     /// result is identical to running them one by one. Does nothing in the middle of a tick.
-    pub fn skip_idle_ticks(&mut self, last: Tick) {
+    pub(crate) fn skip_idle_ticks(&mut self, last: Tick) {
         let (now, next) = (self.cluster.tick, self.next_due());
         if next.0 <= now.0 + 1 || !self.can_skip_ticks() {
             return;

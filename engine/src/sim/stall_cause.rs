@@ -11,16 +11,16 @@ macro_rules! stall_causes {
     ($($cause:ident $name:literal $meaning:literal;)+) => {
         /// The cause of an expected stall.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        pub enum StallCause {
+        pub(crate) enum StallCause {
             $(#[doc = $meaning] $cause,)+
         }
 
         impl StallCause {
-            pub const ALL: [Self; [$($name),+].len()] = [$(Self::$cause),+];
+            pub(crate) const ALL: [Self; [$($name),+].len()] = [$(Self::$cause),+];
 
             /// The name in reports and JSON.
             #[must_use]
-            pub fn name(self) -> &'static str {
+            pub(crate) fn name(self) -> &'static str {
                 match self { $(Self::$cause => $name,)+ }
             }
         }

@@ -27,16 +27,16 @@ use crate::trace::EventKind;
 use crate::trace::schedule::ScheduleEffect;
 
 /// A message in an outbox, waiting to enter the network.
-pub struct Outgoing {
-    pub frame: Rc<Frame>,
+pub(crate) struct Outgoing {
+    pub(crate) frame: Rc<Frame>,
     /// The number of the event that triggered the send.
-    pub cause: u64,
+    pub(crate) cause: u64,
 }
 
 /// The clock, executor, disks, outboxes and event record that all replicas of a run share.
 pub struct World {
-    pub clock: Clock,
-    pub executor: Executor,
+    pub(crate) clock: Clock,
+    pub(crate) executor: Executor,
     /// Receives every event, for the run hash, the counters and the checkers.
     pub record: RefCell<Record>,
     pub(super) probe: Probe,
@@ -53,7 +53,12 @@ pub struct World {
 
 impl World {
     #[must_use]
-    pub fn new(replica_count: u8, disk_seed: u64, disk: DiskOptions, record: Record) -> Self {
+    pub(crate) fn new(
+        replica_count: u8,
+        disk_seed: u64,
+        disk: DiskOptions,
+        record: Record,
+    ) -> Self {
         let clock = Clock::new();
         let disks = (0..replica_count)
             .map(|replica| Disk::new(clock.clone(), disk_seed, u16::from(replica), disk))
@@ -74,23 +79,23 @@ impl World {
 
     /// The elapsed virtual time in ticks.
     #[must_use]
-    pub fn ticks(&self) -> u64 {
+    pub(crate) fn ticks(&self) -> u64 {
         self.clock.now_micros() / TICK_MICROS
     }
 
     #[must_use]
-    pub fn disk(&self, replica: ReplicaId) -> &Disk<Block> {
+    pub(crate) fn disk(&self, replica: ReplicaId) -> &Disk<Block> {
         &self.disks[usize::from(replica.0)]
     }
 
     /// Returns the replicas that handled an input or emitted a protocol event since the last call.
-    pub fn take_dirty(&self) -> ReplicaSet {
+    pub(crate) fn take_dirty(&self) -> ReplicaSet {
         self.dirty.take()
     }
 
     /// Takes the frames in a replica's outbox, in the order they were sent.
     #[inline]
-    pub fn take_outgoing(&self, replica: ReplicaId) -> Vec<Outgoing> {
+    pub(crate) fn take_outgoing(&self, replica: ReplicaId) -> Vec<Outgoing> {
         // Leave an empty outbox in place, so that it keeps its allocation.
         if !self.senders.get().contains(replica) {
             return Vec::new();
@@ -102,13 +107,13 @@ impl World {
     }
 
     #[must_use]
-    pub fn has_outgoing(&self) -> bool {
+    pub(crate) fn has_outgoing(&self) -> bool {
         !self.senders.get().is_empty()
     }
 
     /// Puts messages that could not be sent yet back into a replica's outbox.
     #[inline]
-    pub fn restore_outgoing(&self, replica: ReplicaId, waiting: Vec<Outgoing>) {
+    pub(crate) fn restore_outgoing(&self, replica: ReplicaId, waiting: Vec<Outgoing>) {
         if !waiting.is_empty() {
             self.senders.update(|it| it.with(replica));
         }
@@ -116,26 +121,26 @@ impl World {
     }
 
     /// Records an event and returns its number.
-    pub fn push(&self, kind: EventKind) -> u64 {
+    pub(crate) fn push(&self, kind: EventKind) -> u64 {
         self.record.borrow_mut().push(kind)
     }
 
     /// Counts a step, which is a point within a tick at which a user can pause the run.
     #[inline]
-    pub fn count_step(&self) {
+    pub(crate) fn count_step(&self) {
         self.steps.set(self.steps.get() + 1);
         self.record.borrow_mut().next_step();
     }
 
     #[must_use]
-    pub fn steps(&self) -> u64 {
+    pub(crate) fn steps(&self) -> u64 {
         self.steps.get()
     }
 }
 
 /// The simulated network, disk, clock and task spawner of one replica.
 #[derive(Clone)]
-pub struct SimBus {
+pub(crate) struct SimBus {
     world: Rc<World>,
     replica: ReplicaId,
     clock: ReplicaClock,
@@ -144,7 +149,7 @@ pub struct SimBus {
 impl SimBus {
     /// Creates a replica's bus. `clock` is the replica's wall clock, which may be skewed.
     #[must_use]
-    pub fn new(world: Rc<World>, replica: ReplicaId, clock: ReplicaClock) -> Self {
+    pub(crate) fn new(world: Rc<World>, replica: ReplicaId, clock: ReplicaClock) -> Self {
         Self {
             world,
             replica,

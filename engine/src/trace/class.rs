@@ -156,7 +156,7 @@ fn is_major_action(sourced: &SourcedAction) -> bool {
 
 /// Whether an event is important enough to show on the timeline and announce to screen readers.
 #[must_use]
-pub fn is_major(kind: &EventKind) -> bool {
+pub(crate) fn is_major(kind: &EventKind) -> bool {
     match kind {
         EventKind::Crashed { .. }
         | EventKind::Stopped { .. }

@@ -116,7 +116,7 @@ impl Event {
 impl EventKind {
     /// The event's consensus group, or `None` if it affects all groups.
     #[must_use]
-    pub fn group(&self) -> Option<GroupId> {
+    pub(crate) fn group(&self) -> Option<GroupId> {
         match self {
             Self::Sent { frame, .. } => Some(frame.group),
             Self::Ended { group, .. }

@@ -21,8 +21,7 @@ const BURST_TICKS: u64 = 200;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum MilestoneKind {
+pub(crate) enum MilestoneKind {
     /// A replica is the first to vote to leave its view.
     Timeout,
     /// A replica is the first to enter the new view.
@@ -51,10 +50,10 @@ pub enum MilestoneKind {
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
 pub struct Milestone {
-    pub kind: MilestoneKind,
+    pub(crate) kind: MilestoneKind,
     /// For a phase of a view change or a change of members, the view that it leads to.
-    pub view: Option<View>,
-    pub row: Row,
+    pub(crate) view: Option<View>,
+    pub(crate) row: Row,
     /// A few words, without a full stop.
     pub(crate) title: String,
     /// The ops that it is about, most important first.

@@ -16,30 +16,33 @@ mod text;
 pub(crate) mod timeouts;
 pub(crate) mod votes;
 
-pub(crate) use class::is_routine;
-pub use class::{EventClass, class_of, is_major};
+pub use class::{EventClass, class_of};
+pub(crate) use class::{is_major, is_routine};
 pub use event::{
     Actor, Event, EventKind, PacketOutcome, RejectedAction, SourcedAction, ViolationSummary,
 };
 pub use export::jsonl::Line;
 pub use export::perfetto::{Perfetto, TraceEvent};
 pub use export::shiviz::{HEADER as SHIVIZ_HEADER, ShiViz};
-pub use milestones::{Milestone, MilestoneKind};
+pub use milestones::Milestone;
+pub(crate) use milestones::MilestoneKind;
 #[doc(hidden)]
-pub use moment::{Moment, MomentKind};
+pub use moment::Moment;
+pub(crate) use moment::MomentKind;
 #[doc(hidden)]
 pub use outage::Wait;
-pub use recorder::{EVENTS_KEPT_DEFAULT, Recorder, Recording};
-pub use series::{SecondStats, SlowReply, TimeSeries};
+pub(crate) use recorder::EVENTS_KEPT_DEFAULT;
+pub use recorder::{Recorder, Recording};
+pub(crate) use series::{SecondStats, SlowReply};
+pub use text::Row;
 #[cfg(feature = "encoding")]
-pub(crate) use text::describe_with;
-pub(crate) use text::labels;
+pub(crate) use text::describe;
 pub(crate) use text::labels::group as group_label;
 pub(crate) use text::reasons::{drop_reason, leave_cause, leave_cause_in};
 pub use text::rules::rule_summary;
-pub use text::script::{action_summary, describe_story_action as story_step};
+pub use text::script::describe_story_action as story_step;
 pub(crate) use text::script::{
-    append_group, describe_action, describe_awaited as condition_text, describe_packet_action,
+    action_summary, append_group, describe_action, describe_awaited as condition_text,
+    describe_packet_action,
 };
-pub use text::{Context, Row, describe};
-pub(crate) use text::{loss_reason, loss_reason_in};
+pub(crate) use text::{Context, labels, loss_reason, loss_reason_in};

@@ -30,13 +30,13 @@ const RESENDS_MAX: u32 = 4;
 #[cfg_attr(test, derive(ts_rs::TS), ts(rename = "ClientWait"))]
 #[non_exhaustive]
 pub struct Wait {
-    pub client: ClientId,
-    pub group: GroupId,
+    pub(crate) client: ClientId,
+    pub(crate) group: GroupId,
     /// When the client first sent the request.
     pub from: Tick,
     /// The time until the reply, or so far.
     pub ticks: u64,
-    pub is_answered: bool,
+    pub(crate) is_answered: bool,
     /// Whether the client only asked for a session.
     #[serde(skip)]
     pub(crate) is_registration: bool,

@@ -13,7 +13,7 @@ use super::cluster_sizes::ClusterSizeOverrides;
 use super::event::{Event, EventKind, NO_CAUSE, PacketOutcome};
 use super::milestones::Milestones;
 use super::series::TimeSeries;
-use super::text::{Context, Row, describe_with};
+use super::text::{Context, Row, describe};
 use crate::scenario::Verb;
 
 /// Which events a simulation retains. It does not affect event numbers or invariant checks.
@@ -28,7 +28,7 @@ pub enum Recording {
     ActionsOnly,
 }
 
-pub const EVENTS_KEPT_DEFAULT: usize = 200_000;
+pub(crate) const EVENTS_KEPT_DEFAULT: usize = 200_000;
 
 /// A run's event log, stored in a ring buffer.
 #[derive(Debug)]
@@ -99,14 +99,14 @@ impl Recorder {
     }
 
     /// Sets the tick and step assigned to subsequent events.
-    pub fn set_position(&mut self, tick: Tick, step: u32) {
+    pub(crate) fn set_position(&mut self, tick: Tick, step: u32) {
         self.tick = tick;
         self.step = step;
     }
 
     /// Ends a tick that had `steps` steps. Events recorded after the last step get step 0, meaning
     /// the end of the tick.
-    pub fn end_steps(&mut self, tick: Tick, steps: u32) {
+    pub(crate) fn end_steps(&mut self, tick: Tick, steps: u32) {
         let late = |event: &&mut Event| event.tick == tick && event.step > steps;
         for event in self.events.iter_mut().rev().take_while(late) {
             event.step = 0;
@@ -116,7 +116,7 @@ impl Recorder {
 
     /// Numbers an event without storing it, so that checkers can see it first.
     #[must_use]
-    pub fn number_event(&mut self, kind: EventKind) -> Event {
+    pub(crate) fn number_event(&mut self, kind: EventKind) -> Event {
         let event = Event {
             number: self.next,
             tick: self.tick,
@@ -140,7 +140,7 @@ impl Recorder {
     /// Stores an event if the recording mode includes it, evicting the oldest if the buffer is
     /// full.
     #[inline(always)]
-    pub fn keep(&mut self, event: Event) {
+    pub(crate) fn keep(&mut self, event: Event) {
         let wanted = match self.recording {
             Recording::Everything => true,
             Recording::NoPackets => {
@@ -171,7 +171,7 @@ impl Recorder {
 
     /// Returns per-second statistics, which also cover evicted events.
     #[must_use]
-    pub fn series(&self) -> &TimeSeries {
+    pub(crate) fn series(&self) -> &TimeSeries {
         &self.series
     }
 
@@ -180,7 +180,8 @@ impl Recorder {
     }
 
     /// Numbers and stores an event, and returns its number.
-    pub fn push(&mut self, kind: EventKind) -> u64 {
+    #[cfg(test)]
+    pub(crate) fn push(&mut self, kind: EventKind) -> u64 {
         let event = self.number_event(kind);
         let number = event.number;
         self.keep(event);
@@ -189,13 +190,13 @@ impl Recorder {
 
     /// Returns the next event's number, which equals the number of events so far.
     #[must_use]
-    pub fn next_number(&self) -> u64 {
+    pub(crate) fn next_number(&self) -> u64 {
         self.next
     }
 
     /// Returns the number of the oldest retained event, or of the next event if none is retained.
     #[must_use]
-    pub fn first_kept(&self) -> u64 {
+    pub(crate) fn first_kept(&self) -> u64 {
         self.events.front().map_or(self.next, |event| event.number)
     }
 
@@ -207,7 +208,7 @@ impl Recorder {
 
     /// Returns up to `max` event log rows, starting at event number `from`.
     #[must_use]
-    pub fn rows(&self, from: u64, max: usize, replica_count: u8) -> Vec<Row> {
+    pub(crate) fn rows(&self, from: u64, max: usize, replica_count: u8) -> Vec<Row> {
         let first = self.first_index_from(from);
         let last = self.events.len().min(first.saturating_add(max));
         (first..last)
@@ -217,7 +218,7 @@ impl Recorder {
 
     /// Returns up to `max` timeline rows (major events and replies) from event number `from` on.
     #[must_use]
-    pub fn timeline_rows(&self, from: u64, max: usize, replica_count: u8) -> Vec<Row> {
+    pub(crate) fn timeline_rows(&self, from: u64, max: usize, replica_count: u8) -> Vec<Row> {
         let is_mark =
             |kind: &EventKind| is_major(kind) || matches!(kind, EventKind::Replied { .. });
         (self.first_index_from(from)..self.events.len())
@@ -308,7 +309,7 @@ impl Recorder {
             events: &self.events,
             place: index,
         };
-        describe_with(
+        describe(
             event,
             &context,
             self.deployment

@@ -10,17 +10,17 @@ pub type TaskKey = (u32, u32);
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct TickSchedule {
-    pub tick: Tick,
+    pub(crate) tick: Tick,
     /// The number of shards per replica.
-    pub shards: u8,
+    pub(crate) shards: u8,
     /// The poll budget of one round, which runs tasks until none is ready.
-    pub budget: u32,
+    pub(crate) budget: u32,
     /// The number of polls in all earlier ticks.
     pub polls_before: u64,
     /// The number of polls in this tick. If there are very many, `moments` lists only the first.
-    pub polls: u64,
+    pub(crate) polls: u64,
     /// The seed of each PRNG stream by name, as of the end of the tick.
-    pub seeds: Vec<(&'static str, Checksum)>,
+    pub(crate) seeds: Vec<(&'static str, Checksum)>,
     /// The state before the tick, then after each poll and each phase without polls.
     pub moments: Vec<ScheduleEntry>,
 }
@@ -29,7 +29,7 @@ pub struct TickSchedule {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-pub enum TickPhase {
+pub(crate) enum TickPhase {
     /// Before any phase has run.
     Start,
     /// Actions and random faults apply, and clients submit requests.
@@ -50,27 +50,27 @@ pub enum TickPhase {
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct ScheduleEntry {
-    pub phase: TickPhase,
+    pub(crate) phase: TickPhase,
     /// `None` for a phase without polls.
     pub poll: Option<TaskPoll>,
     /// The number of polls that this entry summarises because the tick has too many to list.
-    pub omitted_polls: u64,
+    pub(crate) omitted_polls: u64,
     /// The side effects of the poll or phase, in order.
     pub effects: Vec<ScheduleEffect>,
     /// The numbers of the events that the poll or phase added to the event log.
-    pub events: std::ops::Range<u64>,
+    pub(crate) events: std::ops::Range<u64>,
     /// Timeline steps completed in this tick.
-    pub step: u32,
+    pub(crate) step: u32,
     /// Polls used in the latest round.
-    pub budget_used: u32,
+    pub(crate) budget_used: u32,
     /// The schedule hash so far.
-    pub hash: Checksum,
+    pub(crate) hash: Checksum,
     /// Tasks that are new or changed since the previous entry.
     pub changed: Vec<TaskView>,
     /// Tasks that finished or were dropped.
-    pub ended: Vec<TaskKey>,
+    pub(crate) ended: Vec<TaskKey>,
     /// Inbox lengths, by replica and shard.
-    pub inboxes: Vec<Vec<usize>>,
+    pub(crate) inboxes: Vec<Vec<usize>>,
 }
 
 /// One scheduling decision.
@@ -82,9 +82,9 @@ pub struct TaskPoll {
     /// The task that ran, as it was before the poll.
     pub task: TaskView,
     /// The tasks that could have run, in wake order.
-    pub ready: Vec<TaskKey>,
+    pub(crate) ready: Vec<TaskKey>,
     /// The scheduler's random choice. It differs from `task` if a `pick` action overrode it.
-    pub drawn: TaskKey,
+    pub(crate) drawn: TaskKey,
 }
 
 /// A task between polls.
@@ -93,11 +93,11 @@ pub struct TaskPoll {
 pub struct TaskView {
     pub id: TaskKey,
     pub replica: ReplicaId,
-    pub shard: ShardId,
+    pub(crate) shard: ShardId,
     /// For example `pump` or `append g0 op 3`.
-    pub name: String,
+    pub(crate) name: String,
     /// What the task is blocked on, or `None` if it is ready.
-    pub waits_for: Option<String>,
+    pub(crate) waits_for: Option<String>,
     /// The same as data.
     pub(crate) wait: Option<TaskWait>,
     pub(crate) kind: TaskVerb,

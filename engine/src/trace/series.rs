@@ -21,34 +21,34 @@ struct Second {
 /// Statistics for one second of virtual time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct SecondStats {
+pub(crate) struct SecondStats {
     /// Messages delivered, by type, in the order of [`MessageKind::ALL`].
-    pub delivered: [u32; MessageKind::ALL.len()],
+    pub(crate) delivered: [u32; MessageKind::ALL.len()],
     /// The number of replies that clients accepted.
-    pub replies: u32,
+    pub(crate) replies: u32,
     /// Median (p50) reply latency.
-    pub median_ticks: u32,
+    pub(crate) median_ticks: u32,
     /// Maximum reply latency.
-    pub slowest_ticks: u32,
+    pub(crate) slowest_ticks: u32,
 }
 
 /// One of the slowest replies of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct SlowReply {
+pub(crate) struct SlowReply {
     /// The tick in which the client accepted the reply.
-    pub tick: Tick,
-    pub client: ClientId,
-    pub group: GroupId,
+    pub(crate) tick: Tick,
+    pub(crate) client: ClientId,
+    pub(crate) group: GroupId,
     /// The request's op, or `None` if the primary replied without replicating it.
-    pub op: Option<Op>,
+    pub(crate) op: Option<Op>,
     /// The latency since the request was first sent.
-    pub waited_ticks: u32,
+    pub(crate) waited_ticks: u32,
 }
 
 /// A run's message counts and latencies, bucketed by second.
 #[derive(Clone, Debug, Default)]
-pub struct TimeSeries {
+pub(crate) struct TimeSeries {
     seconds: Vec<Second>,
     /// Sorted slowest first.
     slowest: Vec<SlowReply>,
@@ -102,7 +102,7 @@ impl TimeSeries {
 
     /// Returns the statistics of every second so far.
     #[must_use]
-    pub fn seconds(&self) -> Vec<SecondStats> {
+    pub(crate) fn seconds(&self) -> Vec<SecondStats> {
         let summarise = |second: &Second| {
             let mut latencies = second.latencies.clone();
             latencies.sort_unstable();
@@ -129,7 +129,7 @@ impl TimeSeries {
     }
 
     #[must_use]
-    pub fn slowest(&self) -> &[SlowReply] {
+    pub(crate) fn slowest(&self) -> &[SlowReply] {
         &self.slowest
     }
 }

@@ -71,22 +71,22 @@ impl Action {
         Self::GetCatalogue,
     ];
 
-    pub const COUNT: usize = Self::ALL.len();
+    pub(crate) const COUNT: usize = Self::ALL.len();
 
     #[must_use]
-    pub const fn index(self) -> usize {
+    pub(crate) const fn index(self) -> usize {
         self as usize
     }
 
     /// Whether the request goes to a topic partition rather than the metadata group.
     #[must_use]
-    pub const fn targets_partition(self) -> bool {
+    pub(crate) const fn targets_partition(self) -> bool {
         self.index() <= Self::GetOffset.index()
     }
 
     /// Classifies a request body. Returns `None` if it is malformed.
     #[must_use]
-    pub fn from_body(body: &[u8]) -> Option<Self> {
+    pub(crate) fn from_body(body: &[u8]) -> Option<Self> {
         match PartitionCommand::decode(body) {
             Ok(command) => Some(Self::from_partition_command(command)),
             Err(_) => MetadataCommand::decode(body)

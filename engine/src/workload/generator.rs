@@ -20,17 +20,17 @@ use crate::scenario::Plane;
 
 /// Settings of the random background workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Load {
+pub(crate) struct Load {
     /// Probability per tick that a client sends a request, in ppm.
-    pub per_million: u32,
+    pub(crate) per_million: u32,
     /// The preset that determines the mix of requests.
-    pub plane: Plane,
+    pub(crate) plane: Plane,
     /// Fraction of new topics that are `persisted` (fsynced before the ack), in ppm.
-    pub ack_quorum_ratio_per_million: u32,
+    pub(crate) ack_quorum_ratio_per_million: u32,
     /// Fraction of consumer offset requests, in ppm, that use the log and not the primary's memory.
-    pub offset_quorum_ratio_per_million: u32,
+    pub(crate) offset_quorum_ratio_per_million: u32,
     /// Messages per send. `None` picks from 1 to 4 at random.
-    pub batch: Option<u32>,
+    pub(crate) batch: Option<u32>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -38,7 +38,7 @@ pub struct GeneratedRequest {
     pub group: GroupId,
     pub action: Action,
     /// The outcome that the request targets. Concurrent requests may change the actual outcome.
-    pub aimed_at: Outcome,
+    pub(crate) aimed_at: Outcome,
     pub body: Rc<[u8]>,
 }
 
@@ -82,7 +82,7 @@ fn send_trials(seed: u64) -> [TickTrials; CLIENTS_MAX as usize] {
 impl Generator {
     /// `seed` is the run's workload seed.
     #[must_use]
-    pub fn new(seed: u64, load: Load) -> Self {
+    pub(crate) fn new(seed: u64, load: Load) -> Self {
         Self {
             seed,
             send_trials: send_trials(seed),
@@ -103,17 +103,12 @@ impl Generator {
         self.exempt_client == Some(client)
     }
 
-    pub fn set_seed(&mut self, seed: u64) {
+    pub(crate) fn set_seed(&mut self, seed: u64) {
         (self.seed, self.send_trials) = (seed, send_trials(seed));
     }
 
-    #[must_use]
-    pub fn load(&self) -> Load {
-        self.load
-    }
-
     /// Replaces the workload settings. A rate of zero stops the workload without using the PRNG.
-    pub fn set_load(&mut self, load: Load) {
+    pub(crate) fn set_load(&mut self, load: Load) {
         self.load = load;
         self.uses_metadata = load.plane.uses_metadata();
     }
@@ -136,12 +131,12 @@ impl Generator {
 
     /// Whether the background workload can send requests to `group`.
     #[must_use]
-    pub fn may_send_to(&self, group: GroupId) -> bool {
+    pub(crate) fn may_send_to(&self, group: GroupId) -> bool {
         group != GROUP_METADATA || self.uses_metadata
     }
 
     /// Equivalent to `times` calls of [`Generator::next`] while the client is busy in every group.
-    pub fn skip_requests(&mut self, client: ClientId, times: u64) {
+    pub(crate) fn skip_requests(&mut self, client: ClientId, times: u64) {
         self.background_counts[usize::from(client.0)] += times;
     }
 
@@ -205,7 +200,7 @@ impl Generator {
 
     /// Occasionally generates a login attempt for this tick, unless the random workload is off.
     #[must_use]
-    pub fn next_login(
+    pub(crate) fn next_login(
         &self,
         tick: Tick,
         client: ClientId,
@@ -242,7 +237,7 @@ impl Generator {
 
     /// Generates the body of a scripted request that creates a topic in the initial stream. The
     /// background workload reads and writes that topic, but never deletes it.
-    pub fn next_create_topic(
+    pub(crate) fn next_create_topic(
         &mut self,
         client: ClientId,
         durability: Durability,

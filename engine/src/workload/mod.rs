@@ -17,10 +17,11 @@ mod tests;
 mod weights;
 
 pub use action::Action;
-pub use audit::auditor::{AuditFinding, AuditInvariant, Auditor};
+pub(crate) use audit::auditor::AuditInvariant;
 pub use audit::auditors::{AuditorOptions, Auditors};
 pub use audit::history::{HISTORY_MAX, Histories, HistoryFinding};
-pub use generator::{GeneratedRequest, Generator, Load};
+pub(crate) use generator::Load;
+pub use generator::{GeneratedRequest, Generator};
 pub use ops::PartitionSummary;
-pub use ops::logins::GeneratedLogin;
+pub(crate) use ops::logins::GeneratedLogin;
 pub use outcome::{Coverage, Outcome};

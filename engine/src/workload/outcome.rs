@@ -56,16 +56,16 @@ pub enum Outcome {
 }
 
 impl Outcome {
-    pub const COUNT: usize = Self::RetentionFull as usize + 1;
+    pub(crate) const COUNT: usize = Self::RetentionFull as usize + 1;
 
     #[must_use]
-    pub const fn index(self) -> usize {
+    pub(crate) const fn index(self) -> usize {
         self as usize
     }
 
     /// Classifies a request body and its reply. Returns `None` if either is malformed.
     #[must_use]
-    pub fn classify(body: &[u8], result: &[u8]) -> Option<(Action, Self)> {
+    pub(crate) fn classify(body: &[u8], result: &[u8]) -> Option<(Action, Self)> {
         let action = Action::from_body(body)?;
         let outcome = if action.targets_partition() {
             Self::from_partition_reply(body, &PartitionAnswer::decode(result).ok()?)
@@ -253,7 +253,7 @@ impl Default for Coverage {
 }
 
 impl Coverage {
-    pub fn record(&mut self, action: Action, outcome: Outcome) {
+    pub(crate) fn record(&mut self, action: Action, outcome: Outcome) {
         self.counts[action.index()][outcome.index()] += 1;
     }
 
@@ -263,11 +263,12 @@ impl Coverage {
     }
 
     #[must_use]
-    pub fn total(&self) -> u64 {
+    #[cfg(test)]
+    pub(crate) fn total(&self) -> u64 {
         self.counts.iter().flatten().sum()
     }
 
-    pub fn add(&mut self, other: &Self) {
+    pub(crate) fn add(&mut self, other: &Self) {
         for (ours, theirs) in self.counts.iter_mut().zip(&other.counts) {
             for (count, more) in ours.iter_mut().zip(theirs) {
                 *count += more;
@@ -276,7 +277,8 @@ impl Coverage {
     }
 
     /// Iterates over the possible (action, outcome) pairs that never occurred.
-    pub fn missing(&self) -> impl Iterator<Item = (Action, Outcome)> {
+    #[cfg(test)]
+    pub(crate) fn missing(&self) -> impl Iterator<Item = (Action, Outcome)> {
         let pairs = Action::ALL.into_iter().flat_map(|action| {
             let outcomes = action.outcomes().iter();
             outcomes.map(move |outcome| (action, *outcome))

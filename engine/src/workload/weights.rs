@@ -7,7 +7,7 @@ use crate::scenario::Plane;
 impl Plane {
     /// Returns the relative weight of each action, in [`Action::ALL`] order.
     #[must_use]
-    pub fn weights(self) -> &'static [u32; Action::COUNT] {
+    pub(crate) fn weights(self) -> &'static [u32; Action::COUNT] {
         match self {
             Self::Partition => &PARTITION,
             Self::Metadata => &METADATA,
@@ -21,7 +21,7 @@ impl Plane {
 
     /// Whether this preset ever generates `action`.
     #[must_use]
-    pub fn includes(self, action: Action) -> bool {
+    pub(crate) fn includes(self, action: Action) -> bool {
         self.weights()[action.index()] > 0
     }
 

@@ -7,7 +7,7 @@ use engine::journal::{self, Block, COPIES, Zone, open_superblock};
 use engine::machine::codec::Command;
 use engine::scenario::{GroupCondition, GroupName, Predicate, ReplicaPredicate, WalPart};
 use engine::shard::encoding::HEADER_BYTES;
-use engine::sim::unstable;
+use engine::sim::shared;
 use engine::{Action, ClientId, GroupId, Op, ReplicaId, Run, Setting, Verb};
 
 use super::harness::Harness;
@@ -139,7 +139,7 @@ impl Harness {
                 }
             }
             Verb::Send(client, text) => {
-                self.request(client, group, unstable::send_pinned(text.as_str()), None)?
+                self.request(client, group, shared::send_pinned(text.as_str()), None)?
             }
             Verb::Read(client, target) => {
                 let body = self.next_poll(client, group);
@@ -240,7 +240,7 @@ impl Harness {
         change(&mut run);
         run.validate()?;
         self.relay.configure(&run);
-        unstable::configure_clients(&mut self.clients, &mut self.generator, &run);
+        shared::configure_clients(&mut self.clients, &mut self.generator, &run);
         self.run = run;
         Ok(())
     }

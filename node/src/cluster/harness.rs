@@ -9,7 +9,7 @@ use engine::ids::{Process, TICK_MICROS, formatted_groups};
 use engine::machine::codec::{self, Answer};
 use engine::sim::client::Client;
 use engine::sim::client::connection::ConnectionEffect;
-use engine::sim::unstable;
+use engine::sim::shared;
 use engine::vsr::message::{Frame, Message};
 use engine::workload::{self, AuditorOptions, Auditors, Generator, PartitionSummary};
 use engine::{ClientId, EventKind, GroupId, Run, Tick};
@@ -112,7 +112,7 @@ impl Harness {
         let mut processes = Processes::start(&run, addresses).await?;
         processes.poll(&run);
         let groups: Vec<_> = formatted_groups(run.cluster.partitions).collect();
-        let (clients, generator) = unstable::clients(&run);
+        let (clients, generator) = shared::clients(&run);
         Ok(Self {
             now: Tick(0),
             started: Instant::now(),
@@ -124,7 +124,7 @@ impl Harness {
             auditors: Auditors::new(AuditorOptions {
                 sessions_max: run.knobs.sessions_max,
                 retention: run.workload.retention,
-                genesis: unstable::genesis(&run),
+                genesis: shared::genesis(&run),
             }),
             next_offsets: vec![0; groups.len()],
             groups,

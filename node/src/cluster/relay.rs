@@ -9,7 +9,7 @@ use anyhow::Result;
 use engine::shard::encoding::Codec;
 use engine::sim::network::Network;
 use engine::sim::network::packet::Payload;
-use engine::sim::unstable;
+use engine::sim::shared;
 use engine::trace::PacketOutcome;
 use engine::vsr::message::{Frame, MessageKind};
 use engine::{GroupId, Op, Run, Tick, Verb};
@@ -78,7 +78,7 @@ impl Relay {
         let received = Rc::default();
         let endpoint = RelayEndpoint { codec, received };
         let mut relay = Self {
-            network: unstable::network(run),
+            network: shared::network(run),
             accepting: spawn_local(net::accept(listener, endpoint.clone(), true)),
             endpoint,
         };
@@ -89,7 +89,7 @@ impl Relay {
     pub(super) fn configure(&mut self, run: &Run) {
         let mut run = run.clone();
         run.faults.network.link_capacity = LINK_CAPACITY;
-        unstable::configure_network(&mut self.network, &run);
+        shared::configure_network(&mut self.network, &run);
     }
 
     /// The frames that replicas have sent to each other since the last call.
@@ -118,7 +118,7 @@ impl Relay {
         verb: Verb,
         group: Option<GroupId>,
     ) -> Option<Result<()>> {
-        let applied = unstable::apply_link_fault(&mut self.network, now, verb, group)?;
+        let applied = shared::apply_link_fault(&mut self.network, now, verb, group)?;
         Some(applied.map_err(Into::into))
     }
 }

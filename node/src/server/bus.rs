@@ -11,7 +11,7 @@ use engine::ids::{Process, TICK_MICROS};
 use engine::journal::{Block, Sector};
 use engine::shard::bus::{DiskFull, MessageBus, ReadFailed, Step, SyncFailed, Task};
 use engine::sim::disk::DiskOptions;
-use engine::sim::unstable;
+use engine::sim::shared;
 use engine::trace::{EventClass, class_of};
 use engine::vsr::events::host::HostEvent;
 use engine::vsr::events::protocol::ProtocolEvent;
@@ -80,7 +80,7 @@ impl Bus {
             step: 0,
             kind,
         };
-        let row = unstable::describe(event, &self.0.store.identity.run);
+        let row = shared::describe(event, &self.0.store.identity.run);
         format!("{}: {}", group_name(group), row.sentence())
     }
 }

@@ -19,7 +19,7 @@ use engine::ids::{GROUP_METADATA, Incarnation, REPLICAS_MAX};
 use engine::scenario::decode;
 use engine::shard::boot::{Boot, start_group};
 use engine::shard::start::{boot_and_run, start_pumps};
-use engine::sim::unstable;
+use engine::sim::shared;
 use engine::vsr::Rules;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
@@ -68,9 +68,9 @@ pub(crate) async fn run(options: Options) -> Result<()> {
         // A replica with an empty disk draws its nonce from this seed, so each start needs a new one.
         jitter_seed: Cell::new(random()?),
         life: Incarnation(1),
-        genesis: unstable::genesis(&run),
+        genesis: shared::genesis(&run),
         retention: run.retention(),
-        mesh: unstable::mesh(&run),
+        mesh: shared::mesh(&run),
         host: Rc::default(),
         front: None,
     });

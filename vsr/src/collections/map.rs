@@ -52,7 +52,7 @@ impl<K, V> VecMap<K, V> {
         self.0.retain_mut(|(key, value)| keep(key, value));
     }
 
-    pub fn last_key_value(&self) -> Option<(&K, &V)> {
+    pub(crate) fn last_key_value(&self) -> Option<(&K, &V)> {
         self.iter().next_back()
     }
 
@@ -102,7 +102,7 @@ impl<K: Ord, V> VecMap<K, V> {
         Some(&self.0[self.search(key).ok()?].1)
     }
 
-    pub fn get_key_value(&self, key: &K) -> Option<(&K, &V)> {
+    pub(crate) fn get_key_value(&self, key: &K) -> Option<(&K, &V)> {
         let (key, value) = &self.0[self.search(key).ok()?];
         Some((key, value))
     }
@@ -145,7 +145,7 @@ impl<K: Ord, V> VecMap<K, V> {
         self.0.drain(self.indices(&range))
     }
 
-    pub fn split_off(&mut self, key: &K) -> Self {
+    pub(crate) fn split_off(&mut self, key: &K) -> Self {
         Self(self.0.split_off(self.indices(&(key..)).start))
     }
 }

@@ -24,7 +24,7 @@ impl<T: Ord> VecSet<T> {
         self.0.keys()
     }
 
-    pub fn last(&self) -> Option<&T> {
+    pub(crate) fn last(&self) -> Option<&T> {
         self.iter().next_back()
     }
 
@@ -48,7 +48,7 @@ impl<T: Ord> VecSet<T> {
         self.0.drain(range).map(|(item, ())| item)
     }
 
-    pub fn split_off(&mut self, item: &T) -> Self {
+    pub(crate) fn split_off(&mut self, item: &T) -> Self {
         Self(self.0.split_off(item))
     }
 }

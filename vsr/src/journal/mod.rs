@@ -5,11 +5,10 @@ mod superblock;
 
 use std::rc::Rc;
 
-pub use recovery::{
-    Case, Decision, RecoveredWal, Window, classify_slot, recover_wal, recovery_decision,
-};
-pub use recovery::{ClassifiedSlot, recover_slots};
-pub use superblock::{COPIES, SuperblockError, open_superblock, write_order};
+pub use recovery::Window;
+pub(crate) use recovery::{Case, ClassifiedSlot, Decision, RecoveredWal, recover_wal};
+pub(crate) use superblock::write_order;
+pub use superblock::{COPIES, SuperblockError, open_superblock};
 
 use crate::ids::{GroupId, Op};
 use crate::protocol::io::Superblock;
@@ -102,7 +101,7 @@ impl<B> Sector<B> {
     }
 
     #[must_use]
-    pub fn as_ref(&self) -> Sector<&B> {
+    pub(crate) fn as_ref(&self) -> Sector<&B> {
         match self {
             Self::Empty => Sector::Empty,
             Self::Block(block) => Sector::Block(block),

@@ -2,7 +2,6 @@
 //! sixteen cases, and each case has a decision (protocol section 6). This is TigerBeetle's recovery
 //! table, adapted to a replica that acks an op only after both rings are fsynced.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use crate::collections::{VecMap, sort_by, sort_by_key};
@@ -14,7 +13,7 @@ use crate::protocol::message::{Header, Prepare};
 
 /// The cases of the WAL recovery table. [`classify_slot`] defines each letter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Case {
+pub(crate) enum Case {
     A,
     B,
     C,
@@ -35,7 +34,7 @@ pub enum Case {
 
 /// How recovery treats a WAL slot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Decision {
+pub(crate) enum Decision {
     /// The header and the prepare are intact and agree.
     Keep,
     /// The prepare is intact, and its redundant header must be rewritten.
@@ -63,7 +62,7 @@ pub struct Window {
 impl Window {
     /// Returns the highest op that may be written to the WAL.
     #[must_use]
-    pub fn limit(self) -> Op {
+    pub(crate) fn limit(self) -> Op {
         Op(self.checkpoint.0 + u64::from(self.slots))
     }
 
@@ -89,7 +88,7 @@ enum RingEntry {
 /// Classifies a WAL slot. A block whose op maps to a different slot counts as corrupt. `op_max` is
 /// the highest op with a valid prepare.
 #[must_use]
-pub fn classify_slot(
+pub(crate) fn classify_slot(
     header: &Sector<Rc<Header>>,
     prepare: &Sector<Rc<Prepare>>,
     index: u32,
@@ -126,7 +125,7 @@ pub fn classify_slot(
 
 /// Returns the recovery decision for a case. `header_op` is the redundant header's op, if valid.
 #[must_use]
-pub fn recovery_decision(case: Case, header_op: Option<Op>, checkpoint: Op) -> Decision {
+pub(crate) fn recovery_decision(case: Case, header_op: Option<Op>, checkpoint: Op) -> Decision {
     match case {
         Case::A | Case::D | Case::K | Case::N => Decision::Fetch,
         // An op is acked only after both rings are fsynced. If the header is still that of a
@@ -178,47 +177,30 @@ fn checksums_differ(header: &Sector<Rc<Header>>, prepare: &Sector<Rc<Prepare>>) 
 
 /// The result of WAL recovery.
 #[derive(Debug, Default)]
-pub struct RecoveredWal {
+pub(crate) struct RecoveredWal {
     /// Every readable prepare, in op order.
-    pub prepares: Vec<Rc<Prepare>>,
+    pub(crate) prepares: Vec<Rc<Prepare>>,
     /// The prepares whose redundant headers must be rewritten before they may be acked.
-    pub to_heal: Vec<Rc<Prepare>>,
+    pub(crate) to_heal: Vec<Rc<Prepare>>,
     /// The slots on which the replica must abstain in a view change, in op order.
-    pub unreadable: Vec<DamagedSlot>,
+    pub(crate) unreadable: Vec<DamagedSlot>,
     /// The number of unacked appends that were discarded.
-    pub cut: u32,
-}
-
-/// Applies the recovery table to every slot of the two WAL rings.
-#[must_use]
-pub fn recover_wal(
-    headers: &BTreeMap<u32, Sector<Rc<Header>>>,
-    prepares: &BTreeMap<u32, Sector<Rc<Prepare>>>,
-    window: Window,
-) -> RecoveredWal {
-    let headers = headers.clone().into_iter().collect();
-    recover_slots(
-        &headers,
-        &prepares.clone().into_iter().collect(),
-        window,
-        &Marks::default(),
-        None,
-    )
+    pub(crate) cut: u32,
 }
 
 /// The recovery table's decision on one slot.
-pub struct ClassifiedSlot {
-    pub index: u32,
-    pub op: Op,
+pub(crate) struct ClassifiedSlot {
+    pub(crate) index: u32,
+    pub(crate) op: Op,
     /// The header of the slot's prepare, if that is readable.
-    pub prepare: Option<Rc<Header>>,
-    pub case: Case,
-    pub decision: Decision,
+    pub(crate) prepare: Option<Rc<Header>>,
+    pub(crate) case: Case,
+    pub(crate) decision: Decision,
 }
 
-/// [`recover_wal`] for the engine's own map type. Also marks the cases that it meets, and lists its
+/// Applies the recovery table to every slot of the two WAL rings. Marks the cases that it meets, and lists its
 /// decisions in `classified`.
-pub fn recover_slots(
+pub(crate) fn recover_wal(
     headers: &VecMap<u32, Sector<Rc<Header>>>,
     prepares: &VecMap<u32, Sector<Rc<Prepare>>>,
     window: Window,

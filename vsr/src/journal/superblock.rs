@@ -51,7 +51,7 @@ fn count_equal_copies(copies: &[Sector<Rc<Superblock>>], superblock: &Rc<Superbl
 /// come first. The first two are fsynced before the others are written, so two copies still agree
 /// if a crash tears a write.
 #[must_use]
-pub fn write_order(
+pub(crate) fn write_order(
     copies: &[Sector<Rc<Superblock>>],
     opened: &Superblock,
 ) -> [u32; COPIES as usize] {

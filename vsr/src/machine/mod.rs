@@ -12,9 +12,8 @@ mod partition;
 mod wire;
 
 pub use codec::{Answer, Command, Refusal};
-pub use metadata::{Genesis, GroupChange, Metadata, PartitionGroup};
+pub use metadata::{Genesis, Metadata, PartitionGroup};
 pub use partition::{Partition, RETENTION_DEFAULT, RETENTION_MAX, Retention};
-pub use wire::NAME_BYTES_MAX;
 
 use crate::digest::Field;
 use crate::ids::{Checksum, GROUP_METADATA, GroupId, Op};
@@ -66,14 +65,6 @@ impl Machine {
             self.digest(),
         ));
         fields
-    }
-
-    /// See [`Metadata::take_changes`]. A topic partition never reports any.
-    pub fn take_changes(&mut self) -> Vec<GroupChange> {
-        match self {
-            Self::Metadata(metadata) => metadata.take_changes(),
-            Self::Partition(_) => Vec::new(),
-        }
     }
 }
 

@@ -15,7 +15,6 @@ fn group_id_selects_the_state_machine() {
     assert_eq!(metadata.restore(&partition_snapshot), Err(Malformed));
     assert_eq!(partition.restore(&partition_snapshot), Ok(()));
     assert_eq!(partition.restore(&metadata_snapshot), Err(Malformed));
-    assert_eq!(partition.take_changes(), []);
 }
 
 #[test]

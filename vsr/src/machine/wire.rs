@@ -3,7 +3,7 @@
 use crate::protocol::io::Malformed;
 pub(super) use crate::protocol::wire::{Reader, Writer, check_range};
 
-pub const NAME_BYTES_MAX: usize = 32;
+pub(crate) const NAME_BYTES_MAX: usize = 32;
 
 impl<'a> Reader<'a> {
     /// Reads a non-empty name of ASCII letters, digits, dots, underscores and dashes.

@@ -45,7 +45,7 @@ pub enum PeerWait {
 
 impl Replica {
     /// An observed shard asks after every input, so an up-to-date replica answers without reading its log.
-    pub fn peer_wait(&self) -> Option<PeerWait> {
+    pub(crate) fn peer_wait(&self) -> Option<PeerWait> {
         let is_complete = !self.needs_snapshot() && self.log.held_through() >= self.last_known_op();
         if self.status() == Status::Normal && is_complete {
             let acks = self.acks().next().map(|(op, _)| PeerWait::Acks(op));
@@ -79,7 +79,7 @@ impl Replica {
     }
 
     /// The view, log view and incarnation in its last fsynced superblock.
-    pub fn saved_state(&self) -> (View, View, Incarnation) {
+    pub(crate) fn saved_state(&self) -> (View, View, Incarnation) {
         (
             self.durable.view,
             self.durable.log_view,

@@ -113,7 +113,7 @@ impl KindSet {
         self.0 & (1 << kind as u8) != 0
     }
 
-    pub fn insert(&mut self, kind: MessageKind) {
+    pub(crate) fn insert(&mut self, kind: MessageKind) {
         self.0 |= 1 << kind as u8;
     }
 

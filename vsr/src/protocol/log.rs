@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use crate::collections::{VecMap, VecSet};
-use crate::ids::{Checksum, GroupId, Op};
+use crate::ids::{Checksum, Op};
 use crate::protocol::entry::{Header, Prepare};
 
 /// The contents of the log at one op.
@@ -38,7 +38,7 @@ pub enum SlotState {
 
 /// Why [`Log::fill`] rejected an entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FillError {
+pub(crate) enum FillError {
     /// The log already has the body.
     Duplicate,
     /// The log expects a different checksum at this op.
@@ -50,8 +50,8 @@ pub enum FillError {
 
 /// An entry that was removed from the log because it conflicts with the view's log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct DroppedEntry {
-    pub header: Rc<Header>,
+pub(crate) struct DroppedEntry {
+    pub(crate) header: Rc<Header>,
 }
 
 /// An entry's place in the hash chain.
@@ -90,13 +90,14 @@ pub struct Log {
 impl Log {
     /// Creates a log that has only the group's root entry, op 0.
     #[must_use]
-    pub fn new(group: GroupId) -> Self {
+    #[cfg(test)]
+    pub(crate) fn new(group: crate::ids::GroupId) -> Self {
         Self::from_checkpoint(Rc::new(Header::root(group)))
     }
 
     /// Creates an empty log that starts after the checkpoint with header `anchor`.
     #[must_use]
-    pub fn from_checkpoint(anchor: Rc<Header>) -> Self {
+    pub(crate) fn from_checkpoint(anchor: Rc<Header>) -> Self {
         let floor = anchor.op;
         Self {
             floor,
@@ -118,13 +119,9 @@ impl Log {
 
     /// The number of ops between the floor and the head, including gaps.
     #[must_use]
-    pub fn len(&self) -> usize {
+    #[cfg(test)]
+    pub(crate) fn len(&self) -> usize {
         self.slots.len()
-    }
-
-    #[must_use]
-    pub fn is_empty(&self) -> bool {
-        self.slots.is_empty()
     }
 
     /// The highest op in the log. Its entry may be missing.
@@ -207,7 +204,7 @@ impl Log {
 
     /// Returns the headers from `from` or the floor up to the first gap or the head, omitting op 0.
     #[must_use]
-    pub fn headers_from(&self, from: Op) -> Vec<Rc<Header>> {
+    pub(crate) fn headers_from(&self, from: Op) -> Vec<Rc<Header>> {
         let mut headers = Vec::new();
         let mut op = Op(from.max(self.floor).0.max(1));
         while let Some(header) = self.header(op) {
@@ -219,7 +216,7 @@ impl Log {
 
     /// Appends an entry, or returns false unless it follows the head. Does not check its parent.
     #[must_use]
-    pub fn append(&mut self, prepare: Rc<Prepare>) -> bool {
+    pub(crate) fn append(&mut self, prepare: Rc<Prepare>) -> bool {
         if prepare.header.op != self.head().next() {
             return false;
         }
@@ -236,7 +233,7 @@ impl Log {
     ///
     /// # Errors
     /// Fails if the op is outside the log, already has its body, or has a different checksum.
-    pub fn fill(&mut self, prepare: &Rc<Prepare>) -> Result<(), FillError> {
+    pub(crate) fn fill(&mut self, prepare: &Rc<Prepare>) -> Result<(), FillError> {
         let op = prepare.header.op;
         if op <= self.floor {
             return Err(FillError::BelowFloor);
@@ -263,7 +260,7 @@ impl Log {
     ///
     /// # Errors
     /// Fails if the op is outside the log.
-    pub fn fill_unchecked(&mut self, prepare: &Rc<Prepare>) -> Result<(), FillError> {
+    pub(crate) fn fill_unchecked(&mut self, prepare: &Rc<Prepare>) -> Result<(), FillError> {
         let slot = self
             .slot_mut(prepare.header.op)
             .ok_or(FillError::AboveHead)?;
@@ -290,7 +287,7 @@ impl Log {
     /// Records that the WAL slot of `op` was corrupt at boot, so the replica must not nack it. Ops
     /// at or below the floor are ignored. If the prepare itself was readable, it becomes disputed
     /// and no longer counts as synced.
-    pub fn mark_damaged(&mut self, op: Op) {
+    pub(crate) fn mark_damaged(&mut self, op: Op) {
         if op <= self.floor {
             return;
         }
@@ -307,7 +304,7 @@ impl Log {
     }
 
     /// Takes the half-written entries that the hash chain has since verified, to be rewritten.
-    pub fn take_proven_disputed(&mut self) -> Vec<Rc<Prepare>> {
+    pub(crate) fn take_proven_disputed(&mut self) -> Vec<Rc<Prepare>> {
         let proven = self.disputed.split_off(&self.proven_from);
         let entries = proven.into_iter();
         entries.filter_map(|op| self.prepare(op).cloned()).collect()
@@ -334,7 +331,7 @@ impl Log {
     }
 
     /// Marks an entry as fsynced. Returns false if the log no longer has it.
-    pub fn mark_synced(&mut self, op: Op, checksum: Checksum) -> bool {
+    pub(crate) fn mark_synced(&mut self, op: Op, checksum: Checksum) -> bool {
         match self.slot_mut(op) {
             Some(Slot::Held { prepare, synced }) if prepare.header.checksum == checksum => {
                 *synced = true;
@@ -348,7 +345,7 @@ impl Log {
     /// Installs the headers of a view's log, and returns the entries dropped because they conflict
     /// with those headers or lie above `head`. `head` is the last op of `suffix`, or the commit
     /// point if `suffix` is empty.
-    pub fn install(&mut self, suffix: &[Rc<Header>], head: Op) -> Vec<DroppedEntry> {
+    pub(crate) fn install(&mut self, suffix: &[Rc<Header>], head: Op) -> Vec<DroppedEntry> {
         let head = head.max(self.floor);
         let mut dropped = Vec::new();
         while self.head() > head {
@@ -376,7 +373,7 @@ impl Log {
     }
 
     /// Inserts an entry that was read from the WAL at boot, and raises the head to it if necessary.
-    pub fn insert_recovered(&mut self, prepare: Rc<Prepare>) {
+    pub(crate) fn insert_recovered(&mut self, prepare: Rc<Prepare>) {
         let op = prepare.header.op;
         while self.head() < op {
             self.slots.push_back(Slot::Missing);
@@ -391,7 +388,7 @@ impl Log {
     }
 
     /// Inserts a header that was read from disk at boot, unless the log already has one at that op.
-    pub fn insert_header(&mut self, header: &Rc<Header>) {
+    pub(crate) fn insert_header(&mut self, header: &Rc<Header>) {
         while self.head() < header.op {
             self.slots.push_back(Slot::Missing);
         }
@@ -401,14 +398,14 @@ impl Log {
     }
 
     /// Sets the lowest op that the hash chain connects to the head, after recovery.
-    pub fn set_proven_from(&mut self, op: Op) {
+    pub(crate) fn set_proven_from(&mut self, op: Op) {
         self.proven_from = op.max(self.floor.next());
     }
 
     /// Moves the floor to a newly durable checkpoint, and discards the entries that the checkpoint
     /// covers. `slots` is the size of the WAL, which limits how long those entries stay readable on
     /// disk.
-    pub fn rebase(&mut self, anchor: Rc<Header>, slots: u32) {
+    pub(crate) fn rebase(&mut self, anchor: Rc<Header>, slots: u32) {
         let floor = anchor.op;
         while self.floor > floor {
             self.slots.push_front(Slot::Missing);
@@ -424,7 +421,7 @@ impl Log {
 
     /// Raises the floor to an op whose header is unknown, because a view's log starts further ahead
     /// than the WAL can hold. The skipped entries stay on disk.
-    pub fn skip_to(&mut self, floor: Op) {
+    pub(crate) fn skip_to(&mut self, floor: Op) {
         if floor > self.floor {
             self.raise_floor(floor);
             self.anchor = None;
@@ -450,7 +447,7 @@ impl Log {
     }
 
     /// Records that an entry below the in-memory log is still in the WAL, to serve it for repair.
-    pub fn track_in_wal(&mut self, header: &Header) {
+    pub(crate) fn track_in_wal(&mut self, header: &Header) {
         if header.op <= self.floor {
             self.wal_only.insert(header.op, Link::of(header));
         }
@@ -467,7 +464,8 @@ impl Log {
 
     /// The number of entries that have left memory but may still be in the WAL.
     #[must_use]
-    pub fn tracked_in_wal(&self) -> usize {
+    #[cfg(test)]
+    pub(crate) fn tracked_in_wal(&self) -> usize {
         self.wal_only.len()
     }
 
@@ -500,7 +498,7 @@ impl Log {
 
     /// Verifies the hash chain downwards from the lowest proven op to `executed + 1`, stopping at a
     /// gap. An entry that does not match its child's parent checksum is dropped and returned.
-    pub fn prove(&mut self, executed: Op) -> Vec<DroppedEntry> {
+    pub(crate) fn prove(&mut self, executed: Op) -> Vec<DroppedEntry> {
         let mut dropped = Vec::new();
         let lowest = executed.max(self.floor).next();
         while self.proven_from > lowest {
@@ -525,7 +523,7 @@ impl Log {
 
     /// Whether the hash chain connects to the last executed op, or is not yet verified that far.
     #[must_use]
-    pub fn links_to(&self, executed: Op) -> bool {
+    pub(crate) fn links_to(&self, executed: Op) -> bool {
         if self.proven_from > executed.next() {
             return true;
         }

@@ -39,7 +39,7 @@ pub mod sync;
 mod tests;
 pub mod timeout;
 pub mod view_change;
-pub mod wire;
+pub(crate) mod wire;
 pub mod written;
 
 #[cfg(test)]

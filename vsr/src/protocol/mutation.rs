@@ -20,7 +20,7 @@ macro_rules! mutations {
 
         impl Mutation {
             /// All mutations, in ascending order of code.
-            pub const EVERY: &[Self] = &[$(Self::$mutation),+];
+            pub const ALL: &[Self] = &[$(Self::$mutation),+];
 
             /// The mutation's code in share URLs and scripts, such as `M03`.
             #[must_use]
@@ -397,9 +397,9 @@ impl Mutation {
         self == Self::ReuseRequestNumbers
     }
 
-    /// Iterates over [`Self::EVERY`].
+    /// Iterates over [`Self::ALL`].
     pub fn all() -> impl Iterator<Item = Self> + Clone {
-        Self::EVERY.iter().copied()
+        Self::ALL.iter().copied()
     }
 
     /// Returns the mutation with this code, such as `M03`.
@@ -408,7 +408,7 @@ impl Mutation {
         Self::all().find(|mutation| mutation.name() == name)
     }
 
-    /// The mutation's index in [`Self::EVERY`].
+    /// The mutation's index in [`Self::ALL`].
     #[must_use]
     pub fn index(self) -> usize {
         Self::all().take_while(|&other| other < self).count()
@@ -418,10 +418,10 @@ impl Mutation {
 /// Checks at compile time that the mutation numbers ascend and fit in the bitmask of [`Mutations`].
 const _: () = {
     let mut index = 0;
-    while index < Mutation::EVERY.len() {
-        let number = Mutation::EVERY[index] as u8;
+    while index < Mutation::ALL.len() {
+        let number = Mutation::ALL[index] as u8;
         assert!(number < 128, "a set has 128 bits");
-        assert!(index == 0 || (Mutation::EVERY[index - 1] as u8) < number);
+        assert!(index == 0 || (Mutation::ALL[index - 1] as u8) < number);
         index += 1;
     }
 };

@@ -74,12 +74,12 @@ pub struct Misreport {
 
 impl Replica {
     /// Makes the replica collect facts from now on.
-    pub fn start_observing(&mut self) {
+    pub(crate) fn start_observing(&mut self) {
         self.facts = Some(Vec::new());
     }
 
     /// Returns the facts collected since the last call, or `None` if the replica is not observed.
-    pub fn take_facts(&mut self) -> Option<Vec<Fact>> {
+    pub(crate) fn take_facts(&mut self) -> Option<Vec<Fact>> {
         self.facts.as_mut().map(std::mem::take)
     }
 

@@ -215,7 +215,7 @@ impl Replica {
         self.timers.set_now(ctx.now_ticks);
         match input {
             Input::Tick => {
-                while let Some((timer, ticks)) = self.timers.take_due_with_length() {
+                while let Some((timer, ticks)) = self.timers.take_due() {
                     self.on_timer(timer, ticks, ctx);
                 }
             }

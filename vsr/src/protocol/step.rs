@@ -65,7 +65,7 @@ pub enum InputKind {
     Other,
 }
 
-/// One input, and the replica's state before and after it. Not public API.
+/// One input, and the replica's state before and after it.
 pub struct ReplicaStep<'a> {
     /// The input, if it is a message.
     pub frame: Option<Frame>,

@@ -58,7 +58,7 @@ impl Superblock {
     }
 
     /// Returns the hash-chained headers that end at the head, without the lineage before them.
-    pub fn log(&self) -> &[Rc<Header>] {
+    pub(crate) fn log(&self) -> &[Rc<Header>] {
         let last = self.suffix.last().map_or(Op(0), |header| header.op);
         let first = self.commit_max.min(last);
         &self.suffix[self.suffix.partition_point(|header| header.op < first)..]
@@ -83,7 +83,7 @@ pub struct Checkpoint {
 impl Checkpoint {
     /// Returns the checkpoint of a new disk: the state before op 1, which needs no snapshot.
     #[must_use]
-    pub fn root(group: GroupId) -> Self {
+    pub(crate) fn root(group: GroupId) -> Self {
         Self {
             header: Rc::new(Header::root(group)),
             snapshot: Checksum(0),

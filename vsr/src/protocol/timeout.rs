@@ -80,7 +80,7 @@ impl Timers {
         self.now
     }
 
-    pub fn set_now(&mut self, now: u64) {
+    pub(crate) fn set_now(&mut self, now: u64) {
         self.now = now;
     }
 
@@ -92,13 +92,13 @@ impl Timers {
         self.next_due = self.next_due.min(due);
     }
 
-    pub fn start_if_stopped(&mut self, timer: Timer, ticks: u32) {
+    pub(crate) fn start_if_stopped(&mut self, timer: Timer, ticks: u32) {
         if !self.is_running(timer) {
             self.start(timer, ticks);
         }
     }
 
-    pub fn stop(&mut self, timer: Timer) {
+    pub(crate) fn stop(&mut self, timer: Timer) {
         self.running &= !(1 << timer as u16);
     }
 
@@ -141,17 +141,13 @@ impl Timers {
 
     /// A lower bound on the next deadline. It can be early after a timer is stopped or restarted.
     #[must_use]
-    pub fn next_due(&self) -> u64 {
+    pub(crate) fn next_due(&self) -> u64 {
         self.next_due
     }
 
-    /// Stops and returns the next expired timer. Once none is left, recomputes `next_due`.
-    pub fn take_due(&mut self) -> Option<Timer> {
-        self.take_due_with_length().map(|(timer, _)| timer)
-    }
-
-    /// Also returns the ticks that the timer was started with. Its setting may have changed since.
-    pub(super) fn take_due_with_length(&mut self) -> Option<(Timer, u32)> {
+    /// Stops and returns the next expired timer, with the ticks that it was started with: its setting may have changed
+    /// since. Once none is left, recomputes `next_due`.
+    pub(super) fn take_due(&mut self) -> Option<(Timer, u32)> {
         if self.now < self.next_due {
             return None;
         }
@@ -184,8 +180,8 @@ mod tests {
         timers.set_now(1);
         assert_eq!(timers.take_due(), None);
         timers.set_now(2);
-        assert_eq!(timers.take_due(), Some(Timer::Heartbeat));
-        assert_eq!(timers.take_due(), Some(Timer::Probe));
+        assert_eq!(timers.take_due().map(|it| it.0), Some(Timer::Heartbeat));
+        assert_eq!(timers.take_due().map(|it| it.0), Some(Timer::Probe));
         assert_eq!(timers.take_due(), None);
         assert_eq!(timers.next_due(), u64::MAX);
     }
@@ -206,6 +202,6 @@ mod tests {
         timers.set_now(2);
         assert_eq!(timers.take_due(), None);
         timers.set_now(3);
-        assert_eq!(timers.take_due(), Some(Timer::Probe));
+        assert_eq!(timers.take_due().map(|it| it.0), Some(Timer::Probe));
     }
 }

@@ -36,8 +36,8 @@ struct ActiveLogin {
 
 /// The user that a login names, with the stored credential to check it against.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Account {
-    pub user: UserId,
+pub(crate) struct Account {
+    pub(crate) user: UserId,
     credential: StoredCredential,
 }
 
@@ -59,7 +59,11 @@ impl Authenticator {
 
     /// Returns the account that the credentials name, without verifying a password.
     #[must_use]
-    pub fn look_up(&self, credentials: &Credentials, metadata: &Metadata) -> Option<Account> {
+    pub(crate) fn look_up(
+        &self,
+        credentials: &Credentials,
+        metadata: &Metadata,
+    ) -> Option<Account> {
         match credentials {
             Credentials::Password { name, .. } => {
                 let (user, found) = metadata.user_named(name)?;
@@ -79,7 +83,7 @@ impl Authenticator {
     ///
     /// # Errors
     /// Fails if the login is refused. Any earlier login of the client stays valid.
-    pub fn authenticate(
+    pub(crate) fn authenticate(
         &self,
         login: &Login,
         before: Option<&Account>,
@@ -110,7 +114,7 @@ impl Authenticator {
     }
 
     /// Logs out every client whose user or token was deleted. A password change keeps logins.
-    pub fn revoke_deleted(&self, metadata: &Metadata) {
+    pub(crate) fn revoke_deleted(&self, metadata: &Metadata) {
         self.logins.borrow_mut().retain(|_, known| {
             let user = known.account.user;
             match &known.account.credential {
@@ -124,7 +128,7 @@ impl Authenticator {
 
     /// Returns the client's logged-in user. Logs the client out if its token has expired.
     #[must_use]
-    pub fn user_of(&self, client: ClientId, now_micros: u64) -> Option<UserId> {
+    pub(crate) fn user_of(&self, client: ClientId, now_micros: u64) -> Option<UserId> {
         let mut known = self.logins.borrow_mut();
         let account = &known.get(&client)?.account;
         let user = account.user;
@@ -141,7 +145,7 @@ impl Authenticator {
     ///
     /// # Errors
     /// Fails if the client is not logged in, or if another user opened its session.
-    pub fn admit(
+    pub(crate) fn admit(
         &self,
         request: &Rc<Request>,
         sessions: &Sessions,

@@ -97,7 +97,7 @@ impl From<SuperblockError> for BootError {
 /// Opens a group, unless it is already hosted, being opened or deleted. A group with data on disk
 /// is recovered. Otherwise it is formatted or rebuilt with the durability in `catalogued`, or left
 /// for later if the catalogue does not list it yet. Returns false if the disk is unusable.
-pub async fn open_group<B: MessageBus>(
+pub(crate) async fn open_group<B: MessageBus>(
     bus: &B,
     boot: &Boot<B>,
     id: GroupId,
@@ -348,7 +348,7 @@ async fn read_disk<B: MessageBus>(
         slots: journal_slots,
     };
     let marks = Marks::default();
-    let wal = journal::recover_slots(&headers, &prepares, window, &marks, classified);
+    let wal = journal::recover_wal(&headers, &prepares, window, &marks, classified);
     bus.reached(&marks);
     rewrite_headers(bus, group, journal_slots, &wal.to_heal).await;
     let damaged = unreadable_slots(bus, boot, group, &wal).cloned();

@@ -101,14 +101,14 @@ pub trait MessageBus: Clone + 'static {
         false
     }
     fn observe(&self, _group: GroupId, _observation: Observation) {}
-    /// Whether to report each step of a replica to [`Self::check_step`]. Unstable.
+    /// Whether to report each step of a replica to [`Self::check_step`].
     #[doc(hidden)]
     fn checks_steps(&self) -> bool {
         false
     }
     #[doc(hidden)]
     fn check_step(&self, _step: &ReplicaStep) {}
-    /// Reports whether the login layer let a request pass. Unstable.
+    /// Reports whether the login layer let a request pass.
     #[doc(hidden)]
     fn check_admission(&self, _admission: &Admission) {}
     /// Notifies observers that a shard forwarded a message to another shard.
@@ -121,7 +121,7 @@ pub trait MessageBus: Clone + 'static {
     fn step(&self, step: Step);
 }
 
-/// The login layer's answer to a request, for the simulator's auditor. Not public API.
+/// The login layer's answer to a request, for the simulator's auditor.
 #[doc(hidden)]
 pub struct Admission<'a> {
     pub group: GroupId,

@@ -116,7 +116,7 @@ impl Leases {
     }
 
     #[must_use]
-    pub fn is_held(&self) -> bool {
+    pub(crate) fn is_held(&self) -> bool {
         self.0.get() > 0
     }
 }
@@ -131,7 +131,7 @@ impl Drop for Lease {
 impl Group {
     /// Wraps a newly started replica. `effects` are its startup effects, yet to be performed.
     #[must_use]
-    pub fn new(replica: Replica, machine: Machine, effects: Vec<Effect>) -> Self {
+    pub(crate) fn new(replica: Replica, machine: Machine, effects: Vec<Effect>) -> Self {
         Self {
             replica,
             machine,
@@ -146,7 +146,7 @@ impl Group {
 
     /// Sets the order in which the superblock copies are overwritten, two at a time.
     #[must_use]
-    pub fn with_superblock_order(mut self, order: [u32; COPIES as usize]) -> Self {
+    pub(crate) fn with_superblock_order(mut self, order: [u32; COPIES as usize]) -> Self {
         self.superblock_order = order;
         self
     }
@@ -191,7 +191,7 @@ impl Group {
 impl<B: MessageBus> GroupHandle<B> {
     /// Creates a handle and performs the group's startup effects.
     #[must_use]
-    pub fn new(group: Rc<RefCell<Group>>, mailbox: Rc<Mailbox>, bus: B) -> Self {
+    pub(crate) fn new(group: Rc<RefCell<Group>>, mailbox: Rc<Mailbox>, bus: B) -> Self {
         let id = group.borrow().replica.config().group;
         if bus.is_observed() {
             group.borrow_mut().replica.start_observing();
@@ -210,7 +210,7 @@ impl<B: MessageBus> GroupHandle<B> {
     }
 
     #[must_use]
-    pub fn id(&self) -> GroupId {
+    pub(crate) fn id(&self) -> GroupId {
         self.id
     }
 
@@ -221,7 +221,7 @@ impl<B: MessageBus> GroupHandle<B> {
     }
 
     #[must_use]
-    pub fn is_held(&self) -> bool {
+    pub(crate) fn is_held(&self) -> bool {
         self.leases.is_held()
     }
 
@@ -238,7 +238,7 @@ impl<B: MessageBus> GroupHandle<B> {
 
     /// Returns a lower bound on the tick at which the group's next timer fires.
     #[must_use]
-    pub fn next_due(&self) -> u64 {
+    pub(crate) fn next_due(&self) -> u64 {
         let replica = &self.group.borrow().replica;
         if replica.is_halted() {
             return u64::MAX;
@@ -247,7 +247,7 @@ impl<B: MessageBus> GroupHandle<B> {
     }
 
     /// Passes one input to the replica and performs its effects. Returns whether there were any.
-    pub fn handle(&self, input: Input) -> bool {
+    pub(crate) fn handle(&self, input: Input) -> bool {
         self.bus.changed();
         {
             let group = &mut *self.group.borrow_mut();
@@ -288,7 +288,7 @@ impl<B: MessageBus> GroupHandle<B> {
     }
 
     /// Reports a disk completion to the replica, and starts the writes queued behind it.
-    pub fn complete(&self, completion: Completion) {
+    pub(crate) fn complete(&self, completion: Completion) {
         match completion {
             Completion::Prepare { op, checksum, .. } => {
                 let next = {

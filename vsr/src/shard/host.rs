@@ -61,7 +61,7 @@ pub struct Catalogue {
 impl Catalogue {
     /// Returns whether the group was created at or before `self.op` and has since been deleted.
     #[must_use]
-    pub fn is_deleted(&self, id: GroupId) -> bool {
+    pub(crate) fn is_deleted(&self, id: GroupId) -> bool {
         id != GROUP_METADATA && !self.alive.contains_key(&id) && id.created_by() <= self.op
     }
 }
@@ -87,7 +87,7 @@ impl<B: MessageBus> Default for Host<B> {
 
 impl<B: MessageBus> Host<B> {
     /// Starts hosting a group, replacing any hosted group with the same id.
-    pub fn add(&self, group: GroupHandle<B>) {
+    pub(crate) fn add(&self, group: GroupHandle<B>) {
         let mut stored = self.stored.borrow_mut();
         stored.entry(group.id()).or_default().writers = group.writers().clone();
         drop(stored);
@@ -99,7 +99,7 @@ impl<B: MessageBus> Host<B> {
     }
 
     /// Records the groups that were found on disk at boot, whether or not they can be opened.
-    pub fn record_found_on_disk(&self, groups: &[GroupId]) {
+    pub(crate) fn record_found_on_disk(&self, groups: &[GroupId]) {
         let mut stored = self.stored.borrow_mut();
         for &id in groups {
             stored.insert(id, StoredGroup::default());
@@ -116,7 +116,7 @@ impl<B: MessageBus> Host<B> {
 
     /// Marks the opening of a group as finished. This counts as a change even if the group is not
     /// hosted, so that a shard whose own attempt was refused meanwhile tries again.
-    pub fn finish_open(&self, id: GroupId) {
+    pub(crate) fn finish_open(&self, id: GroupId) {
         self.opening.borrow_mut().remove(&id);
         self.changes.set(self.changes.get() + 1);
     }
@@ -220,7 +220,7 @@ impl<B: MessageBus> Host<B> {
 
     /// Returns a counter that increases whenever the set of groups may have changed, for caching.
     #[must_use]
-    pub fn changes(&self) -> u64 {
+    pub(crate) fn changes(&self) -> u64 {
         self.changes.get()
     }
 }

@@ -35,7 +35,7 @@ pub enum Completion {
 
 impl Completion {
     #[must_use]
-    pub fn group(&self) -> GroupId {
+    pub(crate) fn group(&self) -> GroupId {
         match self {
             Self::Prepare { group, .. }
             | Self::PrepareLost { group, .. }
@@ -46,7 +46,7 @@ impl Completion {
 
     /// Returns the op of a prepare or snapshot, or the sequence number of a superblock.
     #[must_use]
-    pub fn number(&self) -> u64 {
+    pub(crate) fn number(&self) -> u64 {
         match self {
             Self::Prepare { op, .. } | Self::PrepareLost { op, .. } | Self::Snapshot { op, .. } => {
                 op.0
@@ -115,7 +115,7 @@ impl FrameQueue {
 
 impl Mailbox {
     #[must_use]
-    pub fn new(capacity: MailboxCapacity) -> Self {
+    pub(crate) fn new(capacity: MailboxCapacity) -> Self {
         Self {
             frames: FrameQueue::default(),
             forwarded: FrameQueue::default(),
@@ -127,7 +127,7 @@ impl Mailbox {
     }
 
     #[must_use]
-    pub fn capacity(&self) -> MailboxCapacity {
+    pub(crate) fn capacity(&self) -> MailboxCapacity {
         self.capacity
     }
 
@@ -143,7 +143,7 @@ impl Mailbox {
 
     /// Queues a message from another shard, and wakes the pump, which would otherwise sleep on. Drops the message
     /// and returns false if the channel is full.
-    pub fn push_forwarded(&self, frame: Frame) -> bool {
+    pub(crate) fn push_forwarded(&self, frame: Frame) -> bool {
         let fits = self.forwarded.push(frame, self.capacity.channel_frames);
         if fits {
             self.wake();
@@ -152,26 +152,26 @@ impl Mailbox {
     }
 
     /// Queues a disk completion. This queue is unbounded.
-    pub fn push_completion(&self, completion: Completion) {
+    pub(crate) fn push_completion(&self, completion: Completion) {
         self.completions.borrow_mut().push_back(completion);
         self.wake();
     }
 
     /// Notifies the shard that the hosted groups or the catalogue have changed.
-    pub fn notify_groups_changed(&self) {
+    pub(crate) fn notify_groups_changed(&self) {
         if !self.groups_changed.replace(true) {
             self.wake();
         }
     }
 
     /// Returns whether the groups have changed since the last call.
-    pub fn take_groups_changed(&self) -> bool {
+    pub(crate) fn take_groups_changed(&self) -> bool {
         self.groups_changed.replace(false)
     }
 
     /// Takes the next item. Disk completions come first, because they release acks. Forwarded
     /// messages come next, because they have already waited in another shard's inbox.
-    pub fn pop(&self) -> Option<Item> {
+    pub(crate) fn pop(&self) -> Option<Item> {
         if let Some(completion) = self.completions.borrow_mut().pop_front() {
             return Some(Item::Completion(completion));
         }
@@ -198,7 +198,7 @@ impl Mailbox {
     }
 
     /// Returns and resets the peak lengths of (network inbox, channel from other shards).
-    pub fn take_peak_lengths(&self) -> (usize, usize) {
+    pub(crate) fn take_peak_lengths(&self) -> (usize, usize) {
         (
             self.frames.peak_len.replace(0),
             self.forwarded.peak_len.replace(0),
@@ -206,7 +206,7 @@ impl Mailbox {
     }
 
     /// Sets the task that a push wakes.
-    pub fn set_waker(&self, waker: &Waker) {
+    pub(crate) fn set_waker(&self, waker: &Waker) {
         let mut held = self.waker.borrow_mut();
         match &mut *held {
             Some(known) if known.will_wake(waker) => {}

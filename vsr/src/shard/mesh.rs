@@ -16,11 +16,11 @@ const OWNER_SALT: u64 = 0x5AAD;
 
 /// The channel to a shard is full.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Overflow {
+pub(crate) struct Overflow {
     /// The shard whose channel is full.
-    pub owner: ShardId,
+    pub(crate) owner: ShardId,
     /// The channel's capacity, in messages.
-    pub room: usize,
+    pub(crate) room: usize,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -68,7 +68,7 @@ impl Mesh {
     }
 
     #[must_use]
-    pub fn count(&self) -> u8 {
+    pub(crate) fn count(&self) -> u8 {
         u8::try_from(self.mailboxes.len()).unwrap_or(u8::MAX)
     }
 
@@ -90,7 +90,7 @@ impl Mesh {
     }
 
     /// Notifies every shard except shard 0 that the catalogue of groups has changed.
-    pub fn notify_groups_changed(&self) {
+    pub(crate) fn notify_groups_changed(&self) {
         for mailbox in &self.mailboxes[1..] {
             mailbox.notify_groups_changed();
         }
@@ -100,7 +100,7 @@ impl Mesh {
     ///
     /// # Errors
     /// Fails if the channel is full, in which case the frame is dropped.
-    pub fn forward(&self, frame: Frame) -> Result<(), Overflow> {
+    pub(crate) fn forward(&self, frame: Frame) -> Result<(), Overflow> {
         let owner = self.owner(frame.group);
         let mailbox = self.mailbox(owner);
         if mailbox.push_forwarded(frame) {

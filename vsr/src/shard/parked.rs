@@ -6,17 +6,17 @@ use crate::ids::GroupId;
 use crate::protocol::message::Frame;
 
 /// The maximum number of messages queued for one group that is not hosted yet.
-pub const PARKED_FRAMES_MAX: usize = 128;
+pub(crate) const PARKED_FRAMES_MAX: usize = 128;
 
 /// The queued messages of each group, in arrival order.
 #[derive(Debug, Default)]
-pub struct Parked {
+pub(crate) struct Parked {
     frames: VecMap<GroupId, Vec<Frame>>,
 }
 
 impl Parked {
     /// Queues a frame. Returns false, dropping the frame, if its group's queue is full.
-    pub fn park(&mut self, frame: Frame) -> bool {
+    pub(crate) fn park(&mut self, frame: Frame) -> bool {
         let waiting = self.frames.entry(frame.group).or_default();
         if waiting.len() >= PARKED_FRAMES_MAX {
             return false;
@@ -26,7 +26,7 @@ impl Parked {
     }
 
     /// Removes and returns the frames of the groups that match `predicate`, each in arrival order.
-    pub fn take(&mut self, mut predicate: impl FnMut(GroupId) -> bool) -> Vec<Frame> {
+    pub(crate) fn take(&mut self, mut predicate: impl FnMut(GroupId) -> bool) -> Vec<Frame> {
         let groups: Vec<GroupId> = self
             .frames
             .keys()

@@ -32,7 +32,7 @@ use crate::shard::requests::route_request;
 use crate::shard::task::TaskKind;
 
 /// One of a replica's event loops, with its mailbox and the consensus groups that it owns.
-pub struct Shard<B: MessageBus> {
+pub(crate) struct Shard<B: MessageBus> {
     id: ShardId,
     bus: B,
     boot: Rc<Boot<B>>,
@@ -69,7 +69,7 @@ enum Work {
 
 impl<B: MessageBus> Shard<B> {
     #[must_use]
-    pub fn new(bus: B, boot: Rc<Boot<B>>, id: ShardId) -> Self {
+    pub(crate) fn new(bus: B, boot: Rc<Boot<B>>, id: ShardId) -> Self {
         let (mesh, host) = (Rc::clone(&boot.mesh), Rc::clone(&boot.host));
         let mailbox = Rc::clone(mesh.mailbox(id));
         let (groups, changes) = (owned_groups(&host, &mesh, id), host.changes());
@@ -91,7 +91,7 @@ impl<B: MessageBus> Shard<B> {
     }
 
     /// Runs the event loop until the replica crashes.
-    pub async fn pump(mut self) {
+    pub(crate) async fn pump(mut self) {
         let mut alarm = Alarm::off();
         loop {
             alarm.set(&self.bus, self.next_due());

@@ -62,7 +62,7 @@ impl SecretHasher {
 
     /// Returns the hash to store for an access token.
     #[must_use]
-    pub fn hash_token(self, token: &[u8]) -> Rc<[u8]> {
+    pub(crate) fn hash_token(self, token: &[u8]) -> Rc<[u8]> {
         hash_salted(token, &self.salt(TOKEN_SALT_KEY))
     }
 
@@ -143,7 +143,7 @@ impl SecretHasher {
 /// Returns whether `password` matches the stored hash. The comparison need not be constant-time,
 /// because clients observe only virtual time.
 #[must_use]
-pub fn verify_password(password: &[u8], stored: &StoredPassword) -> bool {
+pub(crate) fn verify_password(password: &[u8], stored: &StoredPassword) -> bool {
     hash(password, &stored.salt).is_ok_and(|given| given[..] == *stored.hash)
 }
 

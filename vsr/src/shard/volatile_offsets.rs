@@ -11,7 +11,7 @@ use crate::protocol::message::Request;
 
 /// The unreplicated consumer offsets of one group. They are lost in a crash.
 #[derive(Debug, Default)]
-pub struct VolatileOffsets {
+pub(crate) struct VolatileOffsets {
     offsets: VecMap<u8, u64>,
     /// Each client's latest request served here, as (session, request number).
     last: VecMap<ClientId, (Op, RequestNumber)>,

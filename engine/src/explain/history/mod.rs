@@ -133,7 +133,7 @@ impl HistoryReplay {
         Ok(Self(Subject::Violation(Box::new(replay))))
     }
 
-    /// Reports the ticks of the replays that enable rules to a watchdog. Unstable.
+    /// Reports the ticks of the replays that enable rules to a watchdog.
     #[doc(hidden)]
     #[must_use]
     pub fn monitored(mut self, monitor: Monitor) -> Self {
@@ -171,7 +171,6 @@ impl HistoryReplay {
 }
 
 /// The history of an op of the selected group, without a replay. `None` if the retained events may not have all of it.
-/// Unstable.
 #[must_use]
 pub fn recent_history(sim: &Simulation, op: Op) -> Option<History> {
     let (record, group) = (sim.record(), sim.selected_group());

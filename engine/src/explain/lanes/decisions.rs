@@ -21,7 +21,7 @@ const DRAWN_WEIGHT_MIN: u8 = 4;
 /// The acks of a larger quorum are only counted.
 const NAMED_ACKS_MAX: u8 = 3;
 
-/// One decision of a replica. Unstable.
+/// One decision of a replica.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct LaneDecision {
@@ -58,7 +58,7 @@ pub(super) fn within(sim: &Simulation, ticks: &Ticks) -> Vec<LaneDecision> {
     decisions
 }
 
-/// The most important of these events, which is what a poll is said to have done. Unstable.
+/// The most important of these events, which is what a poll is said to have done.
 #[must_use]
 pub fn main_decision(sim: &Simulation, numbers: Range<u64>) -> Option<LaneDecision> {
     let record = sim.record();

@@ -23,7 +23,7 @@ pub(super) use waits::{LaneWait, transfer_loops};
 
 type Ticks = RangeInclusive<Tick>;
 
-/// Everything in the selected group that overlaps a range of ticks, oldest first. Unstable.
+/// Everything in the selected group that overlaps a range of ticks, oldest first.
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Sequence {
@@ -67,7 +67,7 @@ impl Topic {
     }
 }
 
-/// Reads a range of ticks from the run's records, without a replay. Unstable.
+/// Reads a range of ticks from the run's records, without a replay.
 #[must_use]
 pub fn sequence(sim: &Simulation, ticks: Ticks, has_heartbeats: bool) -> Sequence {
     let mut waits = waits::of_replicas(sim, &ticks);

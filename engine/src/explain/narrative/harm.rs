@@ -92,7 +92,7 @@ impl Harms {
                 group: violation.group,
                 tick: violation.tick,
                 event: events.iter().find(is_its_event).map(|it| it.number),
-                clause: violation.clause.clone()
+                clause: violation.clause.to_string()
                     + &failed_assertion(violation, events).unwrap_or_default(),
                 target: harmed
                     .map(|it| it.0)

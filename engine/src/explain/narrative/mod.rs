@@ -40,10 +40,8 @@ use decision::DecisionSearch;
 use follow::SubjectReplay;
 use subject::{Question, Subject};
 use survey::Survey;
-pub use types::{
-    CellEntry, FoldedFault, Holding, NarratedRequest, NarratedSentence, NarratedStep,
-    OfferedSubject, ReplicaCell, SentenceKind, WaitPart, WaitPartKind, WhatHappened,
-};
+pub use types::{NarratedRequest, NarratedStep, WhatHappened};
+pub(crate) use types::{OfferedSubject, SentenceKind};
 
 /// The ticks that one call simulates.
 const SLICE_TICKS: u32 = 32;
@@ -51,7 +49,7 @@ const SLICE_TICKS: u32 = 32;
 /// With random faults, the second replay ends this long after the outcome or the last scripted fault.
 const AFTERMATH_TICKS: u64 = 1_200;
 
-/// Replays a run in slices to tell [`WhatHappened`]. The run that it describes is never touched. Unstable.
+/// Replays a run in slices to tell [`WhatHappened`]. The run that it describes is never touched.
 pub struct WhatHappenedReplay {
     survey: Survey,
     question: Question,

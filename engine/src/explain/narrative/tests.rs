@@ -2,6 +2,7 @@
 
 use vsr::ids::GROUP_PARTITION_0;
 
+use super::types::{Holding, WaitPartKind};
 use super::*;
 use crate::scenario::decode;
 use crate::sim::roles::Role;

@@ -1,4 +1,4 @@
-//! What happened in a run, as the page, the CLI and the library show it. Unstable.
+//! What happened in a run, as the page, the CLI and the library show it.
 
 use serde::Serialize;
 use vsr::ids::{ClientId, GroupId, Op, Tick, View};
@@ -14,29 +14,29 @@ pub struct WhatHappened {
     /// or that of a request.
     pub subject: String,
     /// The group that the steps and cells are about.
-    pub group: GroupId,
+    pub(crate) group: GroupId,
     /// The outcome, without a full stop.
     pub headline: String,
     /// Whether the outcome is a violation or lost data.
     pub is_harm: bool,
     /// When the outcome came, or `until` if it is still open.
-    pub outcome_at: Tick,
+    pub(crate) outcome_at: Tick,
     /// The last tick that was replayed.
-    pub until: Tick,
+    pub(crate) until: Tick,
     /// Sentences about the cluster, its random faults and its changed rules.
-    pub setup: Vec<String>,
+    pub(crate) setup: Vec<String>,
     /// What the cells show, such as `Each replica’s role, and its copy of “milk”`.
-    pub caption: String,
+    pub(crate) caption: String,
     /// In order, and at most eight. Empty if there has been no fault, write or change of view.
     pub steps: Vec<NarratedStep>,
     /// Counts the faults that no step names, such as `12 more faults`.
-    pub folded_label: Option<String>,
+    pub(crate) folded_label: Option<String>,
     /// Those faults, in order. Of the random ones, only the first are listed.
-    pub folded: Vec<FoldedFault>,
+    pub(crate) folded: Vec<FoldedFault>,
     /// The request that the steps follow.
     pub request: Option<NarratedRequest>,
     /// A subject that has become more important since this one was chosen.
-    pub offer: Option<OfferedSubject>,
+    pub(crate) offer: Option<OfferedSubject>,
 }
 
 /// Events that came within a moment of each other, and the cluster after them.
@@ -47,37 +47,35 @@ pub struct NarratedStep {
     /// The tick at whose end all of its events have happened, and its cells hold.
     pub tick: Tick,
     /// What the time before it was spent on, with a line for each part of over a second.
-    pub waits: Vec<String>,
+    pub(crate) waits: Vec<String>,
     /// For each of those lines, the tick at which its longest wait ended, or the step's if that is earlier.
-    pub wait_ends: Vec<Tick>,
+    pub(crate) wait_ends: Vec<Tick>,
     /// Its sentences, joined.
     pub text: String,
-    pub sentences: Vec<NarratedSentence>,
+    pub(crate) sentences: Vec<NarratedSentence>,
     /// One for each replica, by id.
-    pub cells: Vec<ReplicaCell>,
+    pub(crate) cells: Vec<ReplicaCell>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct NarratedSentence {
-    pub text: String,
-    pub kind: SentenceKind,
+pub(crate) struct NarratedSentence {
+    pub(crate) text: String,
+    pub(crate) kind: SentenceKind,
     /// The ticks of its first and last event.
-    pub tick: Tick,
-    pub until: Tick,
+    pub(crate) tick: Tick,
+    pub(crate) until: Tick,
     /// The faults that it begins or ends, by their ids on the run strip.
-    pub faults: Vec<u32>,
+    pub(crate) faults: Vec<u32>,
     /// The numbers of its events. Empty for a change that has none, such as the end of a clog.
-    pub events: Vec<u64>,
+    pub(crate) events: Vec<u64>,
 }
 
 /// What a sentence is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum SentenceKind {
+pub(crate) enum SentenceKind {
     /// A fault began.
     Fault,
     /// A fault ended.
@@ -117,43 +115,40 @@ pub enum SentenceKind {
 /// A replica's role, and what it holds of the subject.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct ReplicaCell {
-    pub role: Role,
+pub(crate) struct ReplicaCell {
+    pub(crate) role: Role,
     /// Zero if it is down, recovering or a spare.
-    pub view: View,
-    pub is_paused: bool,
+    pub(crate) view: View,
+    pub(crate) is_paused: bool,
     /// Whether a network partition separates it from a majority of the replicas.
-    pub is_cut_off: bool,
+    pub(crate) is_cut_off: bool,
     /// Absent if it holds neither the subject nor a rival entry, and shows no lost copy.
-    pub entry: Option<CellEntry>,
+    pub(crate) entry: Option<CellEntry>,
     /// The whole cell in words, such as `primary of view 1, has committed “milk” as op 13`.
-    pub text: String,
+    pub(crate) text: String,
 }
 
 /// A log entry in a cell.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct CellEntry {
-    pub holding: Holding,
+pub(crate) struct CellEntry {
+    pub(crate) holding: Holding,
     /// Whether it is another entry at the subject's op.
-    pub is_rival: bool,
+    pub(crate) is_rival: bool,
     /// Whether its label is the text of a typed write.
-    pub is_typed: bool,
-    pub op: Op,
+    pub(crate) is_typed: bool,
+    pub(crate) op: Op,
     /// The view in which it was prepared.
-    pub view: View,
+    pub(crate) view: View,
     /// The text of a typed write. Otherwise `op 13`, or if there are rivals, the client and request, such as `C0 #2`.
-    pub label: String,
+    pub(crate) label: String,
 }
 
 /// How a replica holds an entry. For a replica that is down, this is what its machine has kept.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum Holding {
+pub(crate) enum Holding {
     /// It is in the replica's log, and the replica has not executed it.
     Stored,
     /// The replica has executed it, or has a snapshot that includes it.
@@ -165,12 +160,11 @@ pub enum Holding {
 /// A fault that is in no step.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct FoldedFault {
-    pub tick: Tick,
-    pub text: String,
+pub(crate) struct FoldedFault {
+    pub(crate) tick: Tick,
+    pub(crate) text: String,
     /// The numbers of its events.
-    pub events: Vec<u64>,
+    pub(crate) events: Vec<u64>,
 }
 
 /// A client's wait for the reply to the subject.
@@ -179,32 +173,30 @@ pub struct FoldedFault {
 #[non_exhaustive]
 pub struct NarratedRequest {
     /// Asks a variant of the run about this request: its client's request of the same kind that began nearest in time.
-    pub question: String,
-    pub client: ClientId,
+    pub(crate) question: String,
+    pub(crate) client: ClientId,
     pub from: Tick,
     /// The tick of the reply, or else the end of the replay.
-    pub until: Tick,
-    pub is_answered: bool,
+    pub(crate) until: Tick,
+    pub(crate) is_answered: bool,
     /// They cover the wait, in order.
-    pub parts: Vec<WaitPart>,
+    pub(crate) parts: Vec<WaitPart>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct WaitPart {
-    pub from: Tick,
-    pub until: Tick,
-    pub kind: WaitPartKind,
-    pub text: String,
+pub(crate) struct WaitPart {
+    pub(crate) from: Tick,
+    pub(crate) until: Tick,
+    pub(crate) kind: WaitPartKind,
+    pub(crate) text: String,
 }
 
 /// What a part of a wait was spent on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum WaitPartKind {
+pub(crate) enum WaitPartKind {
     /// The backups waited for a silent primary.
     HeartbeatTimeout,
     /// The replicas waited for a view that did not start.
@@ -226,10 +218,9 @@ pub enum WaitPartKind {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct OfferedSubject {
+pub(crate) struct OfferedSubject {
     /// The question that asks for it.
-    pub subject: String,
+    pub(crate) subject: String,
     /// A few words, such as `C1’s wait of 5.3 s`.
-    pub label: String,
+    pub(crate) label: String,
 }

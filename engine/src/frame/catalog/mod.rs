@@ -151,7 +151,7 @@ pub fn catalog(values: &Values) -> Catalog {
             name: rule_summary(id),
         })
     });
-    let mut settings = Setting::EVERY.to_vec();
+    let mut settings = Setting::ALL.to_vec();
     sort_by_key(&mut settings, |it| it.topic());
     let settings = settings.iter().map(|&it| SettingEntry::of(it, values));
     let invariants = Invariant::CHECKED.map(|id| InvariantEntry {

@@ -22,7 +22,7 @@ fn parse(sim: &Simulation, name: &str) -> Option<Name> {
     Some((from, to, number.parse().ok()?))
 }
 
-/// Runs ahead until a packet has left its link, and describes it then. This changes the run, so give it a copy. Unstable.
+/// Runs ahead until a packet has left its link, and describes it then. This changes the run, so give it a copy.
 pub fn arrival(sim: &mut Simulation, name: &str) -> Option<Details> {
     let (from, to, number) = parse(sim, name)?;
     for _ in 0..ARRIVAL_TICKS_MAX {

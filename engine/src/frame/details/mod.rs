@@ -28,7 +28,7 @@ pub use message::arrival;
 /// How many of its latest moments a card lists.
 const MOMENTS_MAX: usize = 12;
 
-/// What a card says about one thing. Unstable.
+/// What a card says about one thing.
 #[derive(Debug, Default, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Details {
@@ -101,7 +101,7 @@ impl Countdown {
 }
 
 /// Describes a `replica` (`1`), `client` (`0`), `link` (`0-c1`), `message` (`0to1.57`), `entry` (`6`, or `6@1` in R1's log) or
-/// `write` (its id). Returns `None` if there is no such thing. Unstable.
+/// `write` (its id). Returns `None` if there is no such thing.
 #[must_use]
 pub fn details(sim: &Simulation, kind: &str, name: &str) -> Option<Details> {
     let replica = |name| process(sim, name)?.replica();

@@ -18,7 +18,7 @@ use vsr::written::RuleName;
 use crate::run::Simulation;
 use crate::scenario::written::WrittenRule;
 use crate::trace::{Event, EventKind, PacketOutcome, Row};
-pub use source::SourceLine;
+pub(crate) use source::SourceLine;
 
 /// What an event followed, and where to read more about it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -67,7 +67,7 @@ impl ManualSection {
     }
 }
 
-/// Every line that an [`EventDetail`] can name, for the site's excerpts. Unstable.
+/// Every line that an [`EventDetail`] can name, for the site's excerpts.
 #[must_use]
 pub fn source_lines() -> Vec<SourceLine> {
     let of_events = references::all().into_iter().map(|it| it.source);
@@ -75,7 +75,7 @@ pub fn source_lines() -> Vec<SourceLine> {
     of_events.chain(of_rules).collect()
 }
 
-/// Returns `None` unless the event is retained. Unstable.
+/// Returns `None` unless the event is retained.
 #[must_use]
 pub fn event_detail(sim: &Simulation, number: u64) -> Option<EventDetail> {
     let record = sim.record();

@@ -6,12 +6,11 @@ use serde::Serialize;
 /// A line of the Rust source.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
 pub struct SourceLine {
     /// Relative to the repository's root.
-    pub path: &'static str,
+    pub(crate) path: &'static str,
     /// From 1. A test fails if it is zero, which means that the code has moved.
-    pub line: u32,
+    pub(crate) line: u32,
 }
 
 pub(super) struct SourceFile {

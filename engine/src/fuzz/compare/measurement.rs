@@ -53,34 +53,34 @@ pub struct Measurement {
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct RunFigures {
-    pub seed: u64,
-    pub ticks: u32,
+    pub(crate) seed: u64,
+    pub(crate) ticks: u32,
     /// False if a client was never answered, else true after a failover, and `None` without one.
     pub recovered: Option<bool>,
     pub failover_ticks: Option<u32>,
-    pub detection_ticks: Option<u32>,
-    pub view_change_ticks: Option<u32>,
-    pub client_retry_ticks: Option<u32>,
-    pub replies: u64,
-    pub latency_p50_ticks: Option<u32>,
+    pub(crate) detection_ticks: Option<u32>,
+    pub(crate) view_change_ticks: Option<u32>,
+    pub(crate) client_retry_ticks: Option<u32>,
+    pub(crate) replies: u64,
+    pub(crate) latency_p50_ticks: Option<u32>,
     pub latency_p99_ticks: Option<u32>,
-    pub availability_ppm: u32,
-    pub view_changes: u32,
+    pub(crate) availability_ppm: u32,
+    pub(crate) view_changes: u32,
     pub lost_ops: u32,
     /// The codes of the violated invariants.
     pub violations: Vec<&'static str>,
     /// The fragment of the run's share URL.
     pub link: String,
     /// From the fault to the start of a later view.
-    pub new_view_ticks: Option<u32>,
+    pub(crate) new_view_ticks: Option<u32>,
     /// 0 if the run had no outage.
     pub longest_outage_ticks: Option<u32>,
-    pub normal_latency_p50_ticks: Option<u32>,
-    pub normal_latency_p99_ticks: Option<u32>,
+    pub(crate) normal_latency_p50_ticks: Option<u32>,
+    pub(crate) normal_latency_p99_ticks: Option<u32>,
     /// A client's mean time in outages and failovers, divided by the faults on the primary.
-    pub outage_per_fault_ticks: Option<u32>,
+    pub(crate) outage_per_fault_ticks: Option<u32>,
     /// Whether `recovered` is false only because of a client, while the cluster served the others.
-    pub stranded_client: bool,
+    pub(crate) stranded_client: bool,
 }
 
 impl Measurement {

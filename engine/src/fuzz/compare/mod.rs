@@ -128,7 +128,7 @@ impl Experiment {
         Self::new_monitored(link, vary, seeds, ticks, Monitor::default())
     }
 
-    /// Like [`Self::new`], and reports every tick to a watchdog. Unstable.
+    /// Like [`Self::new`], and reports every tick to a watchdog.
     #[doc(hidden)]
     pub fn new_monitored(
         link: &str,
@@ -241,7 +241,7 @@ impl Experiment {
     }
 
     /// Like [`Self::measure`], but ends early once `should_stop` is true, and the result must then be
-    /// discarded. Unstable: only for the CLI.
+    /// discarded.
     ///
     /// # Errors
     /// As for [`Self::measure`].

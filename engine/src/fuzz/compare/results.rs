@@ -25,7 +25,7 @@ const CSV_HEADER: &str = "variant,seed,ticks,recovered,failover_ticks,detection_
 #[non_exhaustive]
 pub struct Point {
     /// The run's seed minus the first seed.
-    pub seed_offset: u32,
+    pub(crate) seed_offset: u32,
     /// `None` if the run never recovered.
     pub value: Option<u32>,
 }
@@ -163,8 +163,7 @@ impl Results {
         Some(&seed.get(variant)?.as_ref()?.link)
     }
 
-    /// The same run, positioned just before its fault or, without one, its longest outage. Unstable: only
-    /// for the page.
+    /// The same run, positioned just before its fault or, without one, its longest outage.
     #[doc(hidden)]
     #[must_use]
     pub fn link_before_fault(&self, variant: usize, seed_offset: usize) -> Option<String> {
@@ -219,7 +218,7 @@ impl Results {
         all
     }
 
-    /// The main figures in words, most telling first. Unstable: only for the CLI and the page.
+    /// The main figures in words, most telling first.
     #[doc(hidden)]
     #[must_use]
     pub fn table(&self) -> Table {

@@ -114,10 +114,9 @@ pub enum Difference {
 }
 
 impl Difference {
-    /// The verdict in words. Unstable: only for the CLI.
-    #[doc(hidden)]
+    /// The verdict in words.
     #[must_use]
-    pub fn text(self) -> &'static str {
+    pub(crate) fn text(self) -> &'static str {
         match self {
             Self::Lower => "usually lower",
             Self::Higher => "usually higher",

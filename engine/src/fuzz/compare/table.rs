@@ -19,7 +19,7 @@ pub struct Table {
     /// The leading result in a sentence. It is empty with a single variant.
     pub headline: String,
     /// The index of that result's row.
-    pub lead: usize,
+    pub(crate) lead: usize,
     pub rows: Vec<Row>,
 }
 
@@ -29,7 +29,7 @@ pub struct Table {
 pub struct Row {
     pub label: &'static str,
     /// The metric whose distribution lies behind the figure.
-    pub metric: Metric,
+    pub(crate) metric: Metric,
     /// One per variant.
     pub cells: Vec<Cell>,
     /// Whether another row says much the same, so that a short table can leave it out.
@@ -44,9 +44,9 @@ pub struct Cell {
     /// The verdict against the first variant, or a detail.
     pub note: String,
     /// Whether ops were lost, an invariant was violated, or a client was never answered.
-    pub is_bad: bool,
+    pub(crate) is_bad: bool,
     /// The figure in thousandths of the row's largest.
-    pub bar: u32,
+    pub(crate) bar: u32,
     #[serde(skip)]
     value: Option<u32>,
 }

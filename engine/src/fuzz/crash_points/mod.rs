@@ -1,5 +1,5 @@
 //! Crashes a run at each of its writes and fsyncs, in each way that the fault model has, and checks
-//! the recovery. Unstable.
+//! the recovery.
 //!
 //! A crash point is the start of a tick that follows the issue or the completion of such an
 //! operation. Every operation spans a tick boundary, so a case needs only ordinary timed actions,
@@ -27,7 +27,7 @@ use crate::scenario::duration::time_text;
 use crate::scenario::{Action, Run, TimedAction, Verb};
 use crate::trace::{Recorder, Recording};
 use listing::Point;
-pub use ways::CrashKind;
+pub(crate) use ways::CrashKind;
 use ways::Way;
 
 /// The default limit on the number of cases.

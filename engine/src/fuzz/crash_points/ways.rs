@@ -23,7 +23,6 @@ const RESEEDS_MAX: u32 = 512;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum CrashKind {
     /// The run without a crash.
     None,

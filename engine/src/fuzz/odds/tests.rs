@@ -6,7 +6,12 @@ use crate::scenario::decode;
 const FORKS: u32 = 12;
 
 fn sample_tick(run: &Run, question: &OutcomeQuery, tick: Tick) -> TickSample {
-    let has_outcome = |&seed: &u32| question.is_met(&mut fork_reseeded(run, tick, seed).unwrap());
+    let has_outcome = |&seed: &u32| {
+        question
+            .sample(run, tick, seed, &|| false, Default::default())
+            .unwrap()
+            == Some(true)
+    };
     TickSample {
         tick,
         futures: FORKS,
@@ -57,7 +62,9 @@ fn certain_outcome_has_probability_one() {
 #[test]
 fn reseeded_run_replays_from_its_url() {
     let run = decode("v=1&story=a9&mutations=M02&act=400.crash.2").unwrap();
-    let mut fork = fork_reseeded(&run, Tick(300), 5).unwrap();
+    let mut fork = crate::testing::simulation_from_run(run.clone());
+    fork.advance_ticks(300);
+    fork.cancel_actions_and_reseed(5);
     fork.advance_ticks(400);
     let again = decode(&fork.link()).unwrap();
     assert_eq!(again.acts.len(), 1, "actions after the fork are dropped");

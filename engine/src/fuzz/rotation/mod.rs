@@ -1,5 +1,4 @@
-//! The runs of `sweep --all`, which rotates through every strategy. Unstable: this module is public
-//! only for the CLI and the page, and a seed's run may change in any release.
+//! The runs of `sweep --all`, which rotates through every strategy. A seed's run may change in any release.
 //!
 //! A seed alone determines its strategy and its run, so that sweeps can be sharded and resumed. CPU
 //! time is therefore shared out in advance: cheap strategies get more seeds, and a budget of packets

@@ -9,18 +9,17 @@ use crate::scenario::words::{count, join_with_and};
 
 /// What the runs of a check reached. Each is measured at its end.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-#[non_exhaustive]
 pub struct RuleCoverage {
-    pub attacks: u64,
-    pub scripted_runs: u64,
-    pub seeds: u64,
+    pub(crate) attacks: u64,
+    pub(crate) scripted_runs: u64,
+    pub(crate) seeds: u64,
     /// The numbers of members, in ascending order.
-    pub cluster_sizes: Vec<u8>,
+    pub(crate) cluster_sizes: Vec<u8>,
     /// In ops.
-    pub longest_log: u64,
-    pub highest_view: u32,
-    pub commits: u64,
-    pub view_changes: u64,
+    pub(crate) longest_log: u64,
+    pub(crate) highest_view: u32,
+    pub(crate) commits: u64,
+    pub(crate) view_changes: u64,
     /// Of the runs with a view change, since no other asks the `log` rule.
     #[serde(skip)]
     longest_log_with_view_change: u64,

@@ -1,6 +1,5 @@
 //! Checks written rules in four stages: the author's own attack, scripted cases, seeds, and runs that are sized to
-//! the rule's constants (`sized`). The first failure ends the check. Unstable: this module is not part of the library
-//! API.
+//! the rule's constants (`sized`). The first failure ends the check.
 //!
 //! A rule is judged only by what the cluster does (`trial`). Once a run has failed, `failure` shrinks and describes
 //! it, and `blame` chooses one of its decisions to show.
@@ -27,7 +26,7 @@ use crate::run::monitor::Monitor;
 use crate::scenario::{Run, Story, Verb, decode};
 use crate::trace::labels::count;
 pub(crate) use cases::{case_names, default_seeds};
-pub use coverage::RuleCoverage;
+pub(crate) use coverage::RuleCoverage;
 pub use report::*;
 use sized::SizedRuns;
 use trial::{Ending, Trial};

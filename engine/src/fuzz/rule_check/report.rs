@@ -7,7 +7,7 @@ use vsr::written::RuleName;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-pub enum RuleStage {
+pub(crate) enum RuleStage {
     Attack,
     Case,
     Seeds,
@@ -27,7 +27,7 @@ pub enum RuleStepState {
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct RuleStep {
-    pub stage: RuleStage,
+    pub(crate) stage: RuleStage,
     pub name: String,
     pub state: RuleStepState,
 }
@@ -37,8 +37,8 @@ pub struct RuleStep {
 pub struct RuleProgress {
     pub steps: Vec<RuleStep>,
     /// Seeds run in order, from 1.
-    pub seeds_passed: u32,
-    pub seeds: u32,
+    pub(crate) seeds_passed: u32,
+    pub(crate) seeds: u32,
     pub is_shrinking: bool,
 }
 
@@ -53,7 +53,7 @@ pub enum RuleOutcome {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-pub enum RuleHarm {
+pub(crate) enum RuleHarm {
     LostWrite,
     ExecutedTwice,
     /// Another safety invariant was violated.
@@ -66,14 +66,14 @@ pub enum RuleHarm {
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct RuleFailure {
-    pub stage: RuleStage,
-    pub seed: Option<u64>,
+    pub(crate) stage: RuleStage,
+    pub(crate) seed: Option<u64>,
     /// Names the run.
     pub title: String,
-    pub harm: RuleHarm,
+    pub(crate) harm: RuleHarm,
     pub headline: &'static str,
     pub harm_text: String,
-    pub invariant: Option<&'static str>,
+    pub(crate) invariant: Option<&'static str>,
     /// The shrunk run with the rules, at the tick of the harm.
     pub link: String,
     pub tick: Tick,
@@ -88,13 +88,13 @@ pub struct RuleFailure {
 pub struct RuleDecision {
     pub(super) rule: RuleName,
     /// The expression.
-    pub text: String,
+    pub(crate) text: String,
     pub tick: Tick,
-    pub replica: ReplicaId,
+    pub(crate) replica: ReplicaId,
     pub situation: String,
     pub conclusion: String,
     /// The columns of the tiles.
-    pub ops: Vec<Op>,
+    pub(crate) ops: Vec<Op>,
     /// One for each log, or a single one for the other rules.
     pub rows: Vec<RuleRow>,
 }
@@ -109,7 +109,7 @@ pub struct RuleRow {
     pub gives: String,
     pub is_chosen: bool,
     /// One for each column. Null beyond the log's end.
-    pub tiles: Vec<Option<RuleTile>>,
+    pub(crate) tiles: Vec<Option<RuleTile>>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -117,18 +117,18 @@ pub struct RuleRow {
 pub struct RuleRead {
     pub name: &'static str,
     pub value: u64,
-    pub is_used: bool,
+    pub(crate) is_used: bool,
 }
 
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-pub struct RuleTile {
-    pub op: Op,
+pub(crate) struct RuleTile {
+    pub(crate) op: Op,
     /// Null if no DoViewChange lists the entry.
-    pub view: Option<View>,
+    pub(crate) view: Option<View>,
     /// The message, if a script wrote it.
-    pub text: Option<String>,
+    pub(crate) text: Option<String>,
     /// As far as its replica knows.
-    pub is_committed: bool,
-    pub is_lost: bool,
+    pub(crate) is_committed: bool,
+    pub(crate) is_lost: bool,
 }

@@ -15,12 +15,12 @@ const UNSUPPORTED_TOOLS: [&str; 2] = ["mutate", "disable-rule"];
 #[non_exhaustive]
 pub struct SearchTerms<'a> {
     /// Conditions joined by `and`, optionally followed by `for 30 s` and `within 2 min`.
-    pub goal: &'a str,
+    pub(crate) goal: &'a str,
     /// `None` allows the default tools of a challenge.
-    pub tools: Option<&'a str>,
+    pub(crate) tools: Option<&'a str>,
     /// `None` is unlimited.
-    pub budget: Option<&'a str>,
-    /// Gets every tick of the search. Unstable.
+    pub(crate) budget: Option<&'a str>,
+    /// Gets every tick of the search.
     #[doc(hidden)]
     pub monitor: Monitor,
 }

@@ -12,7 +12,7 @@ const NAMED_MAX: usize = 3;
 
 /// A fault outside the fault atlas, that is, beyond what the protocol is designed to survive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum BrokenAssumption {
+pub(crate) enum BrokenAssumption {
     /// A crash lost writes that this replica's disk had reported as durable.
     IgnoredFsync(ReplicaId),
     /// An action destroyed more than the cluster can detect or repair.

@@ -15,38 +15,38 @@ use crate::oracle::view::MemberView;
 
 /// The run's timeouts and network conditions, from which liveness deadlines are derived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Timing {
+pub(crate) struct Timing {
     /// The interval between a primary's heartbeats.
-    pub heartbeat_ticks: u32,
+    pub(crate) heartbeat_ticks: u32,
     /// How long a backup waits without a heartbeat before it votes for a view change.
-    pub heartbeat_wait_ticks: u32,
+    pub(crate) heartbeat_wait_ticks: u32,
     /// How long a StartViewChange vote stays valid.
-    pub vote_expiry_ticks: u32,
+    pub(crate) vote_expiry_ticks: u32,
     /// The longest interval between retransmissions of a Prepare, including jitter.
-    pub resend_ticks_max: u32,
+    pub(crate) resend_ticks_max: u32,
     /// The view change timeout, without backoff.
-    pub view_change_wait_ticks: u32,
+    pub(crate) view_change_wait_ticks: u32,
     /// How long a primary waits for a commit before it abdicates.
-    pub abdicate_ticks: u32,
+    pub(crate) abdicate_ticks: u32,
     /// The interval between a recovering replica's probes for the current view.
-    pub probe_ticks: u32,
+    pub(crate) probe_ticks: u32,
     /// The number of unanswered probes after which a recovering replica votes for a view change.
-    pub probe_attempts_max: u32,
+    pub(crate) probe_attempts_max: u32,
     /// The retry timeout of a repair request, without jitter.
-    pub repair_retry_ticks: u32,
+    pub(crate) repair_retry_ticks: u32,
     /// How long a client waits before it retries.
-    pub client_retry_ticks: u32,
+    pub(crate) client_retry_ticks: u32,
     /// Mean one-way delay between the farthest regions, with the most jitter and the largest spike.
-    pub delay_mean_ticks: u32,
+    pub(crate) delay_mean_ticks: u32,
     /// Whether packets are dropped, at random or by links with a small capacity.
-    pub lossy: bool,
+    pub(crate) lossy: bool,
 }
 
 impl Timing {
     /// Whether network latency is far below the timeouts that trigger a view change. Delays are
     /// random, but rarely exceed ten times the mean.
     #[must_use]
-    pub fn has_low_latency(&self) -> bool {
+    pub(crate) fn has_low_latency(&self) -> bool {
         let silence = self
             .heartbeat_wait_ticks
             .saturating_sub(self.heartbeat_ticks);
@@ -59,7 +59,7 @@ impl Timing {
     /// Whether the view change timeout is long enough for a view to start: repair requests are
     /// retried within one timeout, and a probing replica gives up and votes within five.
     #[must_use]
-    pub fn lets_views_start(&self) -> bool {
+    pub(crate) fn lets_views_start(&self) -> bool {
         let probing = self.probe_ticks.saturating_mul(self.probe_attempts_max);
         self.repair_retry_ticks <= self.view_change_wait_ticks
             && probing <= self.view_change_wait_ticks.saturating_mul(5)
@@ -67,7 +67,7 @@ impl Timing {
 }
 
 /// The faults now affecting replicas and links. Methods are called at most a few times per tick.
-pub trait ActiveFaults {
+pub(crate) trait ActiveFaults {
     /// Returns the current timeouts and network conditions.
     fn pace(&self) -> Timing;
 
@@ -78,26 +78,22 @@ pub trait ActiveFaults {
     fn is_free(&self, from: Process, to: Process) -> bool;
 
     /// The mean delay of a directed link, or `None` if a lasting fault stops some of its messages.
-    /// Unlike [`Self::is_free`], this admits added delay, added loss and brief clogs. Unstable.
-    #[doc(hidden)]
+    /// Unlike [`Self::is_free`], this admits added delay, added loss and brief clogs.
     fn link_delay(&self, from: Process, to: Process) -> Option<u32> {
         self.is_free(from, to).then(|| self.pace().delay_mean_ticks)
     }
 
-    /// The mean of the random delay that every link has, whatever its regions and faults. Unstable.
-    #[doc(hidden)]
+    /// The mean of the random delay that every link has, whatever its regions and faults.
     fn random_delay(&self) -> u32 {
         self.pace().delay_mean_ticks
     }
 
-    /// Whether a replica rejects a client's requests until the client has logged in there. Unstable.
-    #[doc(hidden)]
+    /// Whether a replica rejects a client's requests until the client has logged in there.
     fn requires_login(&self) -> bool {
         false
     }
 
-    /// Whether a link filters or holds messages by their type or group. Unstable.
-    #[doc(hidden)]
+    /// Whether a link filters or holds messages by their type or group.
     fn has_selective_links(&self) -> bool {
         false
     }

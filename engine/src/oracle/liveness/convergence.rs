@@ -15,16 +15,16 @@ use crate::oracle::view::{ClusterConfig, ClusterView, MemberView};
 
 /// The reason why the healed replicas have not converged yet.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Unconverged {
+pub(crate) struct Unconverged {
     /// A one-sentence description.
-    pub text: String,
+    pub(crate) text: String,
 }
 
 /// Checks whether the replicas in `core` have converged on one view and one fully executed log.
 ///
 /// # Errors
 /// Describes the first replica that has not converged.
-pub fn check_converged(
+pub(crate) fn check_converged(
     view: &ClusterView,
     group: GroupId,
     core: &[ReplicaId],

@@ -14,12 +14,10 @@ use vsr::quorum::Quorums;
 
 /// What a disk slot holds for one op.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Slot {
+pub(crate) enum Slot {
     Damaged,
     /// The slot is readable, and this op was never journaled in it.
     Empty,
-    /// A header whose body was never written.
-    HeaderOnly(Checksum),
     Body {
         checksum: Checksum,
         /// The checksum of the previous entry.
@@ -35,35 +33,35 @@ pub enum Slot {
 
 /// The on-disk state of one op on one replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct DurableSlot {
-    pub op: Op,
+pub(crate) struct DurableSlot {
+    pub(crate) op: Op,
     /// The checksum and parent checksum of the entry that belongs at this op in the replica's
     /// log_view. They come from the superblock's suffix or, above that, from an entry prepared in
     /// that view.
-    pub vouched: Option<(Checksum, Checksum)>,
-    pub slot: Slot,
+    pub(crate) vouched: Option<(Checksum, Checksum)>,
+    pub(crate) slot: Slot,
 }
 
 /// The durable state of one replica, used to prove that a stall is expected.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct DurableState {
-    pub replica: ReplicaId,
+pub(crate) struct DurableState {
+    pub(crate) replica: ReplicaId,
     /// Whether the replica still has every op that it acked. False after a restart if acks are sent
     /// before writes are durable (`docs/replicated.md`).
-    pub trusted: bool,
+    pub(crate) trusted: bool,
     /// The last view whose log the replica installed.
-    pub log_view: View,
+    pub(crate) log_view: View,
     /// The highest op known to be committed.
-    pub commit_max: Op,
+    pub(crate) commit_max: Op,
     /// The op of the durable checkpoint.
-    pub checkpoint: Op,
+    pub(crate) checkpoint: Op,
     /// Whether the checkpoint's snapshot is usable. False if it was corrupt at boot.
-    pub has_snapshot: bool,
-    pub head: Op,
+    pub(crate) has_snapshot: bool,
+    pub(crate) head: Op,
     /// The highest unreadable slot above the head, if any. It may have held an acked op.
-    pub hidden: Op,
+    pub(crate) hidden: Op,
     /// The WAL slots in ascending op order. An op that is not listed has an empty slot.
-    pub slots: Vec<DurableSlot>,
+    pub(crate) slots: Vec<DurableSlot>,
 }
 
 impl DurableState {
@@ -89,7 +87,6 @@ impl DurableState {
             Slot::Damaged | Slot::Disputed { .. } if self.log_view < log.view && is_other => false,
             Slot::Damaged | Slot::Disputed { .. } => true,
             Slot::Empty => op <= self.checkpoint,
-            Slot::HeaderOnly(_) => false,
             Slot::Body { checksum, .. } => expected == Some(checksum),
         }
     }
@@ -99,7 +96,7 @@ impl DurableState {
             Slot::Body { checksum, .. } | Slot::Disputed { checksum, .. } => {
                 Some(checksum) == expected
             }
-            Slot::Damaged | Slot::Empty | Slot::HeaderOnly(_) => false,
+            Slot::Damaged | Slot::Empty => false,
         }
     }
 }
@@ -107,7 +104,7 @@ impl DurableState {
 /// Why the connected replicas provably cannot make progress. Each variant carries the evidence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "stall", rename_all = "kebab-case")]
-pub enum Stall {
+pub(crate) enum Stall {
     /// Too few replicas can vote.
     TooFewVoters {
         /// The replicas that can vote.
@@ -198,7 +195,7 @@ impl std::fmt::Display for Stall {
 /// Returns a proof that a view change cannot choose a log, or `None` if it can. `core` has the
 /// disks of the replicas that are running, connected and able to vote.
 #[must_use]
-pub fn prove_view_change_stall(
+pub(crate) fn prove_view_change_stall(
     core: &[DurableState],
     replica_count: u8,
     quorums: Quorums,
@@ -247,7 +244,7 @@ pub fn prove_view_change_stall(
 
 /// Returns a proof that no replica in `core` has some op's body, so that repair is impossible.
 #[must_use]
-pub fn prove_missing_body(core: &[DurableState]) -> Option<Stall> {
+pub(crate) fn prove_missing_body(core: &[DurableState]) -> Option<Stall> {
     let log = DurableLog::from_disks(core);
     find_missing_data(core, &log, log.head)
 }
@@ -347,7 +344,7 @@ fn parent_of(core: &[DurableState], op: Op, expected: Option<Checksum>) -> Optio
         Slot::Body { checksum, parent } | Slot::Disputed { checksum, parent } => {
             (Some(checksum) == expected).then_some(parent)
         }
-        Slot::Damaged | Slot::Empty | Slot::HeaderOnly(_) => None,
+        Slot::Damaged | Slot::Empty => None,
     })
 }
 
@@ -373,7 +370,6 @@ mod tests {
                         checksum: other,
                         parent,
                     },
-                    'h' => Slot::HeaderOnly(own),
                     'x' | 'v' => Slot::Damaged,
                     _ => Slot::Empty,
                 };

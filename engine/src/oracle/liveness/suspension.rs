@@ -7,7 +7,7 @@ use super::active_faults::CHECK_INTERVAL;
 use super::deadlines::ShortTimeout;
 use crate::oracle::invariant::Invariant;
 
-/// The time for which one reason suspended the check of a liveness invariant. Unstable.
+/// The time for which one reason suspended the check of a liveness invariant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[non_exhaustive]
@@ -20,7 +20,7 @@ pub struct Suspension {
     /// The ticks in which it applied to at least one group.
     pub ticks: u64,
     /// Whether it applied at the latest periodic check.
-    pub is_current: bool,
+    pub(crate) is_current: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

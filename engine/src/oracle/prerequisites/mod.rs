@@ -40,8 +40,8 @@ use super::violation::Report;
 use crate::oracle::configurations::Sizes;
 use reported_logs::ReportedLogs;
 
-/// The writes for which an fsync has returned, even if the disk ignored it. Not public API.
-pub trait SyncedDisks {
+/// The writes for which an fsync has returned, even if the disk ignored it.
+pub(crate) trait SyncedDisks {
     fn superblock(&self, replica: ReplicaId, group: GroupId) -> Option<Rc<Superblock>>;
 
     /// The checksum of the entry at `op`, if both WAL rings have it.

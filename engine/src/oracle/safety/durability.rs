@@ -175,6 +175,7 @@ impl Durability {
     }
 
     /// Whether a view was permitted to drop an acknowledged op.
+    #[cfg(test)]
     pub(in crate::oracle) fn has_permitted_loss(&self) -> bool {
         self.dropped.count > 0
     }

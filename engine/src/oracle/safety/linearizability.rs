@@ -20,18 +20,18 @@ use vsr::ids::{ClientId, Op};
 
 /// One client operation in a history. All times share one clock, such as a run's event numbers.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Operation {
-    pub client: ClientId,
+pub(crate) struct Operation {
+    pub(crate) client: ClientId,
     /// When the request was first sent.
-    pub invoked: u64,
+    pub(crate) invoked: u64,
     /// The encoded request.
-    pub body: Rc<[u8]>,
+    pub(crate) body: Rc<[u8]>,
     /// When the client accepted the reply, and the reply's result.
-    pub answered: Option<(u64, Rc<[u8]>)>,
+    pub(crate) answered: Option<(u64, Rc<[u8]>)>,
     /// The log position in the reply, or zero if none. Only a hint for the search order.
-    pub said: Op,
+    pub(crate) said: Op,
     /// If known, the time after which an operation without a reply can no longer take effect.
-    pub void_from: Option<u64>,
+    pub(crate) void_from: Option<u64>,
 }
 
 impl Operation {
@@ -43,7 +43,7 @@ impl Operation {
 }
 
 /// A sequential model of the object whose history is being checked.
-pub trait Sequential {
+pub(crate) trait Sequential {
     /// The data needed to undo an operation.
     type Undo;
     /// Applies an operation, or returns `None` and changes nothing if its reply is wrong.
@@ -71,7 +71,7 @@ pub enum SearchResult {
 
 /// Searches for a linearization of `history`, trying at most `steps_max` operations.
 #[must_use]
-pub fn search<S: Sequential>(
+pub(crate) fn search<S: Sequential>(
     history: &[Operation],
     object: &mut S,
     steps_max: u64,

@@ -7,7 +7,7 @@ use crate::scenario::values::Cluster;
 
 /// One condition of a goal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Term {
+pub(crate) enum Term {
     /// A script condition. Conditions such as `new-view` count from the end of the setup script.
     Script(GroupCondition),
     /// At least two running replicas are each primary of their own view.

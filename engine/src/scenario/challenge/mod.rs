@@ -8,7 +8,7 @@ mod library;
 mod tools;
 
 pub use budget::{Budget, Unit};
-pub use goal::Term;
+pub(crate) use goal::Term;
 pub use library::CHALLENGES;
 pub(crate) use library::{CHALLENGE_IDS, LESSON_IDS, LESSONS};
 pub use tools::Tools;
@@ -19,20 +19,20 @@ use super::values::{Cluster, Values};
 use crate::error::InputError;
 
 /// Maximum length of an attempt at a challenge: one simulated hour.
-pub const ATTEMPT_TICKS_MAX: u32 = 360_000;
+pub(crate) const ATTEMPT_TICKS_MAX: u32 = 360_000;
 
 /// A goal for the user to reach, with limits on the actions and time that they may use.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Challenge {
     /// Conditions that must all be true at once.
-    pub goal: Vec<Term>,
+    pub(crate) goal: Vec<Term>,
     /// How long the goal must stay true.
-    pub hold_ticks: u32,
+    pub(crate) hold_ticks: u32,
     /// The allowed actions.
     pub tools: Tools,
     pub budget: Budget,
     /// The time limit, counted from the end of the setup script.
-    pub limit_ticks: Option<u32>,
+    pub(crate) limit_ticks: Option<u32>,
 }
 
 impl Challenge {

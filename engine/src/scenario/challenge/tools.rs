@@ -37,7 +37,7 @@ impl Tools {
     }
 
     #[must_use]
-    pub fn allows(&self, verb: Verb) -> bool {
+    pub(crate) fn allows(&self, verb: Verb) -> bool {
         let text = verb.to_string();
         let name = text.split('.').next().unwrap_or_default();
         // Only the undo of an armed fault has a verb of its own and no group.

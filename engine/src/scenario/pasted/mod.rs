@@ -47,14 +47,14 @@ pub(super) fn find_link_in_prose(text: &str) -> Result<FoundLink, InputError> {
     best_candidate(text, find_in_prose)?.link
 }
 
-/// Whether [`find_link`] fails because two URLs in the text encode different runs. Unstable.
+/// Whether [`find_link`] fails because two URLs in the text encode different runs.
 #[must_use]
 pub fn has_different_runs(text: &str) -> bool {
     best_candidate(text, find_matches).is_ok_and(|best| best.is_ambiguous)
 }
 
 /// Returns the decoded value of a page's parameter, such as `note`, from the first share URL in a text that has it.
-/// New URLs have private parameters in the fragment, and stored ones in the query. Unstable.
+/// New URLs have private parameters in the fragment, and stored ones in the query.
 #[must_use]
 pub fn url_parameter(text: &str, key: &str) -> Option<String> {
     let matches = find_matches(&text::plain_text(text));

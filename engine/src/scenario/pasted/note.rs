@@ -1,5 +1,5 @@
 //! The sender's note: a line of plain text in a share URL's `note` parameter. The page has the same rules, in
-//! `web/pure/share/note.js`. Unstable.
+//! `web/pure/share/note.js`.
 
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 

@@ -17,42 +17,42 @@ use crate::scenario::values::Cluster;
 
 /// The state of one replica in one group, as needed to evaluate conditions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ReplicaFacts {
+pub(crate) struct ReplicaFacts {
     /// Whether the replica is running. A paused replica counts as running.
-    pub up: bool,
-    pub status: Status,
-    pub view: View,
+    pub(crate) up: bool,
+    pub(crate) status: Status,
+    pub(crate) view: View,
     /// The last view whose log the replica installed.
-    pub log_view: View,
+    pub(crate) log_view: View,
     /// The last op in the replica's log.
-    pub head: Op,
+    pub(crate) head: Op,
     /// The head op's checksum, or the root's if the log is empty. Equal checksums imply equal logs.
-    pub head_checksum: Checksum,
+    pub(crate) head_checksum: Checksum,
     /// The highest op that the replica has executed.
-    pub commit_min: Op,
+    pub(crate) commit_min: Op,
     /// The highest op that the replica knows to be committed.
-    pub commit_max: Op,
+    pub(crate) commit_max: Op,
     /// Whether the replica is the primary of its view and has status normal.
-    pub primary: bool,
+    pub(crate) primary: bool,
     /// The highest view for which the replica has sent a DoViewChange, in any incarnation.
-    pub voted: View,
+    pub(crate) voted: View,
     /// The highest number of acks from backups for an op that still lacks a quorum.
-    pub acks: u8,
+    pub(crate) acks: u8,
 }
 
 /// The state of one client in one group, as needed to evaluate conditions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct ClientFacts {
+pub(crate) struct ClientFacts {
     /// The highest request with an accepted reply, or 0 if there is none.
-    pub replied: RequestNumber,
+    pub(crate) replied: RequestNumber,
     /// Whether the client believes that it has a session.
-    pub has_session: bool,
+    pub(crate) has_session: bool,
     /// The number of sessions that the client has had so far.
-    pub sessions: u32,
+    pub(crate) sessions: u32,
 }
 
 /// Read-only cluster state for evaluating conditions. Called every tick, so it must be cheap.
-pub trait ObservedCluster {
+pub(crate) trait ObservedCluster {
     fn cluster(&self) -> Cluster;
     fn groups(&self) -> &[GroupId];
     /// Resolves a group name, if that group currently exists.
@@ -92,7 +92,7 @@ pub trait ObservedCluster {
 
 /// A group's counters at the start of a wait, for conditions such as `new-view` and `reply`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct GroupBaseline {
+pub(crate) struct GroupBaseline {
     replies: u64,
     views_started: u64,
     commit_max: Op,
@@ -125,7 +125,12 @@ impl From<Predicate> for Condition {
 
 impl Condition {
     /// Whether the condition holds. `since` has the group's counters from when waiting began.
-    pub fn holds(&self, group: GroupId, now: &impl ObservedCluster, since: &GroupBaseline) -> bool {
+    pub(crate) fn holds(
+        &self,
+        group: GroupId,
+        now: &impl ObservedCluster,
+        since: &GroupBaseline,
+    ) -> bool {
         self.claim.holds(group, now, since) != self.is_denied
     }
 

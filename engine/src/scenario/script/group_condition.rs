@@ -20,12 +20,12 @@ pub struct GroupCondition {
 
 /// Each group's counters at the start of a wait, for conditions such as `new-view` and `reply`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Baseline(Vec<(GroupId, GroupBaseline)>);
+pub(crate) struct Baseline(Vec<(GroupId, GroupBaseline)>);
 
 impl Baseline {
     /// Records the counters when a wait begins: after a story's action, or on "run until".
     #[must_use]
-    pub fn capture(observed: &impl ObservedCluster) -> Self {
+    pub(crate) fn capture(observed: &impl ObservedCluster) -> Self {
         let groups = observed.groups().iter();
         Self(
             groups
@@ -36,7 +36,7 @@ impl Baseline {
 
     /// Returns a group's recorded counters, which are zero if the group did not exist then.
     #[must_use]
-    pub fn since(&self, group: GroupId) -> GroupBaseline {
+    pub(crate) fn since(&self, group: GroupId) -> GroupBaseline {
         let known = self.0.iter().find(|&&(known, _)| known == group);
         known.map(|&(_, since)| since).unwrap_or_default()
     }
@@ -44,7 +44,7 @@ impl Baseline {
 
 impl GroupCondition {
     /// Whether the condition holds now. Always false if it needs a group that does not exist.
-    pub fn holds(&self, now: &impl ObservedCluster, baseline: &Baseline) -> bool {
+    pub(crate) fn holds(&self, now: &impl ObservedCluster, baseline: &Baseline) -> bool {
         let name = self.group.unwrap_or(GroupName::Partition(0));
         let needs_group = self.group.is_some() || self.condition.needs_group();
         now.group(name)

@@ -16,7 +16,7 @@ pub enum GroupName {
 impl GroupName {
     /// Parses `meta` or a name such as `g0`.
     #[must_use]
-    pub fn parse(text: &str) -> Option<Self> {
+    pub(crate) fn parse(text: &str) -> Option<Self> {
         if text == "meta" {
             return Some(Self::Metadata);
         }

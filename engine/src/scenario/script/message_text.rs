@@ -6,7 +6,7 @@ use std::fmt;
 use crate::scenario::problem::Problem;
 
 /// The maximum length of a message, in bytes of UTF-8.
-pub const MESSAGE_BYTES_MAX: usize = 100;
+pub(crate) const MESSAGE_BYTES_MAX: usize = 100;
 
 /// Non-empty Unicode text, stored inline so that actions stay `Copy`.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -63,7 +63,7 @@ impl fmt::Display for TimedAction {
 ///
 /// # Errors
 /// The first invalid action.
-pub fn parse_story(what: &str, text: &str) -> Result<Vec<StoryAction>, InputError> {
+pub(crate) fn parse_story(what: &str, text: &str) -> Result<Vec<StoryAction>, InputError> {
     parse_each(what, text, parse_story_action)
 }
 
@@ -79,7 +79,7 @@ pub(super) fn parse_story_action(text: &str) -> Result<StoryAction, Problem> {
 ///
 /// # Errors
 /// The first invalid action.
-pub fn parse_acts(what: &str, text: &str) -> Result<Vec<TimedAction>, InputError> {
+pub(crate) fn parse_acts(what: &str, text: &str) -> Result<Vec<TimedAction>, InputError> {
     let mut actions = parse_each(what, text, |part| {
         let (trigger, action) = split_trigger(part)?;
         let tick = parse_duration(trigger, 1, TICK_MAX)

@@ -6,9 +6,9 @@ use crate::scenario::duration::to_milliseconds;
 use crate::scenario::problem::{Problem, parse_u64};
 
 /// The maximum clock offset: one day.
-pub const OFFSET_MS_MAX: u32 = 86_400_000;
+pub(crate) const OFFSET_MS_MAX: u32 = 86_400_000;
 /// The maximum clock drift: 10%.
-pub const DRIFT_PPM_MAX: u32 = 100_000;
+pub(crate) const DRIFT_PPM_MAX: u32 = 100_000;
 
 /// A clock's initial offset from true time, and its drift from then on.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

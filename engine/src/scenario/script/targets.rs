@@ -113,7 +113,7 @@ pub enum WalPart {
 }
 
 impl WalPart {
-    pub const ALL: [Self; 3] = [Self::Prepare, Self::Header, Self::Both];
+    pub(crate) const ALL: [Self; 3] = [Self::Prepare, Self::Header, Self::Both];
 
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         Self::ALL

@@ -71,9 +71,9 @@ enum Flag {
 }
 
 impl Setting {
-    /// Iterates over [`Self::EVERY`].
+    /// Iterates over [`Self::ALL`].
     pub fn all() -> impl Iterator<Item = Self> + Clone {
-        Self::EVERY.iter().copied()
+        Self::ALL.iter().copied()
     }
 
     /// Whether the setting is part of the run's deployment, which only `sweep --all` draws at random.
@@ -143,13 +143,13 @@ impl Setting {
     }
 
     #[must_use]
-    pub fn changes_while_running(self) -> bool {
+    pub(crate) fn changes_while_running(self) -> bool {
         !self.flags().contains(&Flag::FixedAtStart)
     }
 
     /// Whether the setting injects random faults that can also be written as actions.
     #[must_use]
-    pub fn injects_faults(self) -> bool {
+    pub(crate) fn injects_faults(self) -> bool {
         self.flags().contains(&Flag::InjectsFaults)
     }
 
@@ -218,7 +218,7 @@ impl Setting {
 
     /// Returns the rounded value if `text` is a probability finer than 1 ppm.
     #[must_use]
-    pub fn rounded(self, text: &str) -> Option<String> {
+    pub(crate) fn rounded(self, text: &str) -> Option<String> {
         let rate = Rate::parse(text).ok()?;
         let is_rounded = matches!(self.syntax(), Syntax::Rate) && !rate.is_exact;
         is_rounded.then(|| millionths_to_text(rate.per_million))
@@ -248,7 +248,7 @@ impl Setting {
 
     /// Formats a value in script syntax.
     #[must_use]
-    pub fn text_for_action(self, value: u32) -> String {
+    pub(crate) fn text_for_action(self, value: u32) -> String {
         match self.syntax() {
             Syntax::Rate => value.to_string(),
             _ => self.text_for_link(value),
@@ -256,9 +256,9 @@ impl Setting {
     }
 }
 
-/// The settings that cause random faults in a run with these values. Unstable.
+/// The settings that cause random faults in a run with these values.
 pub fn fault_sources(values: &Values) -> impl Iterator<Item = Setting> {
-    let all = Setting::EVERY.iter().copied();
+    let all = Setting::ALL.iter().copied();
     all.filter(|it| it.is_fault_source() && it.read(values) > 0)
 }
 

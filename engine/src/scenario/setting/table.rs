@@ -42,7 +42,7 @@ macro_rules! settings {
 
         impl Setting {
             /// All settings, in the order that URLs list them.
-            pub const EVERY: &[Self] = &[$(Self::$setting),+];
+            pub(crate) const ALL: &[Self] = &[$(Self::$setting),+];
 
             /// Returns the setting's name in URLs and scripts.
             #[must_use]
@@ -52,7 +52,7 @@ macro_rules! settings {
 
             /// Returns a short description of the setting.
             #[must_use]
-            pub fn meaning(self) -> &'static str {
+            pub(crate) fn meaning(self) -> &'static str {
                 match self { $(Self::$setting => concat!($meaning, unit!($syntax) $(, $values)?),)+ }
             }
 

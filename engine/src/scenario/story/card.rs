@@ -6,7 +6,7 @@ use super::fields::Name;
 use super::problems::StoryProblem;
 
 /// Longer narration on a story card gets a warning, since readers also watch the cluster.
-pub const CARD_WORDS_MAX: usize = 30;
+pub(crate) const CARD_WORDS_MAX: usize = 30;
 
 /// One step of a story. Its strings are plain text; see [`Formatted`] for emphasis and links.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -69,9 +69,9 @@ pub struct ActionButton {
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Formatted {
     /// The 1-based card number, or 0 for the title and summary.
-    pub card: usize,
+    pub(crate) card: usize,
     /// Concatenated, these give the plain text.
-    pub spans: Vec<Span>,
+    pub(crate) spans: Vec<Span>,
 }
 
 /// A stretch of text in one style.
@@ -82,7 +82,7 @@ pub struct Span {
     pub text: String,
     /// Any of `em`, `strong`, `del` and `code`.
     #[cfg_attr(test, ts(type = r#"Array<"em" | "strong" | "del" | "code">"#))]
-    pub styles: Vec<&'static str>,
+    pub(crate) styles: Vec<&'static str>,
     /// An HTTP or HTTPS URL. Links with other schemes are dropped.
     pub url: Option<String>,
 }

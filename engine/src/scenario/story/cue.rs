@@ -18,12 +18,11 @@ const SHOW_WORDS: [&str; 13] = [
 /// A `Show:` or `Follow:` line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct Cue {
+pub(crate) struct Cue {
     /// The 1-based card number, or 0 for a line above the first card.
-    pub card: usize,
+    pub(crate) card: usize,
     /// The share URL's `table` and `ops`, or its `follow`, or else a `picture`. Empty for `Show: auto`.
-    pub query: String,
+    pub(crate) query: String,
 }
 
 /// Returns the line's URL query, or `None` if it is prose such as "Show: what the backups hold".

@@ -13,9 +13,6 @@ use crate::scenario::challenge::Challenge;
 use crate::scenario::challenge::lesson::{GOAL_PART, SHOW_ME};
 use crate::scenario::values::Cluster;
 
-/// The fields of a story, as documented.
-pub const STORY_FIELDS: [&str; 6] = ["Topic", "Level", "Tags", "Settings", "Rules", "Source"];
-
 pub(super) const CHALLENGE_FIELDS: [&str; 7] = [
     "goal",
     "tools",
@@ -37,10 +34,10 @@ const WRAPPED_BYTES_MIN: usize = 50;
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Field {
     /// The 1-based line number.
-    pub line: u32,
+    pub(crate) line: u32,
     /// The field name, in lowercase.
-    pub name: String,
-    pub value: String,
+    pub(crate) name: String,
+    pub(crate) value: String,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -43,18 +43,16 @@ use super::run::{Run, Story};
 use super::stories::BuiltIn;
 use crate::error::InputError;
 pub use alternative::Alternative;
-pub use card::{ActionButton, Answer, CARD_WORDS_MAX, Card, Formatted, Span};
-pub use cue::Cue;
-pub use fields::{Field, STORY_FIELDS};
+pub use card::{ActionButton, Answer, Card, Formatted, Span};
+pub use fields::Field;
 use fields::{Name, RawField, is_valid_field};
 pub(crate) use lesson::LessonPlan;
 pub(crate) use marks::{CARD_MARKS, Marks, STORY_TERMS};
-pub use playback::PlaybackSetting;
 pub use problems::StoryProblem;
 use problems::{LineIndex, Problems};
 pub use question::{Outcome, Question};
 use reader::Reader;
-pub use staging::{BrokenRun, PlaybackCue, Staging};
+pub use staging::{BrokenRun, Staging};
 
 /// The maximum size of a story, in bytes of UTF-8.
 pub const STORY_BYTES_MAX: usize = 64 << 10;
@@ -439,7 +437,7 @@ impl BuiltIn {
     /// # Panics
     /// If the text does not parse, which a test rules out.
     #[must_use]
-    pub fn parse(&self) -> ParsedStory {
+    pub(crate) fn parse(&self) -> ParsedStory {
         self.parse_staged().0
     }
 

@@ -23,8 +23,7 @@ const LEAD_TICKS_MAX: u32 = 1000;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(tag = "kind", content = "value", rename_all = "snake_case")]
-#[non_exhaustive]
-pub enum PlaybackSetting {
+pub(crate) enum PlaybackSetting {
     /// From this card on: a multiple of real time, or `auto`.
     Speed(String),
     /// Whether this card pauses the run.

@@ -33,10 +33,10 @@ pub struct Question {
 pub struct Outcome {
     #[serde(flatten)]
     pub card: Card,
-    pub formatted: Vec<Formatted>,
+    pub(crate) formatted: Vec<Formatted>,
     /// Its `Subject:`, in place of the waiting card's.
     #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub subject: String,
+    pub(crate) subject: String,
     /// Its `Subject:` and `Marks:` as values.
     pub(crate) marked: MarkedCard,
     /// Whether it says `Pause: yes`.

@@ -31,8 +31,8 @@ pub struct Staging {
     /// actions and the triggers of its `Wait:` lines, such as `3 5_when-r1-primary_a5`. With `_b2`,
     /// a card appears 2 ticks earlier.
     pub stops: String,
-    pub cues: Vec<Cue>,
-    pub playback: Vec<PlaybackCue>,
+    pub(crate) cues: Vec<Cue>,
+    pub(crate) playback: Vec<PlaybackCue>,
     /// The cards below a "Break it" heading.
     pub broken: Option<Box<BrokenRun>>,
     /// The cards that wait for the reader, in order.
@@ -61,10 +61,9 @@ pub struct Staging {
 /// A `Speed:`, `Pause:`, `Group:` or `Subject:` line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
-#[non_exhaustive]
-pub struct PlaybackCue {
-    pub card: usize,
-    pub setting: PlaybackSetting,
+pub(crate) struct PlaybackCue {
+    pub(crate) card: usize,
+    pub(crate) setting: PlaybackSetting,
 }
 
 /// The narration of a story's run with its rules disabled.
@@ -98,7 +97,7 @@ impl Staging {
         too_long.chain(self.advice.iter().cloned()).collect()
     }
 
-    /// Warns of each of the story's own cards that marks an op above `highest`, which only a run can tell. Unstable.
+    /// Warns of each of the story's own cards that marks an op above `highest`, which only a run can tell.
     #[doc(hidden)]
     #[must_use]
     pub fn unwritten_ops(&self, story: &ParsedStory, highest: u64) -> Vec<StoryProblem> {

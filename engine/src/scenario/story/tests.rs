@@ -2,7 +2,8 @@
 
 use vsr::mutation::Mutation;
 
-use super::{ActionButton, Answer, CARD_WORDS_MAX, ParsedStory, STORY_BYTES_MAX};
+use super::card::CARD_WORDS_MAX;
+use super::{ActionButton, Answer, ParsedStory, STORY_BYTES_MAX};
 use crate::scenario::{decode, write_story};
 
 const STORY: &str = "\

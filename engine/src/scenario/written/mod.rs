@@ -47,7 +47,7 @@ impl RuleError {
     }
 }
 
-/// A run's written rule, for display. Unstable.
+/// A run's written rule, for display.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct WrittenRule {
@@ -119,14 +119,13 @@ impl Values {
         Ok(())
     }
 
-    /// Unstable.
     #[doc(hidden)]
     #[must_use]
     pub fn written_rules(&self) -> Vec<WrittenRule> {
         self.written.iter().map(WrittenRule::of).collect()
     }
 
-    /// Gives randomly drawn settings the disabled and written rules of `other`. Unstable.
+    /// Gives randomly drawn settings the disabled and written rules of `other`.
     #[doc(hidden)]
     pub fn adopt_rules(&mut self, other: &Self) {
         self.mutations = other.mutations;

@@ -16,9 +16,6 @@ use vsr::mutation::{Mutation, Mutations};
 use crate::sim::client::round_trip::RoundTrip;
 use crate::trace::EventKind;
 
-/// Default time that a client waits for a reply before it retries.
-pub const REQUEST_TIMEOUT_TICKS: u32 = 200;
-
 /// How often a request is resent within one timeout after a redirect.
 const EAGER_RESENDS: u64 = 32;
 
@@ -37,7 +34,7 @@ pub enum ConnectionEffect {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-pub enum ConnectionState {
+pub(crate) enum ConnectionState {
     /// No session. The connection registers one on its next tick.
     Idle,
     /// A register request is in flight.
@@ -528,7 +525,7 @@ impl Connection {
     }
 
     /// Sets the retry timeout. For a request in flight, it is measured from the last send.
-    pub fn set_request_timeout_ticks(&mut self, ticks: u32) {
+    pub(crate) fn set_request_timeout_ticks(&mut self, ticks: u32) {
         self.request_timeout_ticks = ticks;
     }
 
@@ -539,7 +536,7 @@ impl Connection {
     }
 
     #[must_use]
-    pub fn state(&self) -> ConnectionState {
+    pub(crate) fn state(&self) -> ConnectionState {
         match (self.session, &self.in_flight) {
             (None, None) => ConnectionState::Idle,
             (None, Some(_)) => ConnectionState::Registering,
@@ -549,54 +546,54 @@ impl Connection {
     }
 
     #[must_use]
-    pub fn client(&self) -> ClientId {
+    pub(crate) fn client(&self) -> ClientId {
         self.id
     }
 
     #[must_use]
-    pub fn group(&self) -> GroupId {
+    pub(crate) fn group(&self) -> GroupId {
         self.group
     }
 
     /// Returns the session number, or zero without a session.
     #[must_use]
-    pub fn session(&self) -> Op {
+    pub(crate) fn session(&self) -> Op {
         self.session.unwrap_or_default()
     }
 
     /// Returns the number of the session's latest request, or zero before the first.
     #[must_use]
-    pub fn request(&self) -> RequestNumber {
+    pub(crate) fn request(&self) -> RequestNumber {
         self.request
     }
 
     /// Returns the replica that the current or next request goes to.
     #[must_use]
-    pub fn target(&self) -> ReplicaId {
+    pub(crate) fn target(&self) -> ReplicaId {
         self.target
     }
 
     /// Returns the tick at which the request in flight was first sent.
     #[must_use]
-    pub fn first_sent_at(&self) -> Option<Tick> {
+    pub(crate) fn first_sent_at(&self) -> Option<Tick> {
         self.in_flight.as_ref().map(|flight| flight.first_sent)
     }
 
     /// Returns the smoothed reply latency, or `None` before the first sample.
     #[must_use]
-    pub fn average_latency_ticks(&self) -> Option<u64> {
+    pub(crate) fn average_latency_ticks(&self) -> Option<u64> {
         self.round_trip.average_ticks()
     }
 
     /// Returns how many times the request in flight has been sent.
     #[must_use]
-    pub fn attempts(&self) -> u32 {
+    pub(crate) fn attempts(&self) -> u32 {
         self.in_flight.as_ref().map_or(0, |flight| flight.sends)
     }
 
     /// Returns the body of the state machine request that is in flight or waiting for a session.
     #[must_use]
-    pub fn pending_body(&self) -> Option<&Rc<[u8]>> {
+    pub(crate) fn pending_body(&self) -> Option<&Rc<[u8]>> {
         if let Some(first) = &self.deferred {
             return Some(&first.body);
         }
@@ -606,7 +603,7 @@ impl Connection {
 
     /// Returns the number of accepted replies, including those to register requests.
     #[must_use]
-    pub fn replies(&self) -> u64 {
+    pub(crate) fn replies(&self) -> u64 {
         self.replies
     }
 }

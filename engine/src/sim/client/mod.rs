@@ -4,7 +4,7 @@
 
 pub mod connection;
 pub(super) mod logins;
-pub mod round_trip;
+pub(crate) mod round_trip;
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -36,7 +36,7 @@ pub struct Client {
 
 impl Client {
     #[must_use]
-    pub fn new(id: ClientId, replica_count: u8, request_timeout_ticks: u32) -> Self {
+    pub(crate) fn new(id: ClientId, replica_count: u8, request_timeout_ticks: u32) -> Self {
         Self {
             id,
             replica_count,
@@ -50,13 +50,13 @@ impl Client {
     }
 
     #[must_use]
-    pub fn with_account(mut self, account: Credentials) -> Self {
+    pub(crate) fn with_account(mut self, account: Credentials) -> Self {
         self.logins = Some(Logins::new(self.id, account, self.request_timeout_ticks));
         self
     }
 
     /// Returns the connection to `group`. A new one registers a session on its next tick.
-    pub fn open(&mut self, group: GroupId) -> &mut Connection {
+    pub(crate) fn open(&mut self, group: GroupId) -> &mut Connection {
         let index = self
             .connections
             .partition_point(|(known, _)| *known < group);
@@ -83,7 +83,7 @@ impl Client {
     }
 
     /// Closes the connections to all groups not in `groups`, since a deleted group never replies.
-    pub fn retain_groups(&mut self, groups: &[GroupId]) {
+    pub(crate) fn retain_groups(&mut self, groups: &[GroupId]) {
         self.connections.retain(|(group, _)| groups.contains(group));
         self.queues.retain(|group, _| groups.contains(group));
         self.session_accounts
@@ -109,7 +109,7 @@ impl Client {
 
     /// Returns the next tick in which [`Client::tick`] has work to do, assuming no other input.
     #[must_use]
-    pub fn next_due(&self) -> Tick {
+    pub(crate) fn next_due(&self) -> Tick {
         let due = self
             .connections
             .iter()
@@ -244,7 +244,7 @@ impl Client {
     }
 
     /// Logs in with a different account from now on. Does nothing if the cluster requires no login.
-    pub fn switch_account(
+    pub(crate) fn switch_account(
         &mut self,
         now: Tick,
         account: Credentials,
@@ -257,7 +257,7 @@ impl Client {
     }
 
     /// Attempts a login with credentials that should be rejected.
-    pub fn try_invalid_login(
+    pub(crate) fn try_invalid_login(
         &mut self,
         now: Tick,
         proof: Credentials,
@@ -276,7 +276,7 @@ impl Client {
     }
 
     /// Sets the retry timeout. For a request in flight, it is measured from the last send.
-    pub fn set_request_timeout_ticks(&mut self, ticks: u32) {
+    pub(crate) fn set_request_timeout_ticks(&mut self, ticks: u32) {
         self.request_timeout_ticks = ticks;
         if let Some(logins) = &mut self.logins {
             logins.set_retry_ticks(ticks);
@@ -294,19 +294,19 @@ impl Client {
     }
 
     #[must_use]
-    pub fn id(&self) -> ClientId {
+    pub(crate) fn id(&self) -> ClientId {
         self.id
     }
 
     #[must_use]
-    pub fn connection(&self, group: GroupId) -> Option<&Connection> {
+    pub(crate) fn connection(&self, group: GroupId) -> Option<&Connection> {
         let mut connections = self.connections.iter();
         let found = connections.find(|(known, _)| *known == group);
         found.map(|(_, connection)| connection)
     }
 
     #[must_use]
-    pub fn queued(&self, group: GroupId) -> usize {
+    pub(crate) fn queued(&self, group: GroupId) -> usize {
         self.queues.get(&group).map_or(0, VecDeque::len)
     }
 

@@ -2,14 +2,14 @@
 
 /// The smoothed round-trip time between one client and one group.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct RoundTrip {
+pub(crate) struct RoundTrip {
     smoothed_eighths: u64,
 }
 
 impl RoundTrip {
     /// Adds a latency sample. Omit retransmitted requests, because the reply could belong to any of
     /// the sends (Karn's algorithm).
-    pub fn observe(&mut self, ticks: u64) {
+    pub(crate) fn observe(&mut self, ticks: u64) {
         self.smoothed_eighths = match self.smoothed_eighths {
             0 => 8 * ticks,
             eighths => eighths - eighths / 8 + ticks,
@@ -18,7 +18,7 @@ impl RoundTrip {
 
     /// Returns `None` before the first sample.
     #[must_use]
-    pub fn average_ticks(&self) -> Option<u64> {
+    pub(crate) fn average_ticks(&self) -> Option<u64> {
         (self.smoothed_eighths > 0).then_some(self.smoothed_eighths / 8)
     }
 }

@@ -45,8 +45,8 @@ pub(super) const ROOT_PASSWORD: &[u8] = b"root";
 
 /// A message as the network carries it, with its checksum computed once.
 #[derive(Clone)]
-pub struct WireFrame {
-    pub frame: Rc<Frame>,
+pub(crate) struct WireFrame {
+    pub(crate) frame: Rc<Frame>,
     checksum: u64,
 }
 

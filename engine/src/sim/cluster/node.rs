@@ -14,18 +14,18 @@ use crate::sim::runtime::timer::ReplicaClock;
 use crate::sim::world::{SimBus, World};
 
 /// Capacity of a shard's inbox. Further messages are dropped and counted.
-pub const INBOX_FRAMES_MAX: usize = 8_192;
+pub(crate) const INBOX_FRAMES_MAX: usize = 8_192;
 
 /// The simulated machine of one replica. It outlives crashes of the replica's process.
-pub struct Node {
+pub(crate) struct Node {
     /// Whether the process is running. A paused process counts as running.
-    pub up: bool,
-    pub paused: bool,
+    pub(crate) up: bool,
+    pub(crate) paused: bool,
     /// The tick of the last crash or restart.
-    pub since: Tick,
+    pub(crate) since: Tick,
     /// The tick at which the supervisor restarts the process, if it exited by itself.
-    pub starts_again: Option<Tick>,
-    pub incarnation: Incarnation,
+    pub(crate) starts_again: Option<Tick>,
+    pub(crate) incarnation: Incarnation,
     /// Whether the replica last went down by a kill, so that its page cache survived.
     pub(crate) was_killed: bool,
     pub(crate) was_wiped: bool,
@@ -42,13 +42,13 @@ pub struct Node {
 /// Per-group state that survives a crash. The fields other than `voted` are copied from the
 /// superblock, and describe the replica while it is down or booting.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct DurableState {
+pub(crate) struct DurableState {
     /// The highest view for which any incarnation of the replica sent a DoViewChange.
-    pub voted: View,
-    pub incarnation: Incarnation,
-    pub view: View,
-    pub log_view: View,
-    pub checkpoint: Op,
+    pub(crate) voted: View,
+    pub(crate) incarnation: Incarnation,
+    pub(crate) view: View,
+    pub(crate) log_view: View,
+    pub(crate) checkpoint: Op,
 }
 
 impl DurableState {
@@ -82,7 +82,7 @@ impl Node {
 
     /// Whether the process is down after a kill, on a machine that still has power.
     #[must_use]
-    pub fn is_killed(&self) -> bool {
+    pub(crate) fn is_killed(&self) -> bool {
         !self.up && self.was_killed
     }
 
@@ -91,19 +91,19 @@ impl Node {
     }
 
     #[must_use]
-    pub fn clock(&self) -> &ReplicaClock {
+    pub(crate) fn clock(&self) -> &ReplicaClock {
         &self.clock
     }
 
     /// The consensus groups that the running process hosts.
     #[must_use]
-    pub fn host(&self) -> &Host<SimBus> {
+    pub(crate) fn host(&self) -> &Host<SimBus> {
         &self.host
     }
 
     /// The number of frames and completions queued for the replica's shards.
     #[must_use]
-    pub fn inbox_len(&self) -> usize {
+    pub(crate) fn inbox_len(&self) -> usize {
         self.mesh.inbox_len() + self.mesh.channel_len()
     }
 

@@ -20,7 +20,7 @@ pub(in crate::sim) struct Discarded<B> {
 impl<B: Clone> Disk<B> {
     /// Frees the blocks in a range. It is instant and does not advance the operation counter, which
     /// seeds the random latencies and faults of other operations.
-    pub fn discard(&self, range: Range<u64>) {
+    pub(crate) fn discard(&self, range: Range<u64>) {
         let state = &mut *self.state.borrow_mut();
         state.writes_completed += 1;
         let durable = state.durable.take_range(range.clone());
@@ -38,7 +38,7 @@ impl<B: Clone> Disk<B> {
 
     /// Whether the range holds any block, or would after a crash.
     #[must_use]
-    pub fn holds_any(&self, range: &Range<u64>) -> bool {
+    pub(crate) fn holds_any(&self, range: &Range<u64>) -> bool {
         let state = self.state.borrow();
         let is_here = |durable: &SparseArray<Stored<B>>,
                        damaged: &VecSet<u64>,

@@ -9,39 +9,24 @@ use crate::sim::disk::faults::CrashLoss;
 use crate::sim::disk::{Disk, Operation, SyncState, saturating_u32};
 
 impl<B: Clone> Disk<B> {
-    /// Sets whether the next fsync to complete fails.
-    pub fn set_sync_failing(&self, fails: bool) {
-        self.set_fault(FaultKind::FailingFsync, fails);
-    }
-
     #[must_use]
-    pub fn fails_sync(&self) -> bool {
+    pub(crate) fn fails_sync(&self) -> bool {
         self.faults().contains(FaultKind::FailingFsync)
     }
 
     /// Whether an fsync has failed since the replica's process started.
     #[must_use]
-    pub fn has_sync_failed(&self) -> bool {
+    pub(crate) fn has_sync_failed(&self) -> bool {
         self.state.borrow().has_sync_failed
     }
 
-    /// Sets whether the next read to complete fails.
-    pub fn set_read_failing(&self, fails: bool) {
-        self.set_fault(FaultKind::FailingRead, fails);
-    }
-
     #[must_use]
-    pub fn fails_read(&self) -> bool {
+    pub(crate) fn fails_read(&self) -> bool {
         self.faults().contains(FaultKind::FailingRead)
     }
 
-    /// Sets whether the disk is full. A full disk rejects new allocations.
-    pub fn set_full(&self, full: bool) {
-        self.set_fault(FaultKind::FullDisk, full);
-    }
-
     #[must_use]
-    pub fn is_full(&self) -> bool {
+    pub(crate) fn is_full(&self) -> bool {
         self.faults().contains(FaultKind::FullDisk)
     }
 
@@ -49,7 +34,7 @@ impl<B: Clone> Disk<B> {
     ///
     /// # Errors
     /// Fails if the disk is full, regardless of the range.
-    pub fn allocate(&self, range: &Range<u64>) -> Result<(), DiskFull> {
+    pub(crate) fn allocate(&self, range: &Range<u64>) -> Result<(), DiskFull> {
         if self.is_full() {
             self.state.borrow_mut().faults.refused.insert(range.start);
             return Err(DiskFull);
@@ -67,7 +52,7 @@ impl<B: Clone> Disk<B> {
     /// system flushes the cache, except for writes covered by a failed fsync, and then drops it, so
     /// later reads come from the disk. A disk that ignores fsync resets after a failed one, and
     /// loses its cache as in a power loss.
-    pub fn end_process(&self) -> CrashLoss<B> {
+    pub(crate) fn end_process(&self) -> CrashLoss<B> {
         let state = &mut *self.state.borrow_mut();
         let in_flight = std::mem::take(&mut state.in_flight);
         let is_write =

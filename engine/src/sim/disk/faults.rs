@@ -10,18 +10,18 @@ use crate::sim::disk::{Block, Disk, Operation, State, Stored, SyncState, saturat
 
 /// Probabilities of random disk faults, in ppm. A zero rate does not use the PRNG.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct DiskFaultRates {
+pub(crate) struct DiskFaultRates {
     /// Probability that a crash tears a write that is in flight or not synced.
-    pub tear_per_million: u32,
+    pub(crate) tear_per_million: u32,
     /// Probability that a written block is corrupted.
-    pub rot_per_million: u32,
+    pub(crate) rot_per_million: u32,
     /// Probability that a written block lands at another address in its zone.
-    pub misdirect_per_million: u32,
+    pub(crate) misdirect_per_million: u32,
 }
 
 /// A random fault proposed for a block that has just become durable.
 #[derive(Clone, Debug)]
-pub enum ProposedFault {
+pub(crate) enum ProposedFault {
     /// Corrupt the block.
     Rot { address: u64 },
     /// Move the block to a wrong address.
@@ -34,13 +34,13 @@ pub enum ProposedFault {
 
 /// The writes lost in a crash or process exit.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct CrashLoss<B> {
+pub(crate) struct CrashLoss<B> {
     /// The number of writes that were in flight or not durable.
-    pub writes_lost: u32,
+    pub(crate) writes_lost: u32,
     /// The sorted addresses that torn writes left corrupt.
-    pub torn: Vec<u64>,
+    pub(crate) torn: Vec<u64>,
     /// Lost writes that an ignored fsync had reported as durable.
-    pub unkept: Vec<(u64, B)>,
+    pub(crate) unkept: Vec<(u64, B)>,
 }
 
 /// A disk's active faults and random fault rates.
@@ -73,25 +73,25 @@ impl Default for FaultState {
 }
 
 impl<B: Clone> Disk<B> {
-    pub fn set_fault_rates(&self, rates: DiskFaultRates) {
+    pub(crate) fn set_fault_rates(&self, rates: DiskFaultRates) {
         self.state.borrow_mut().faults.rates = rates;
     }
 
     /// Returns and clears the random faults proposed since the last call.
     #[must_use]
-    pub fn take_proposed_faults(&self) -> Vec<ProposedFault> {
+    pub(crate) fn take_proposed_faults(&self) -> Vec<ProposedFault> {
         std::mem::take(&mut self.state.borrow_mut().faults.proposed)
     }
 
     #[must_use]
-    pub fn has_proposed_faults(&self) -> bool {
+    pub(crate) fn has_proposed_faults(&self) -> bool {
         !self.state.borrow().faults.proposed.is_empty()
     }
 
     /// Returns the last durable write to an address, even if it has since been corrupted. For the
     /// simulator only: a replica must never see this.
     #[must_use]
-    pub fn original_content(&self, address: u64) -> Option<B> {
+    pub(crate) fn original_content(&self, address: u64) -> Option<B> {
         let state = self.state.borrow();
         let stored = state.durable.get(address);
         stored.map(|stored| stored.block.content.clone())
@@ -99,7 +99,7 @@ impl<B: Clone> Disk<B> {
 
     /// Returns the newest cached, not yet durable write to an address.
     #[must_use]
-    pub fn cached(&self, address: u64) -> Option<B> {
+    pub(crate) fn cached(&self, address: u64) -> Option<B> {
         let state = self.state.borrow();
         let written = state.volatile.iter();
         let newest = written
@@ -109,7 +109,7 @@ impl<B: Clone> Disk<B> {
     }
 
     /// Corrupts the durable block at `address` until it is rewritten. False if already corrupt.
-    pub fn damage(&self, address: u64) -> bool {
+    pub(crate) fn damage(&self, address: u64) -> bool {
         let mut state = self.state.borrow_mut();
         let is_new = state.damaged.insert(address);
         if is_new {
@@ -124,7 +124,7 @@ impl<B: Clone> Disk<B> {
     }
 
     /// Resets an address to never written, but keeps any newer write in the cache.
-    pub fn erase(&self, address: u64) {
+    pub(crate) fn erase(&self, address: u64) {
         let mut state = self.state.borrow_mut();
         state.damaged.remove(&address);
         let erased = state.durable.remove(address);
@@ -135,7 +135,7 @@ impl<B: Clone> Disk<B> {
     }
 
     /// Erases the whole disk. The replica must be down, with no operation in flight.
-    pub fn wipe(&self) {
+    pub(crate) fn wipe(&self) {
         let mut state = self.state.borrow_mut();
         state.durable = SparseArray::default();
         state.volatile.clear();
@@ -145,7 +145,7 @@ impl<B: Clone> Disk<B> {
 
     /// Misdirects the last durable write to `from`: `from` reverts to its previous contents, and
     /// the block overwrites `to`. Returns `false` if `from` holds no block.
-    pub fn misdirect(&self, from: u64, to: u64) -> bool {
+    pub(crate) fn misdirect(&self, from: u64, to: u64) -> bool {
         let mut state = self.state.borrow_mut();
         let Some(Stored { block, previous }) = state.durable.remove(from) else {
             return false;
@@ -172,34 +172,36 @@ impl<B: Clone> Disk<B> {
     }
 
     /// Sets whether the next crash tears every write that is not durable.
-    pub fn set_tears_on_crash(&self, tears: bool) {
+    #[cfg(test)]
+    pub(crate) fn set_tears_on_crash(&self, tears: bool) {
         self.set_fault(FaultKind::TornWrites, tears);
     }
 
     #[must_use]
-    pub fn tears_on_crash(&self) -> bool {
+    pub(crate) fn tears_on_crash(&self) -> bool {
         self.faults().contains(FaultKind::TornWrites)
     }
 
     /// Sets whether the disk ignores fsync: it reports success, but a crash loses the writes. Once
     /// this is switched off, the next fsync persists everything still cached.
-    pub fn set_ignores_fsync(&self, ignores: bool) {
+    #[cfg(test)]
+    pub(crate) fn set_ignores_fsync(&self, ignores: bool) {
         self.set_fault(FaultKind::IgnoredFsync, ignores);
     }
 
     #[must_use]
-    pub fn ignores_fsync(&self) -> bool {
+    pub(crate) fn ignores_fsync(&self) -> bool {
         self.faults().contains(FaultKind::IgnoredFsync)
     }
 
     /// Multiplies the latency of future operations by `factor`.
-    pub fn set_slow_factor(&self, factor: u32) {
+    pub(crate) fn set_slow_factor(&self, factor: u32) {
         self.set_fault(FaultKind::SlowDisk, factor != 1);
         self.state.borrow_mut().faults.slow_factor = factor;
     }
 
     #[must_use]
-    pub fn slow_factor(&self) -> u32 {
+    pub(crate) fn slow_factor(&self) -> u32 {
         self.state.borrow().faults.slow_factor
     }
 
@@ -226,7 +228,7 @@ impl<B: Clone> Disk<B> {
 
     /// Simulates power loss. In-flight operations never complete, unsynced writes are lost unless
     /// partial writeback is armed, and torn writes leave their sectors corrupt.
-    pub fn crash(&self) -> CrashLoss<B> {
+    pub(crate) fn crash(&self) -> CrashLoss<B> {
         let mut state = self.state.borrow_mut();
         state.faults.crashes += 1;
         state.faults.slow_until_micros = 0;
@@ -312,7 +314,7 @@ impl<B> State<B> {
 
 impl<B> CrashLoss<B> {
     /// Whether any write that the disk had reported as durable was lost.
-    pub fn lost_synced_writes(&self) -> bool {
+    pub(crate) fn lost_synced_writes(&self) -> bool {
         !self.unkept.is_empty()
     }
 }

@@ -4,7 +4,7 @@
 
 pub(super) mod discard;
 pub(super) mod failures;
-pub mod faults;
+pub(crate) mod faults;
 pub(crate) mod page_cache;
 pub(super) mod sparse;
 mod usage;
@@ -32,30 +32,30 @@ use crate::sim::runtime::timer::{Alarm, Clock};
 /// Operation latencies: exponentially distributed with the given mean, and at least the minimum.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct DiskOptions {
-    pub read_min_micros: u32,
+    pub(crate) read_min_micros: u32,
     pub read_mean_micros: u32,
-    pub write_min_micros: u32,
+    pub(crate) write_min_micros: u32,
     pub write_mean_micros: u32,
-    pub sync_min_micros: u32,
+    pub(crate) sync_min_micros: u32,
     pub sync_mean_micros: u32,
 }
 
 /// A shared handle to one simulated disk.
 #[derive(Clone)]
-pub struct Disk<B> {
+pub(crate) struct Disk<B> {
     clock: Clock,
     pub(super) state: Rc<RefCell<State<B>>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Completion {
+pub(crate) struct Completion {
     /// The operation's sequence number on this disk, starting at 1.
-    pub number: u64,
-    pub kind: CompletionKind,
+    pub(crate) number: u64,
+    pub(crate) kind: CompletionKind,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum CompletionKind {
+pub(crate) enum CompletionKind {
     /// A write reached the cache. It is readable, but not yet durable.
     Wrote {
         address: u64,
@@ -152,7 +152,7 @@ pub(super) struct Stored<B> {
 
 impl<B: Clone> Disk<B> {
     #[must_use]
-    pub fn new(clock: Clock, seed: u64, replica: u16, options: DiskOptions) -> Self {
+    pub(crate) fn new(clock: Clock, seed: u64, replica: u16, options: DiskOptions) -> Self {
         Self {
             clock,
             state: Rc::new(RefCell::new(State {
@@ -175,17 +175,18 @@ impl<B: Clone> Disk<B> {
     }
 
     /// Reseeds the random latencies and faults of future operations.
-    pub fn set_seed(&self, seed: u64) {
+    pub(crate) fn set_seed(&self, seed: u64) {
         self.state.borrow_mut().seed = seed;
     }
 
-    pub fn set_options(&self, options: DiskOptions) {
+    #[cfg(test)]
+    pub(crate) fn set_options(&self, options: DiskOptions) {
         self.state.borrow_mut().options = options;
     }
 
     /// Writes a block. It is readable on completion, and durable after an fsync issued after that.
     #[must_use]
-    pub fn write(&self, address: u64, content: B) -> Promise<()> {
+    pub(crate) fn write(&self, address: u64, content: B) -> Promise<()> {
         let (resolver, done) = promise();
         self.start(Operation::Write {
             address,
@@ -197,7 +198,7 @@ impl<B: Clone> Disk<B> {
 
     /// Issues an fsync, which makes all completed writes durable.
     #[must_use]
-    pub fn sync(&self) -> Promise<Result<(), SyncFailed>> {
+    pub(crate) fn sync(&self) -> Promise<Result<(), SyncFailed>> {
         let (resolver, done) = promise();
         let covers = self.state.borrow().writes_completed;
         self.start(Operation::Sync { covers, resolver });
@@ -206,7 +207,7 @@ impl<B: Clone> Disk<B> {
 
     /// Reads the given addresses, as of the time the read completes.
     #[must_use]
-    pub fn read(&self, addresses: Vec<u64>) -> Promise<Result<Vec<Sector<B>>, ReadFailed>> {
+    pub(crate) fn read(&self, addresses: Vec<u64>) -> Promise<Result<Vec<Sector<B>>, ReadFailed>> {
         let (resolver, done) = promise();
         self.start(Operation::Read {
             addresses,
@@ -247,7 +248,7 @@ impl<B: Clone> Disk<B> {
 
     /// Completes an operation and wakes its task. Returns `None` if a crash cancelled it, or
     /// if it must wait for a hung disk.
-    pub fn complete(&self, number: u64) -> Option<Completion> {
+    pub(crate) fn complete(&self, number: u64) -> Option<Completion> {
         let mut state = self.state.borrow_mut();
         let mut in_flight = state.in_flight.iter();
         let index = in_flight.position(|&(known, _)| known == number)?;
@@ -301,7 +302,7 @@ impl<B: Clone> Disk<B> {
     }
 
     /// Stores a durable block instantly, as when formatting the disk.
-    pub fn format(&self, address: u64, content: B) {
+    pub(crate) fn format(&self, address: u64, content: B) {
         let mut state = self.state.borrow_mut();
         let write = state.operations;
         state.store(address, Block { write, content });
@@ -309,7 +310,7 @@ impl<B: Clone> Disk<B> {
 
     /// Returns the durable, non-empty sectors in a range in address order.
     #[must_use]
-    pub fn scan(&self, addresses: Range<u64>) -> Vec<(u64, Sector<B>)> {
+    pub(crate) fn scan(&self, addresses: Range<u64>) -> Vec<(u64, Sector<B>)> {
         let used = self.addresses(addresses);
         let state = self.state.borrow();
         let sectors = used
@@ -320,7 +321,7 @@ impl<B: Clone> Disk<B> {
 
     /// Returns the sorted addresses in a range that hold a durable block, intact or corrupt.
     #[must_use]
-    pub fn addresses(&self, range: Range<u64>) -> Vec<u64> {
+    pub(crate) fn addresses(&self, range: Range<u64>) -> Vec<u64> {
         let state = self.state.borrow();
         let blocks = state.durable.range(range.clone());
         let mut addresses: Vec<u64> = blocks.map(|(address, _)| address).collect();
@@ -332,25 +333,25 @@ impl<B: Clone> Disk<B> {
 
     /// Returns the durable contents of an address, bypassing the cache.
     #[must_use]
-    pub fn durable(&self, address: u64) -> Sector<B> {
+    pub(crate) fn durable(&self, address: u64) -> Sector<B> {
         self.state.borrow().durable_sector(address)
     }
 
     /// Returns what a read of `address` would return now, including cached writes.
     #[must_use]
-    pub fn readable(&self, address: u64) -> Sector<B> {
+    pub(crate) fn readable(&self, address: u64) -> Sector<B> {
         self.sector_in(Layer::Cached, address)
     }
 
     /// Returns the number of operations in flight.
     #[must_use]
-    pub fn pending(&self) -> usize {
+    pub(crate) fn pending(&self) -> usize {
         self.state.borrow().in_flight.len()
     }
 
     /// Returns the number of completed writes that are not durable.
     #[must_use]
-    pub fn unsynced(&self) -> usize {
+    pub(crate) fn unsynced(&self) -> usize {
         self.state.borrow().volatile.len()
     }
 }

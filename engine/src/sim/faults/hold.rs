@@ -103,7 +103,7 @@ fn replica(index: u8) -> Process {
 mod tests {
     use super::*;
     use crate::scenario::network::NetworkOptions;
-    use crate::sim::simulator::WireFrame;
+    use crate::sim::cluster::WireFrame;
     use std::collections::BTreeSet;
 
     #[test]

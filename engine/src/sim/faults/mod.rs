@@ -9,6 +9,6 @@ pub(super) mod hold;
 pub(crate) mod incidents;
 pub(super) mod injection;
 mod kills;
-pub mod nemesis;
+pub(crate) mod nemesis;
 mod random_damage;
 pub(crate) mod spans;

@@ -9,44 +9,44 @@ use crate::prng::{Purpose, Rng, TickTrials};
 
 /// Settings for random crashes and restarts. Probabilities are in ppm per tick.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct NemesisOptions {
+pub(crate) struct NemesisOptions {
     /// Probabilities drawn separately for each replica.
-    pub each: CrashRates,
+    pub(crate) each: CrashRates,
     /// Probabilities drawn once per tick for the whole cluster, regardless of its size.
-    pub cluster: CrashRates,
+    pub(crate) cluster: CrashRates,
     /// Probability of a mass crash, in which each replica crashes with probability 1/2.
-    pub half_crash_per_million: u32,
+    pub(crate) half_crash_per_million: u32,
     /// Whether random crashes may hit a primary.
-    pub crash_primary: bool,
+    pub(crate) crash_primary: bool,
     /// Minimum downtime after a crash.
-    pub crash_stability_ticks: u32,
+    pub(crate) crash_stability_ticks: u32,
     /// Minimum uptime between a restart and the next random crash.
-    pub restart_stability_ticks: u32,
+    pub(crate) restart_stability_ticks: u32,
     /// How many running voters a crash must leave. Defaults to the view change quorum.
-    pub survivors_min: u8,
+    pub(crate) survivors_min: u8,
 }
 
 /// Crash and restart probabilities, in ppm per tick.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct CrashRates {
-    pub crash_per_million: u32,
-    pub restart_per_million: u32,
+pub(crate) struct CrashRates {
+    pub(crate) crash_per_million: u32,
+    pub(crate) restart_per_million: u32,
 }
 
 /// The state of a replica that random crashes and restarts depend on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct ReplicaView {
-    pub up: bool,
+pub(crate) struct ReplicaView {
+    pub(crate) up: bool,
     /// Whether the replica takes part in view changes. It does not while recovering.
-    pub can_vote: bool,
-    pub is_primary: bool,
+    pub(crate) can_vote: bool,
+    pub(crate) is_primary: bool,
     /// The tick of the replica's last crash or restart, if any.
-    pub since_tick: Option<u64>,
+    pub(crate) since_tick: Option<u64>,
 }
 
 /// A random crash or restart for the simulator to apply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Decision {
+pub(crate) enum Decision {
     Crash(ReplicaId),
     Restart(ReplicaId),
 }
@@ -62,7 +62,7 @@ enum ClusterDraw {
 impl NemesisOptions {
     /// Returns options with all rates zero, and the default minimum downtime and uptime.
     #[must_use]
-    pub fn none(survivors_min: u8) -> Self {
+    pub(crate) fn none(survivors_min: u8) -> Self {
         Self {
             each: CrashRates::default(),
             cluster: CrashRates::default(),
@@ -77,7 +77,7 @@ impl NemesisOptions {
     /// A cheap precheck for [`Self::decide`]: `false` means that no replica crashes or restarts in
     /// tick `now`. That is the common case, and it saves gathering each replica's full state. `up`
     /// says which replicas are running, in id order.
-    pub fn may_decide(&self, seed: u64, now: u64, up: impl Iterator<Item = bool>) -> bool {
+    pub(crate) fn may_decide(&self, seed: u64, now: u64, up: impl Iterator<Item = bool>) -> bool {
         let throw = TickTrials::new(seed, Purpose::Crash, now);
         let of_cluster = [
             (ClusterDraw::Restart, self.cluster.restart_per_million),
@@ -97,7 +97,7 @@ impl NemesisOptions {
 
     /// Draws the restarts and then the crashes of tick `now`. `replicas` must be in id order.
     #[must_use]
-    pub fn decide(&self, seed: u64, now: u64, replicas: &[ReplicaView]) -> Vec<Decision> {
+    pub(crate) fn decide(&self, seed: u64, now: u64, replicas: &[ReplicaView]) -> Vec<Decision> {
         let mut decisions = Vec::new();
         self.decide_restarts(seed, now, replicas, &mut decisions);
         let chances = [

@@ -6,7 +6,7 @@ use vsr::kind::KindSet;
 
 use super::incidents::{Incidents, Origin};
 use crate::regions::Region;
-pub use crate::scenario::fault::FaultKind;
+pub(crate) use crate::scenario::fault::FaultKind;
 use crate::scenario::fault::Impact;
 use crate::scenario::{Action, Links, Verb};
 use crate::sim::cluster::Cluster;

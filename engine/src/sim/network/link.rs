@@ -9,11 +9,11 @@ use crate::sim::network::sets::ScopedKinds;
 use crate::trace::PacketOutcome;
 
 /// The end tick of a clog that lasts until it is healed.
-pub const FOR_EVER: u64 = u64::MAX;
+pub(crate) const FOR_EVER: u64 = u64::MAX;
 
 /// Maximum number of packets blocked by a clog or hold on one link. They do not count towards the
 /// link's capacity, so they need their own limit to bound memory.
-pub const BLOCKED_MAX: usize = 1_024;
+pub(crate) const BLOCKED_MAX: usize = 1_024;
 
 /// How many of the newest packets a full link searches for a repeated message.
 const REPEAT_WINDOW: usize = 32;

@@ -5,11 +5,11 @@
 //! packets to [`Network::submit`], and calls [`Network::tick_faults`].
 
 mod blocked;
-pub mod link;
+pub(crate) mod link;
 pub mod packet;
 pub mod partition;
 mod regions;
-pub mod sets;
+pub(crate) mod sets;
 pub mod verbs;
 
 use vsr::digest::mix;
@@ -102,34 +102,39 @@ pub enum NetworkFault {
 
 /// A snapshot of one link's faults and packet counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct LinkView {
-    pub from: Process,
-    pub to: Process,
+pub(crate) struct LinkView {
+    pub(crate) from: Process,
+    pub(crate) to: Process,
     /// Whether an action cut the link.
-    pub cut: bool,
+    pub(crate) cut: bool,
     /// Whether a random network partition blocks the link.
-    pub partitioned: bool,
+    pub(crate) partitioned: bool,
     /// Message types that are dropped in at least one group.
-    pub filtered: KindSet,
+    pub(crate) filtered: KindSet,
     /// Message types that are held in at least one group.
-    pub held_kinds: KindSet,
+    pub(crate) held_kinds: KindSet,
     /// The tick at which a clog ends. [`link::FOR_EVER`] means until healed.
-    pub clogged_until: Option<u64>,
+    pub(crate) clogged_until: Option<u64>,
     /// Delay added by an action.
-    pub extra_delay_ticks: u32,
+    pub(crate) extra_delay_ticks: u32,
     /// A fixed delay that replaces the random one.
-    pub exact_delay_ticks: Option<u32>,
+    pub(crate) exact_delay_ticks: Option<u32>,
     /// A loss rate that overrides the network-wide one.
-    pub loss_per_million: Option<u32>,
+    pub(crate) loss_per_million: Option<u32>,
     /// The number of packets that are not due yet.
-    pub travelling: u32,
+    pub(crate) travelling: u32,
     /// The number of due packets blocked by a clog or hold.
-    pub waiting: u32,
+    pub(crate) waiting: u32,
 }
 
 impl<P: Payload> Network<P> {
     #[must_use]
-    pub fn new(seed: u64, replica_count: u8, client_count: u8, options: NetworkOptions) -> Self {
+    pub(crate) fn new(
+        seed: u64,
+        replica_count: u8,
+        client_count: u8,
+        options: NetworkOptions,
+    ) -> Self {
         let replicas = (0..replica_count).map(|replica| Process::Replica(ReplicaId(replica)));
         let clients = (0..client_count).map(|client| Process::Client(ClientId(client)));
         let processes: Vec<Process> = replicas.chain(clients).collect();
@@ -161,17 +166,17 @@ impl<P: Payload> Network<P> {
     }
 
     /// Reseeds future random delays and faults.
-    pub fn set_seed(&mut self, seed: u64) {
+    pub(crate) fn set_seed(&mut self, seed: u64) {
         self.seed = seed;
     }
 
     #[must_use]
-    pub fn options(&self) -> &NetworkOptions {
+    pub(crate) fn options(&self) -> &NetworkOptions {
         &self.options
     }
 
     /// Changes delays and fault rates from now on. Active faults remain.
-    pub fn set_options(&mut self, options: NetworkOptions) {
+    pub(crate) fn set_options(&mut self, options: NetworkOptions) {
         let delays = |options: &NetworkOptions| (options.delay_min_ticks, options.delay_mean_ticks);
         if delays(&options) != delays(&self.options) {
             // A lower latency must take effect at once, not after the slowest packet in flight.
@@ -183,7 +188,7 @@ impl<P: Payload> Network<P> {
     }
 
     /// Releases all random holds, so that switching them off also ends their effects.
-    pub fn end_holds(&mut self) {
+    pub(crate) fn end_holds(&mut self) {
         self.next_ready = 0;
         for &index in &self.link_indices {
             self.links[index].random.held = KindSet::default();
@@ -361,7 +366,7 @@ impl<P: Payload> Network<P> {
     }
 
     /// Removes and returns the random clogs that expire with this tick.
-    pub fn end_clogs(&mut self, now: u64) -> Vec<NetworkFault> {
+    pub(crate) fn end_clogs(&mut self, now: u64) -> Vec<NetworkFault> {
         let Self { clogs, links, .. } = self;
         let (next, mut faults) = (now + 1, Vec::new());
         clogs.retain(|&index| {
@@ -378,7 +383,7 @@ impl<P: Payload> Network<P> {
     /// Generates this tick's random faults without applying them, so the caller can filter them.
     #[must_use]
     #[inline(never)]
-    pub fn draw_faults(&self, now: u64) -> Vec<NetworkFault> {
+    pub(crate) fn draw_faults(&self, now: u64) -> Vec<NetworkFault> {
         let partition = self.draw_partition(now);
         let mut faults: Vec<NetworkFault> = partition.into_iter().collect();
         if self.options.clog_per_million > 0 {
@@ -400,7 +405,7 @@ impl<P: Payload> Network<P> {
 
     /// Whether no random partition, clog or hold can begin or end under the current options.
     #[must_use]
-    pub fn are_random_faults_off(&self) -> bool {
+    pub(crate) fn are_random_faults_off(&self) -> bool {
         let options = &self.options;
         let may_partition = match self.partition {
             Some(_) => options.unpartition_per_million > 0,
@@ -450,7 +455,7 @@ impl<P: Payload> Network<P> {
         Some(NetworkFault::ClogBegan { from, to, ticks })
     }
 
-    pub fn apply_fault(&mut self, now: u64, fault: &NetworkFault) {
+    pub(crate) fn apply_fault(&mut self, now: u64, fault: &NetworkFault) {
         self.next_ready = 0;
         match *fault {
             NetworkFault::PartitionBegan(partition) => {
@@ -495,12 +500,13 @@ impl<P: Payload> Network<P> {
     }
 
     #[must_use]
-    pub fn partition(&self) -> Option<&Partition> {
+    #[cfg(test)]
+    pub(crate) fn partition(&self) -> Option<&Partition> {
         self.partition.as_ref()
     }
 
     /// Iterates over all packets, link by link, with those in transit before blocked ones.
-    pub fn packets(&self) -> impl Iterator<Item = PacketView<'_, P>> {
+    pub(crate) fn packets(&self) -> impl Iterator<Item = PacketView<'_, P>> {
         self.link_indices.iter().flat_map(|&index| {
             let (from, to) = endpoints(index);
             let link = &self.links[index];
@@ -539,7 +545,8 @@ impl<P: Payload> Network<P> {
     }
 
     #[must_use]
-    pub fn packet_count(&self) -> usize {
+    #[cfg(test)]
+    pub(crate) fn packet_count(&self) -> usize {
         let links = self.link_indices.iter().map(|&index| &self.links[index]);
         links
             .map(|link| link.in_transit().len() + link.blocked_count())
@@ -548,14 +555,14 @@ impl<P: Payload> Network<P> {
 
     /// Returns the link with the highest number of packets in transit since the last call, and that
     /// number. Blocked packets do not count. Returns `None` if nothing was sent.
-    pub fn take_fullest(&mut self) -> Option<(Process, Process, u32)> {
+    pub(crate) fn take_fullest(&mut self) -> Option<(Process, Process, u32)> {
         let (index, count) = self.fullest.take()?;
         let (from, to) = endpoints(index);
         Some((from, to, u32::try_from(count).unwrap_or(u32::MAX)))
     }
 
     /// Iterates over the cluster's links in a fixed order, as of tick `now`.
-    pub fn links(&self, now: u64) -> impl Iterator<Item = LinkView> {
+    pub(crate) fn links(&self, now: u64) -> impl Iterator<Item = LinkView> {
         self.link_indices
             .iter()
             .map(move |&index| self.view(now, index))
@@ -563,7 +570,7 @@ impl<P: Payload> Network<P> {
 
     /// Returns the link from `from` to `to`, or `None` if there is no such link.
     #[must_use]
-    pub fn link(&self, now: u64, from: Process, to: Process) -> Option<LinkView> {
+    pub(crate) fn link(&self, now: u64, from: Process, to: Process) -> Option<LinkView> {
         let index = link_index(from, to);
         self.link_indices.binary_search(&index).ok()?;
         Some(self.view(now, index))
@@ -572,7 +579,7 @@ impl<P: Payload> Network<P> {
     /// Whether a link is healthy: no cut, partition, clog, filter, hold, loss override or
     /// above-average delay. Network-wide random loss still applies.
     #[must_use]
-    pub fn is_healthy(&self, now: u64, from: Process, to: Process) -> bool {
+    pub(crate) fn is_healthy(&self, now: u64, from: Process, to: Process) -> bool {
         let link = &self.links[link_index(from, to)];
         let (user, types) = (&link.manual, &link.types);
         let mean = self.options.delay_mean_ticks;
@@ -612,7 +619,7 @@ impl<P: Payload> Network<P> {
 
     /// Whether the link delivers messages of the given type and group.
     #[must_use]
-    pub fn passes(
+    pub(crate) fn passes(
         &self,
         now: u64,
         (from, to): (Process, Process),
@@ -718,7 +725,7 @@ impl<P: Payload> Network<P> {
     }
 
     #[must_use]
-    pub fn processes(&self) -> ProcessSet {
+    pub(crate) fn processes(&self) -> ProcessSet {
         let both = self.link_indices.iter().map(|&index| endpoints(index));
         both.flat_map(|(from, to)| [from, to]).collect()
     }
@@ -739,7 +746,7 @@ impl NetworkFault {
     /// Returns the script verb that has the same effect in the next tick. The end of a clog has
     /// none, because the `clog` verb includes its duration.
     #[must_use]
-    pub fn verb(&self) -> Option<Verb> {
+    pub(crate) fn verb(&self) -> Option<Verb> {
         let sides = |partition: &Partition| Links {
             from: partition.muted,
             to: partition.others,

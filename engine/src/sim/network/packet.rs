@@ -21,14 +21,14 @@ pub trait Payload: Clone {
 #[derive(Clone, Debug)]
 pub struct Packet<P> {
     /// Sequence number on the link, starting at 1. Duplicates get their own.
-    pub number: u64,
+    pub(crate) number: u64,
     /// The PRNG key for this packet's delay and faults: the link's count of originals, mixed with
     /// the copy number for a duplicate. Unlike `number`, it is not shifted by a manual duplicate.
-    pub draw_key: u64,
-    pub send_tick: u64,
-    pub due_tick: u64,
+    pub(crate) draw_key: u64,
+    pub(crate) send_tick: u64,
+    pub(crate) due_tick: u64,
     /// The number of the event that triggered the send.
-    pub cause: u64,
+    pub(crate) cause: u64,
     pub payload: P,
     /// A random rank that orders the packets due in the same tick.
     pub(crate) order: u64,
@@ -55,7 +55,7 @@ impl<P> Packet<P> {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PacketState {
+pub(crate) enum PacketState {
     /// Not due yet.
     InTransit,
     /// Due, but blocked by a clog or hold.
@@ -65,29 +65,29 @@ pub enum PacketState {
 #[derive(Clone, Debug)]
 pub struct SubmitReport<P> {
     /// The packet's sequence number on its link.
-    pub number: u64,
-    pub due_tick: u64,
+    pub(crate) number: u64,
+    pub(crate) due_tick: u64,
     /// The packet that was evicted to make room, if the link was full.
-    pub evicted: Option<Packet<P>>,
+    pub(crate) evicted: Option<Packet<P>>,
 }
 
 /// A packet that left its link, delivered or dropped.
 #[derive(Clone, Debug)]
 pub struct Arrival<P> {
-    pub from: Process,
-    pub to: Process,
+    pub(crate) from: Process,
+    pub(crate) to: Process,
     pub packet: Packet<P>,
     /// `Delivered` if the network passed the packet on, or else the reason it was dropped.
     pub fate: PacketOutcome,
     /// The random duplicate of this packet, if one was sent.
-    pub copy: Option<SubmitReport<P>>,
+    pub(crate) copy: Option<SubmitReport<P>>,
 }
 
 /// A borrowed packet with its link, for inspection.
 #[derive(Debug)]
-pub struct PacketView<'a, P> {
-    pub from: Process,
-    pub to: Process,
-    pub place: PacketState,
-    pub packet: &'a Packet<P>,
+pub(crate) struct PacketView<'a, P> {
+    pub(crate) from: Process,
+    pub(crate) to: Process,
+    pub(crate) place: PacketState,
+    pub(crate) packet: &'a Packet<P>,
 }

@@ -10,16 +10,16 @@ use crate::scenario::network::{PartitionMode, PartitionSymmetry};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Partition {
     /// The side whose packets do not reach `others`.
-    pub muted: ProcessSet,
-    pub others: ProcessSet,
+    pub(crate) muted: ProcessSet,
+    pub(crate) others: ProcessSet,
     /// Whether packets from `others` to `muted` are dropped too.
-    pub both_ways: bool,
+    pub(crate) both_ways: bool,
 }
 
 impl Partition {
     /// Whether the partition drops packets from `from` to `to`.
     #[must_use]
-    pub fn blocks(&self, from: Process, to: Process) -> bool {
+    pub(crate) fn blocks(&self, from: Process, to: Process) -> bool {
         let there = self.muted.contains(from) && self.others.contains(to);
         let back = self.others.contains(from) && self.muted.contains(to);
         there || (back && self.both_ways)

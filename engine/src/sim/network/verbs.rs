@@ -64,7 +64,7 @@ impl<P: Payload> Network<P> {
     ///
     /// # Errors
     /// Fails if the sides overlap, have no links between them, or are already cut.
-    pub fn cut(&mut self, a: ProcessSet, b: ProcessSet) -> Result<(), NetworkActionError> {
+    pub(crate) fn cut(&mut self, a: ProcessSet, b: ProcessSet) -> Result<(), NetworkActionError> {
         let mut links = self.links_between(a, b)?;
         links.extend(self.links_between(b, a)?);
         self.set_cut(&links, true)
@@ -74,7 +74,11 @@ impl<P: Payload> Network<P> {
     ///
     /// # Errors
     /// Fails if the sides overlap, have no links between them, or are already cut.
-    pub fn mute(&mut self, from: ProcessSet, to: ProcessSet) -> Result<(), NetworkActionError> {
+    pub(crate) fn mute(
+        &mut self,
+        from: ProcessSet,
+        to: ProcessSet,
+    ) -> Result<(), NetworkActionError> {
         let links = self.links_between(from, to)?;
         self.set_cut(&links, true)
     }
@@ -83,7 +87,7 @@ impl<P: Payload> Network<P> {
     ///
     /// # Errors
     /// Fails if the sides overlap, have no links between them, or no link is cut.
-    pub fn join(&mut self, a: ProcessSet, b: ProcessSet) -> Result<(), NetworkActionError> {
+    pub(crate) fn join(&mut self, a: ProcessSet, b: ProcessSet) -> Result<(), NetworkActionError> {
         let mut links = self.links_between(a, b)?;
         links.extend(self.links_between(b, a)?);
         self.set_cut(&links, false)
@@ -125,7 +129,7 @@ impl<P: Payload> Network<P> {
 
     /// Clogs a link for `ticks` ticks starting at `now`, or until healed if `ticks` is zero.
     /// Replaces any earlier manual clog.
-    pub fn clog(
+    pub(crate) fn clog(
         &mut self,
         now: u64,
         from: Process,
@@ -141,7 +145,7 @@ impl<P: Payload> Network<P> {
     }
 
     /// Adds a delay to future packets on a link. Zero removes it.
-    pub fn delay(
+    pub(crate) fn delay(
         &mut self,
         from: Process,
         to: Process,
@@ -154,7 +158,7 @@ impl<P: Payload> Network<P> {
     }
 
     /// Gives future packets on a link a fixed delay instead of a random one.
-    pub fn delay_exactly(
+    pub(crate) fn delay_exactly(
         &mut self,
         from: Process,
         to: Process,
@@ -167,7 +171,8 @@ impl<P: Payload> Network<P> {
     }
 
     /// Overrides a link's loss rate. `None` restores the network-wide rate.
-    pub fn set_loss(
+    #[cfg(test)]
+    pub(crate) fn set_loss(
         &mut self,
         from: Process,
         to: Process,
@@ -179,7 +184,7 @@ impl<P: Payload> Network<P> {
 
     /// Sets the message types that a link drops when they are due, optionally only for one group or
     /// op. An empty set removes the filter.
-    pub fn filter(
+    pub(crate) fn filter(
         &mut self,
         from: Process,
         to: Process,
@@ -195,7 +200,7 @@ impl<P: Payload> Network<P> {
     }
 
     /// Adds message types that a link holds until released, optionally only for one group or op.
-    pub fn hold(
+    pub(crate) fn hold(
         &mut self,
         from: Process,
         to: Process,
@@ -214,7 +219,7 @@ impl<P: Payload> Network<P> {
     ///
     /// # Errors
     /// Fails if the link does not exist or holds no message type.
-    pub fn release(&mut self, from: Process, to: Process) -> Result<(), NetworkActionError> {
+    pub(crate) fn release(&mut self, from: Process, to: Process) -> Result<(), NetworkActionError> {
         let link = self.link_mut(from, to)?;
         if !link.holds_any() {
             return Err(NetworkActionError::NothingHeld { from, to });
@@ -228,7 +233,7 @@ impl<P: Payload> Network<P> {
     ///
     /// # Errors
     /// Fails if the packet is not on the link.
-    pub fn drop_packet(
+    pub(crate) fn drop_packet(
         &mut self,
         from: Process,
         to: Process,
@@ -247,7 +252,7 @@ impl<P: Payload> Network<P> {
     ///
     /// # Errors
     /// Fails if the packet is not on the link.
-    pub fn duplicate_packet(
+    pub(crate) fn duplicate_packet(
         &mut self,
         now: u64,
         from: Process,
@@ -268,7 +273,7 @@ impl<P: Payload> Network<P> {
     /// # Errors
     /// Fails if the packet is not on the link, or if a cut, partition or filter would drop it. The
     /// packet then stays in flight.
-    pub fn deliver_packet(
+    pub(crate) fn deliver_packet(
         &mut self,
         now: u64,
         from: Process,
@@ -311,13 +316,13 @@ impl<P: Payload> Network<P> {
     }
 
     /// Clears all active faults, manual and random. Returns the number of links that changed.
-    pub fn heal(&mut self, now: u64) -> u32 {
+    pub(crate) fn heal(&mut self, now: u64) -> u32 {
         let all = self.processes();
         self.heal_among(now, all)
     }
 
     /// Like [`Self::heal`], but only for links between the given processes.
-    pub fn heal_among(&mut self, now: u64, core: ProcessSet) -> u32 {
+    pub(crate) fn heal_among(&mut self, now: u64, core: ProcessSet) -> u32 {
         self.next_ready = 0;
         let mut healed = 0;
         for a in core.iter() {

@@ -38,7 +38,7 @@ const FIRST_INTERVAL_TICKS_MAX: u64 = 2_000;
 
 /// The result of the quiesce phase.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Outcome {
+pub(crate) enum Outcome {
     Converged,
     /// The core did not converge, and the injected faults do not explain why.
     Stuck(String),
@@ -48,13 +48,13 @@ pub enum Outcome {
 
 /// The state of the quiesce phase, in which a healed core of replicas must converge.
 #[derive(Clone, Debug)]
-pub struct Quiesce {
+pub(crate) struct Quiesce {
     /// The replicas that were healed.
-    pub core: Vec<ReplicaId>,
+    pub(crate) core: Vec<ReplicaId>,
     /// The tick by which the core must converge.
-    pub deadline: Tick,
+    pub(crate) deadline: Tick,
     /// `None` until the phase has ended.
-    pub outcome: Option<Outcome>,
+    pub(crate) outcome: Option<Outcome>,
     /// How long the core has to converge.
     allowed_ticks: u64,
     /// The last tick at which each group provably needed a replica outside the core.

@@ -55,7 +55,7 @@ impl Record {
     }
 
     /// Checks the recorded client histories, if any, for linearizability, and stops recording.
-    pub fn check_linearizability(&mut self) {
+    pub(crate) fn check_linearizability(&mut self) {
         if let Some(histories) = self.histories.take() {
             self.check_histories(histories);
         }

@@ -13,12 +13,12 @@ const ACTION_TEXT_CAPACITY: usize = 64;
 
 impl Record {
     #[must_use]
-    pub fn hash(&self) -> u64 {
+    pub(crate) fn hash(&self) -> u64 {
         self.hash.value()
     }
 
     /// Mixes a value into the run hash.
-    pub fn fold(&mut self, word: u64) {
+    pub(crate) fn fold(&mut self, word: u64) {
         self.hash.fold(word);
     }
 

@@ -13,7 +13,8 @@ mod totals;
 pub(crate) mod transfers;
 pub(crate) mod waits;
 
-pub use totals::{GroupCounters, Totals};
+pub(crate) use totals::GroupCounters;
+pub use totals::Totals;
 
 use self::mechanisms::{GroupMechanisms, Mechanisms};
 use vsr::collections::VecMap;
@@ -36,7 +37,7 @@ use crate::workload::{Auditors, Histories};
 pub struct Record {
     recorder: Recorder,
     /// The invariant checkers.
-    pub oracles: Oracles,
+    pub(crate) oracles: Oracles,
     /// Checkers that compare each reply with a reference model.
     pub auditors: Auditors,
     group_counters: VecMap<GroupId, GroupCounters>,
@@ -54,8 +55,8 @@ pub struct Record {
     pub dice_restarts: u64,
     /// The last tick in which any replica entered or started a view, or adopted its log.
     pub view_moved: Option<Tick>,
-    /// For each entry of [`Mutation::EVERY`], the number of decisions that the mutation changed.
-    pub(crate) hits: [u64; Mutation::EVERY.len()],
+    /// For each entry of [`Mutation::ALL`], the number of decisions that the mutation changed.
+    pub(crate) hits: [u64; Mutation::ALL.len()],
     /// Replicas to halt, after a failed assertion or a boot with the wrong cluster configuration.
     halted: Vec<ReplicaId>,
     /// Replicas whose process must exit after a failed fsync.
@@ -80,7 +81,7 @@ pub struct Record {
 
 impl Record {
     #[must_use]
-    pub fn new(recorder: Recorder, oracles: Oracles, auditors: Auditors) -> Self {
+    pub(crate) fn new(recorder: Recorder, oracles: Oracles, auditors: Auditors) -> Self {
         Self {
             mechanisms: recorder.keeps_everything().then(Mechanisms::default),
             outages: None,
@@ -99,7 +100,7 @@ impl Record {
             dice_crashes: 0,
             dice_restarts: 0,
             view_moved: None,
-            hits: [0; Mutation::EVERY.len()],
+            hits: [0; Mutation::ALL.len()],
             halted: Vec::new(),
             stopped: Vec::new(),
             tracker: RequestTracker::default(),

@@ -99,21 +99,21 @@ pub struct Totals {
 
 /// Counters for one group, which story conditions test.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct GroupCounters {
+pub(crate) struct GroupCounters {
     /// Replies accepted by clients, excluding session registrations.
-    pub replies: u64,
-    pub views_started: u64,
+    pub(crate) replies: u64,
+    pub(crate) views_started: u64,
     /// The highest op that any replica has executed.
-    pub executed: Op,
+    pub(crate) executed: Op,
     /// The number of sessions registered by each client.
-    pub sessions: [u32; CLIENTS_MAX as usize],
+    pub(crate) sessions: [u32; CLIENTS_MAX as usize],
 }
 
 const REFUSALS_KEPT: usize = 1_000;
 
 impl Record {
     #[must_use]
-    pub fn totals(&self) -> Totals {
+    pub(crate) fn totals(&self) -> Totals {
         Totals {
             ops_compared: self.oracles.ops_compared(),
             metadata_ops_compared: self.oracles.ops_compared_in(GROUP_METADATA),
@@ -124,13 +124,13 @@ impl Record {
     }
 
     #[must_use]
-    pub fn group_counters(&self, group: GroupId) -> GroupCounters {
+    pub(crate) fn group_counters(&self, group: GroupId) -> GroupCounters {
         self.group_counters.get(&group).copied().unwrap_or_default()
     }
 
     /// Returns the number of sessions that a client has registered in a group.
     #[must_use]
-    pub fn sessions_opened(&self, group: GroupId, client: ClientId) -> u32 {
+    pub(crate) fn sessions_opened(&self, group: GroupId, client: ClientId) -> u32 {
         self.group_counters(group).sessions[usize::from(client.0)]
     }
 

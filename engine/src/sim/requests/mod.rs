@@ -21,7 +21,7 @@ const VIEWS_KEPT: usize = 64;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-pub enum RequestState {
+pub(crate) enum RequestState {
     /// Queued at the client, or sent and not answered.
     Pending,
     /// The client has the reply.
@@ -35,24 +35,24 @@ pub enum RequestState {
 #[derive(Debug)]
 pub(crate) struct TrackedRequest {
     /// Counts the scripted requests of a run, from 0.
-    pub id: u32,
-    pub client: ClientId,
-    pub group: GroupId,
-    pub body: Rc<[u8]>,
-    pub tick: Tick,
-    pub by: Option<Actor>,
-    pub state: RequestState,
-    pub reply: Option<(Rc<Reply>, View)>,
+    pub(crate) id: u32,
+    pub(crate) client: ClientId,
+    pub(crate) group: GroupId,
+    pub(crate) body: Rc<[u8]>,
+    pub(crate) tick: Tick,
+    pub(crate) by: Option<Actor>,
+    pub(crate) state: RequestState,
+    pub(crate) reply: Option<(Rc<Reply>, View)>,
     /// The replica that answered a read that bypassed the log, and so has no reply.
-    pub local_replica: Option<ReplicaId>,
+    pub(crate) local_replica: Option<ReplicaId>,
     /// The result of such a read.
-    pub local_result: Option<Rc<[u8]>>,
-    pub is_sent: bool,
+    pub(crate) local_result: Option<Rc<[u8]>>,
+    pub(crate) is_sent: bool,
     /// The number of replies to tracked requests when it was first sent, or until then, when it was queued.
     replies_at_start: u32,
     /// That number before its own reply.
     replies_at_end: Option<u32>,
-    pub progress: progress::Progress,
+    pub(crate) progress: progress::Progress,
 }
 
 #[derive(Debug)]
@@ -75,7 +75,7 @@ pub(crate) struct RequestTracker {
 
 impl RequestTracker {
     /// Starts tracking a request. Call this before passing the request to the client.
-    pub fn track(&mut self, tick: Tick, client: ClientId, group: GroupId, body: Rc<[u8]>) {
+    pub(crate) fn track(&mut self, tick: Tick, client: ClientId, group: GroupId, body: Rc<[u8]>) {
         let id = self.requests.back().map_or(0, |it| it.id + 1);
         if self.requests.len() >= REQUESTS_KEPT
             && let Some(oldest) = self
@@ -104,7 +104,7 @@ impl RequestTracker {
     }
 
     /// Completes the request that was just tracked with a replica's local answer.
-    pub fn answer_latest_locally(&mut self, replica: ReplicaId, result: Option<Rc<[u8]>>) {
+    pub(crate) fn answer_latest_locally(&mut self, replica: ReplicaId, result: Option<Rc<[u8]>>) {
         if let Some(request) = self.requests.back_mut() {
             request.state = RequestState::Acknowledged;
             request.local_replica = Some(replica);
@@ -113,12 +113,12 @@ impl RequestTracker {
     }
 
     /// The tracked requests, oldest first.
-    pub fn requests(&self) -> &VecDeque<TrackedRequest> {
+    pub(crate) fn requests(&self) -> &VecDeque<TrackedRequest> {
         &self.requests
     }
 
     #[inline]
-    pub fn observe(&mut self, event: &EventKind) {
+    pub(crate) fn observe(&mut self, event: &EventKind) {
         match event {
             EventKind::Acted(sourced) => self.actor = Some(sourced.by),
             EventKind::Noted {
@@ -207,7 +207,7 @@ impl RequestTracker {
 
 impl TrackedRequest {
     /// Whether its client had the reply before `other` was first sent.
-    pub fn precedes(&self, other: &Self) -> bool {
+    pub(crate) fn precedes(&self, other: &Self) -> bool {
         self.replies_at_end
             .is_some_and(|end| end < other.replies_at_start)
     }

@@ -1,5 +1,5 @@
 //! The deterministic async runtime: executor, virtual time, and skipping of idle ticks.
 
-pub mod executor;
-pub mod oneshot;
-pub mod timer;
+pub(crate) mod executor;
+pub(crate) mod oneshot;
+pub(crate) mod timer;

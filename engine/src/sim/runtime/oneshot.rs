@@ -7,12 +7,12 @@ use std::rc::Rc;
 use std::task::{Context, Poll, Waker};
 
 /// The receiving end. It stays pending forever if the [`Resolver`] is dropped, as in a crash.
-pub struct Promise<T> {
+pub(crate) struct Promise<T> {
     cell: Rc<RefCell<Cell<T>>>,
 }
 
 /// The sending end.
-pub struct Resolver<T> {
+pub(crate) struct Resolver<T> {
     cell: Rc<RefCell<Cell<T>>>,
 }
 
@@ -23,7 +23,7 @@ struct Cell<T> {
 
 /// Creates a oneshot channel.
 #[must_use]
-pub fn promise<T>() -> (Resolver<T>, Promise<T>) {
+pub(crate) fn promise<T>() -> (Resolver<T>, Promise<T>) {
     let cell = Rc::new(RefCell::new(Cell {
         value: None,
         waker: None,
@@ -45,7 +45,7 @@ impl<T> Resolver<T> {
     }
 
     /// Sends the value and wakes the waiting task.
-    pub fn resolve(self, value: T) {
+    pub(crate) fn resolve(self, value: T) {
         let mut cell = self.cell.borrow_mut();
         cell.value = Some(value);
         let waker = cell.waker.take();

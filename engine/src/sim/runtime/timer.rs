@@ -12,46 +12,46 @@ use crate::scenario::Skew;
 use crate::sim::runtime::oneshot::store_waker;
 
 /// The wall-clock time at which every run starts: 2026-01-01T00:00:00Z, in Unix microseconds.
-pub const EPOCH_REALTIME_MICROS: u64 = 1_767_225_600_000_000;
+pub(crate) const EPOCH_REALTIME_MICROS: u64 = 1_767_225_600_000_000;
 
 /// Cancelled timers are purged once they make up most of the heap and reach this number.
 const SWEEP_MIN: usize = 64;
 
 /// A shared handle to the virtual clock.
 #[derive(Clone, Default)]
-pub struct Clock {
+pub(crate) struct Clock {
     inner: Rc<Inner>,
 }
 
 /// A future that completes at a deadline fixed on creation. Dropping it cancels the timer.
-pub struct Sleep {
+pub(crate) struct Sleep {
     clock: Rc<Inner>,
     cell: Rc<SleepCell>,
 }
 
 /// A caller's tag for a timer, returned unchanged when the timer fires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Alarm {
+pub(crate) struct Alarm {
     /// The replica that set the alarm.
-    pub owner: u16,
+    pub(crate) owner: u16,
     /// An id chosen by the owner, such as a disk operation's number.
-    pub number: u64,
+    pub(crate) number: u64,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct FiredTimer {
+pub(crate) struct FiredTimer {
     /// The timer's position in creation order.
-    pub sequence: u64,
+    pub(crate) sequence: u64,
     /// The deadline, in microseconds since the start of the run.
-    pub deadline_micros: u64,
+    pub(crate) deadline_micros: u64,
     /// The alarm's tag, or `None` if the timer woke a sleeping task.
-    pub alarm: Option<Alarm>,
+    pub(crate) alarm: Option<Alarm>,
 }
 
 /// A replica's wall clock, used for timestamps: true time plus an offset and drift. The skew
 /// survives crashes and does not affect timers.
 #[derive(Clone)]
-pub struct ReplicaClock {
+pub(crate) struct ReplicaClock {
     clock: Clock,
     error: Rc<Cell<ClockError>>,
 }
@@ -101,25 +101,25 @@ enum SleepState {
 
 impl Clock {
     #[must_use]
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self::default()
     }
 
     /// Microseconds since the start of the run.
     #[must_use]
-    pub fn now_micros(&self) -> u64 {
+    pub(crate) fn now_micros(&self) -> u64 {
         self.inner.now_micros.get()
     }
 
     /// Returns the true wall-clock time, without skew, in Unix microseconds.
     #[must_use]
-    pub fn realtime_micros(&self) -> u64 {
+    pub(crate) fn realtime_micros(&self) -> u64 {
         EPOCH_REALTIME_MICROS + self.now_micros()
     }
 
     /// Sleeps for `duration_micros` from this call, not from the first poll. Zero is ready at once.
     #[must_use]
-    pub fn sleep(&self, duration_micros: u64) -> Sleep {
+    pub(crate) fn sleep(&self, duration_micros: u64) -> Sleep {
         let state = match duration_micros {
             0 => SleepState::Fired,
             _ => SleepState::Waiting,
@@ -139,7 +139,7 @@ impl Clock {
 
     /// Sets an alarm, which [`Clock::fire_next`] returns when it is due. Alarms cannot be
     /// cancelled, so the owner must ignore stale ones.
-    pub fn set_alarm(&self, duration_micros: u64, alarm: Alarm) -> u64 {
+    pub(crate) fn set_alarm(&self, duration_micros: u64, alarm: Alarm) -> u64 {
         self.set(duration_micros, TimerKind::Alarm(alarm))
     }
 
@@ -159,14 +159,14 @@ impl Clock {
     }
 
     /// Advances time. Due timers fire only through [`Clock::fire_next`].
-    pub fn advance(&self, micros: u64) {
+    pub(crate) fn advance(&self, micros: u64) {
         self.inner.now_micros.set(self.now_micros() + micros);
     }
 
     /// Fires the earliest due timer and wakes its task. Ties fire in creation order. Firing one at
     /// a time lets the caller pause between any two.
     #[inline]
-    pub fn fire_next(&self) -> Option<FiredTimer> {
+    pub(crate) fn fire_next(&self) -> Option<FiredTimer> {
         let now = self.now_micros();
         while self.inner.next_micros.get() <= now {
             let mut timers = self.inner.timers.borrow_mut();
@@ -199,7 +199,7 @@ impl Clock {
 
     /// Returns the earliest deadline, even of a cancelled timer, in microseconds since the start.
     #[must_use]
-    pub fn next_deadline_micros(&self) -> Option<u64> {
+    pub(crate) fn next_deadline_micros(&self) -> Option<u64> {
         let next = self.inner.next_micros.get();
         (next != u64::MAX).then_some(next)
     }
@@ -218,7 +218,8 @@ impl Clock {
 
     /// Returns the number of timers in the heap, including cancelled ones not yet purged.
     #[must_use]
-    pub fn timers(&self) -> usize {
+    #[cfg(test)]
+    pub(crate) fn timers(&self) -> usize {
         self.inner.timers.borrow().heap.len()
     }
 }
@@ -311,7 +312,7 @@ impl Drop for Sleep {
 
 impl ReplicaClock {
     #[must_use]
-    pub fn new(clock: Clock) -> Self {
+    pub(crate) fn new(clock: Clock) -> Self {
         Self {
             clock,
             error: Rc::default(),
@@ -320,14 +321,14 @@ impl ReplicaClock {
 
     /// Returns this replica's skewed wall-clock time, in Unix microseconds.
     #[must_use]
-    pub fn realtime_micros(&self) -> u64 {
+    pub(crate) fn realtime_micros(&self) -> u64 {
         let true_time = self.clock.realtime_micros();
         true_time.saturating_add_signed(self.offset_micros())
     }
 
     /// Returns the current difference from true time, including accumulated drift.
     #[must_use]
-    pub fn offset_micros(&self) -> i64 {
+    pub(crate) fn offset_micros(&self) -> i64 {
         let ClockError { skew, since_micros } = self.error.get();
         let since = self.clock.now_micros().saturating_sub(since_micros);
         let since = i64::try_from(since).unwrap_or(i64::MAX);
@@ -336,12 +337,12 @@ impl ReplicaClock {
     }
 
     #[must_use]
-    pub fn drift_ppm(&self) -> i32 {
+    pub(crate) fn drift_ppm(&self) -> i32 {
         self.error.get().skew.drift_ppm
     }
 
     /// Sets the clock's offset and drift rate, discarding any accumulated drift.
-    pub fn set_skew(&self, skew: Skew) {
+    pub(crate) fn set_skew(&self, skew: Skew) {
         let since_micros = self.clock.now_micros();
         self.error.set(ClockError { skew, since_micros });
     }

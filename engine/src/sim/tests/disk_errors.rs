@@ -11,6 +11,7 @@ use vsr::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
 use vsr::shard::storage::sync;
 
 use crate::run::Simulation;
+use crate::scenario::fault::FaultKind;
 use crate::testing::{
     assert_converges, assert_reached, count_protocol_events, filter_map_events, hashes,
     inspect_replica, simulate, simulate_to_convergence, simulation_from_url,
@@ -77,7 +78,7 @@ fn successful_fsync_after_a_failed_one_never_returns() {
     let sim = simulation_from_url("v=1&load=0");
     let simulator = sim.simulator();
     let (bus, world) = (simulator.bus(R1), simulator.world());
-    world.disk(R1).set_sync_failing(true);
+    world.disk(R1).set_fault(FaultKind::FailingFsync, true);
     let mut syncs = [(); 2].map(|()| Box::pin(sync(&bus, GROUP_PARTITION_0)));
     let mut context = Context::from_waker(Waker::noop());
     let mut are_pending = || {

@@ -8,12 +8,11 @@ use vsr::message::MessageKind;
 use crate::trace::class::is_major;
 use crate::trace::event::{EventKind, PacketOutcome};
 
-/// What happened in a moment. Unstable.
+/// What happened in a moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum MomentKind {
+pub(crate) enum MomentKind {
     /// An action that is not a `Fault`. A crash, kill or restart follows its action as another moment.
     Action,
     /// An action that belongs on the timeline.

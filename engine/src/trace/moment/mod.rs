@@ -21,9 +21,9 @@ use super::event::{Actor, Event, EventKind};
 use super::milestones::MilestoneKind;
 use super::text::{Context, Row};
 pub(crate) use compared::{Compared, Counted, refusal_label};
-pub use kind::MomentKind;
+pub(crate) use kind::MomentKind;
 
-/// One thing that happened. Unstable.
+/// One thing that happened.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct Moment {

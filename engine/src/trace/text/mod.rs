@@ -103,13 +103,13 @@ impl fmt::Display for Row {
 
 /// The surrounding events and cluster size needed to describe an event.
 #[derive(Clone, Copy, Debug)]
-pub struct Context<'a> {
+pub(crate) struct Context<'a> {
     /// The cluster size that the event's replica is configured with.
-    pub replica_count: u8,
+    pub(crate) replica_count: u8,
     /// All retained events.
-    pub events: &'a VecDeque<Event>,
+    pub(crate) events: &'a VecDeque<Event>,
     /// The index in `events` of the event being described.
-    pub place: usize,
+    pub(crate) place: usize,
 }
 
 /// Describes a `Merged` event whose log is the primary's own, because M08 skipped the merge.
@@ -215,14 +215,8 @@ impl<'a> Context<'a> {
     }
 }
 
-/// Describes an event of a run with the default quorum sizes. [`Recorder::rows`](super::Recorder::rows)
-/// uses the run's own.
-#[must_use]
-pub fn describe(event: &Event, context: &Context) -> Row {
-    describe_with(event, context, Quorums::of(context.replica_count))
-}
-
-pub(crate) fn describe_with(event: &Event, context: &Context, quorums: Quorums) -> Row {
+/// Describes an event as a row of the event log.
+pub(crate) fn describe(event: &Event, context: &Context, quorums: Quorums) -> Row {
     let mut row = Row {
         number: event.number,
         tick: event.tick,

@@ -36,7 +36,7 @@ pub(crate) fn describe_action(action: Action) -> String {
 
 /// Describes an action briefly, with its group if it names one: `crash R2`.
 #[must_use]
-pub fn action_summary(Action { verb, group }: Action) -> String {
+pub(crate) fn action_summary(Action { verb, group }: Action) -> String {
     append_group(verb.words(), group)
 }
 

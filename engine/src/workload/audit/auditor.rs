@@ -36,7 +36,7 @@ const FINDINGS_MAX: usize = 64;
 const REGISTERS_MAX: usize = 16;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub enum AuditInvariant {
+pub(crate) enum AuditInvariant {
     /// Durability: acknowledged writes are not lost.
     I4,
     /// Each request executes exactly once.
@@ -51,17 +51,17 @@ pub enum AuditInvariant {
 
 /// An invariant violation found in a reply, a committed entry or a replica's final state.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AuditFinding {
-    pub property: AuditInvariant,
-    pub op: Op,
-    pub client: Option<ClientId>,
+pub(crate) struct AuditFinding {
+    pub(crate) property: AuditInvariant,
+    pub(crate) op: Op,
+    pub(crate) client: Option<ClientId>,
     /// A one-sentence description for the user.
-    pub text: String,
+    pub(crate) text: String,
 }
 
 /// Checks one consensus group against its reference model.
 #[derive(Debug)]
-pub struct Auditor {
+pub(crate) struct Auditor {
     pub(in crate::workload) model: ReferenceModel,
     sessions: Sessions,
     /// The last op that the reference model executed.
@@ -125,13 +125,13 @@ struct Registration {
 impl Auditor {
     /// Creates a topic partition's auditor, for `sessions_max` sessions.
     #[must_use]
-    pub fn for_partition(sessions_max: u32, retention: impl Into<Retention>) -> Self {
+    pub(crate) fn for_partition(sessions_max: u32, retention: impl Into<Retention>) -> Self {
         let model = PartitionModel::new(retention.into());
         Self::new(sessions_max, ReferenceModel::Partition(model))
     }
 
     #[must_use]
-    pub fn for_metadata(sessions_max: u32, genesis: &Genesis) -> Self {
+    pub(crate) fn for_metadata(sessions_max: u32, genesis: &Genesis) -> Self {
         let model = MetadataModel::new(genesis);
         Self::new(sessions_max, ReferenceModel::Metadata(model))
     }
@@ -160,7 +160,7 @@ impl Auditor {
     /// Whether an auditor needs this event.
     #[must_use]
     #[inline]
-    pub fn is_relevant(event: &EventKind) -> bool {
+    pub(crate) fn is_relevant(event: &EventKind) -> bool {
         match event {
             EventKind::Requested { attempts, .. } => *attempts == 0,
             EventKind::Replied { .. } | EventKind::SessionLost { .. } => true,
@@ -181,7 +181,7 @@ impl Auditor {
     }
 
     /// Processes an event of this group or its clients. Irrelevant events are ignored.
-    pub fn observe(&mut self, event: &EventKind) {
+    pub(crate) fn observe(&mut self, event: &EventKind) {
         if self.has_ended {
             return;
         }
@@ -230,7 +230,7 @@ impl Auditor {
     }
 
     /// Records that a client sent a request for the first time.
-    pub fn on_requested(
+    pub(crate) fn on_requested(
         &mut self,
         client: ClientId,
         session: Op,
@@ -251,7 +251,7 @@ impl Auditor {
 
     /// Records that a replica executed an entry. `effect` is false if the replica skipped it as a
     /// duplicate or for an expired session. Only the first execution of each op is checked.
-    pub fn on_committed(&mut self, prepare: &Prepare, effect: bool) {
+    pub(crate) fn on_committed(&mut self, prepare: &Prepare, effect: bool) {
         let header = &prepare.header;
         if header.op <= self.executed {
             return;
@@ -394,7 +394,7 @@ impl Auditor {
     }
 
     /// Checks a reply that a client accepted.
-    pub fn on_replied(&mut self, client: ClientId, reply: &Reply) {
+    pub(crate) fn on_replied(&mut self, client: ClientId, reply: &Reply) {
         if let Ok(Answer::Noted { consumer, offset }) = Answer::decode(&reply.result)
             && self.model.partition().is_some()
         {
@@ -544,7 +544,7 @@ impl Auditor {
     }
 
     /// Records that a client lost its session. Its in-flight requests may or may not execute.
-    pub fn on_session_lost(&mut self, client: ClientId) {
+    pub(crate) fn on_session_lost(&mut self, client: ClientId) {
         let mut settled = Vec::new();
         for (key, sent) in self.in_flight.iter_mut() {
             if key.0 == client {
@@ -590,7 +590,7 @@ impl Auditor {
     }
 
     /// Returns the findings since the last call.
-    pub fn take_findings(&mut self) -> Vec<AuditFinding> {
+    pub(crate) fn take_findings(&mut self) -> Vec<AuditFinding> {
         std::mem::take(&mut self.findings)
     }
 
@@ -603,32 +603,34 @@ impl Auditor {
 
     /// The partition state that the request generator needs. The metadata group has the default.
     #[must_use]
-    pub fn partition_summary(&self) -> PartitionSummary {
+    pub(crate) fn partition_summary(&self) -> PartitionSummary {
         let model = self.model.partition();
         model.map(PartitionModel::summary).unwrap_or_default()
     }
 
     /// The last op that the reference model executed.
     #[must_use]
-    pub fn executed(&self) -> Op {
+    pub(crate) fn executed(&self) -> Op {
         self.executed
     }
 
     /// The highest op whose reply a client accepted.
     #[must_use]
-    pub fn acknowledged(&self) -> Op {
+    #[cfg(test)]
+    pub(crate) fn acknowledged(&self) -> Op {
         self.acknowledged
     }
 
     /// Returns the outcome counts of the accepted replies.
     #[must_use]
-    pub fn coverage(&self) -> &Coverage {
+    pub(crate) fn coverage(&self) -> &Coverage {
         &self.coverage
     }
 
     /// The number of replies checked against the model, which is used to detect a vacuous run.
     #[must_use]
-    pub fn replies_checked(&self) -> u64 {
+    #[cfg(test)]
+    pub(crate) fn replies_checked(&self) -> u64 {
         self.replies_checked
     }
 }

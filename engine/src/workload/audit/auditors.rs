@@ -10,7 +10,6 @@ use vsr::events::protocol::ProtocolEvent;
 use vsr::ids::{GROUP_METADATA, GroupId, Op, ReplicaId, Tick, View};
 use vsr::io::Durability;
 use vsr::login::LoginOutcome;
-use vsr::machine::metadata::Command;
 use vsr::machine::{Genesis, Machine, Retention};
 use vsr::message::Frame;
 use vsr::shard::bus::Admission;
@@ -83,20 +82,20 @@ impl Auditors {
 
     /// Replaces the retention of the options, with which topic partitions discard their oldest messages.
     #[must_use]
-    pub fn with_retention(self, retention: Retention) -> Self {
+    pub(crate) fn with_retention(self, retention: Retention) -> Self {
         Self { retention, ..self }
     }
 
     /// Enables login auditing. `root_password` is the root user's plaintext password.
     #[must_use]
-    pub fn with_logins(mut self, root_password: &Rc<[u8]>) -> Self {
+    pub(crate) fn with_logins(mut self, root_password: &Rc<[u8]>) -> Self {
         let model = self.metadata_model();
         self.accounts = model.map(|model| Accounts::new(model, root_password));
         self
     }
 
     /// Records a metadata request, and the plaintext secrets behind the hashes that will be logged.
-    pub fn on_metadata_request(&mut self, now: Tick, body: &[u8], hashed: &[HashedSecret]) {
+    pub(crate) fn on_metadata_request(&mut self, now: Tick, body: &[u8], hashed: &[HashedSecret]) {
         let executed = self.executed(GROUP_METADATA);
         if let Some(accounts) = &mut self.accounts {
             accounts.on_request(now, body);
@@ -108,7 +107,7 @@ impl Auditors {
 
     /// Whether any auditor needs this event.
     #[must_use]
-    pub fn is_relevant(event: &EventKind) -> bool {
+    pub(crate) fn is_relevant(event: &EventKind) -> bool {
         let is_login = matches!(
             event,
             EventKind::Noted {
@@ -120,7 +119,7 @@ impl Auditors {
     }
 
     /// Processes an event of a group or its clients. Irrelevant events are ignored.
-    pub fn observe(&mut self, group: GroupId, event: &EventKind) {
+    pub(crate) fn observe(&mut self, group: GroupId, event: &EventKind) {
         if let EventKind::Noted {
             note: ProtocolEvent::LoginJudged(login),
             ..
@@ -309,11 +308,11 @@ impl Auditors {
     }
 
     /// Iterates over the audited groups in id order.
-    pub fn groups(&self) -> impl Iterator<Item = GroupId> {
+    pub(crate) fn groups(&self) -> impl Iterator<Item = GroupId> {
         self.groups.keys().copied()
     }
 
-    pub fn stop_auditing(&mut self, group: GroupId) {
+    pub(crate) fn stop_auditing(&mut self, group: GroupId) {
         self.deleted.retain(|&other| other != group);
         self.offsets.remove(&group);
         if let Some(auditor) = self.groups.remove(&group) {
@@ -347,7 +346,7 @@ impl Auditors {
     }
 
     /// Compares a replica's final state machine, as of op `executed`, with the group's model.
-    pub fn check_machine(
+    pub(crate) fn check_machine(
         &mut self,
         group: GroupId,
         replica: ReplicaId,
@@ -362,44 +361,44 @@ impl Auditors {
 
     /// The number of messages that were verified on at least two replicas.
     #[must_use]
-    pub fn messages_compared(&self) -> u64 {
+    pub(crate) fn messages_compared(&self) -> u64 {
         let auditors = self.groups.values();
         auditors.map(Auditor::messages_compared).sum()
     }
 
     /// Whether any live partition has acknowledged messages that replicas can be checked against.
     #[must_use]
-    pub fn can_compare_messages(&self) -> bool {
+    pub(crate) fn can_compare_messages(&self) -> bool {
         let mut auditors = self.groups.iter();
         auditors.any(|(&group, auditor)| self.is_alive(group) && auditor.can_compare_messages())
     }
 
     #[must_use]
-    pub fn have_findings(&self) -> bool {
+    pub(crate) fn have_findings(&self) -> bool {
         !self.findings.is_empty()
     }
 
     /// Returns the findings since the last call, each with its group.
-    pub fn take_findings(&mut self) -> Vec<(GroupId, AuditFinding)> {
+    pub(crate) fn take_findings(&mut self) -> Vec<(GroupId, AuditFinding)> {
         std::mem::take(&mut self.findings)
     }
 
     /// Returns a group's auditor, which exists from the group's first event.
     #[must_use]
-    pub fn get(&self, group: GroupId) -> Option<&Auditor> {
+    pub(crate) fn get(&self, group: GroupId) -> Option<&Auditor> {
         self.groups.get(&group)
     }
 
     /// Whether `group` is a topic partition that exists as of the latest executed metadata op.
     #[must_use]
-    pub fn is_alive(&self, group: GroupId) -> bool {
+    pub(crate) fn is_alive(&self, group: GroupId) -> bool {
         self.metadata_model()
             .is_some_and(|model| model.has_partition(group))
     }
 
     /// The topic partitions that exist as of the latest executed metadata op, in id order.
     #[must_use]
-    pub fn live_groups(&self) -> Vec<GroupId> {
+    pub(crate) fn live_groups(&self) -> Vec<GroupId> {
         let rows = self.metadata_model().map(|model| &model.partitions);
         let mut groups: Vec<GroupId> = rows.into_iter().flatten().map(|row| row.group).collect();
         sort_by(&mut groups, Ord::cmp);
@@ -408,15 +407,16 @@ impl Auditors {
 
     /// Builds a request that deletes the topic containing partition `group`, if that exists.
     #[must_use]
-    pub fn delete_topic_request(&self, group: GroupId) -> Option<Rc<[u8]>> {
+    #[cfg(test)]
+    pub(crate) fn delete_topic_request(&self, group: GroupId) -> Option<Rc<[u8]>> {
         let mut rows = self.metadata_model()?.partitions.iter();
         let of = rows.find(|row| row.group == group)?.topic;
-        Some(Command::DeleteTopic { of }.encode())
+        Some(vsr::machine::metadata::Command::DeleteTopic { of }.encode())
     }
 
     /// Returns the state of a topic partition that the request generator needs.
     #[must_use]
-    pub fn partition_summary(&self, group: GroupId) -> PartitionSummary {
+    pub(crate) fn partition_summary(&self, group: GroupId) -> PartitionSummary {
         self.groups
             .get(&group)
             .map(Auditor::partition_summary)
@@ -433,13 +433,14 @@ impl Auditors {
 
     /// The number of login results checked against the model.
     #[must_use]
-    pub fn logins_checked(&self) -> u64 {
+    #[cfg(test)]
+    pub(crate) fn logins_checked(&self) -> u64 {
         self.accounts().map_or(0, Accounts::logins_checked)
     }
 
     /// The last op that the group's reference model executed.
     #[must_use]
-    pub fn executed(&self, group: GroupId) -> Op {
+    pub(crate) fn executed(&self, group: GroupId) -> Op {
         self.groups.get(&group).map_or(Op(0), Auditor::executed)
     }
 
@@ -450,7 +451,7 @@ impl Auditors {
 
     /// Returns the outcome counts of the accepted replies, summed over all groups.
     #[must_use]
-    pub fn coverage(&self) -> Coverage {
+    pub(crate) fn coverage(&self) -> Coverage {
         let mut all = self.removed_coverage.clone();
         for auditor in self.groups.values() {
             all.add(auditor.coverage());
@@ -460,13 +461,14 @@ impl Auditors {
 
     /// The number of replies checked against a model, which is used to detect a vacuous run.
     #[must_use]
-    pub fn replies_checked(&self) -> u64 {
+    pub(crate) fn replies_checked(&self) -> u64 {
         self.replies_checked
     }
 
     /// The number of events ignored because their group was unknown or deleted long ago.
     #[must_use]
-    pub fn unaudited_events(&self) -> u64 {
+    #[cfg(test)]
+    pub(crate) fn unaudited_events(&self) -> u64 {
         self.unaudited_events
     }
 }

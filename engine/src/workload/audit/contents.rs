@@ -11,7 +11,7 @@ use crate::workload::model::difference;
 
 impl Auditor {
     /// Compares a replica's state machine, as of op `executed`, with the model.
-    pub fn check_machine(&mut self, replica: ReplicaId, executed: Op, machine: &Machine) {
+    pub(crate) fn check_machine(&mut self, replica: ReplicaId, executed: Op, machine: &Machine) {
         match machine {
             Machine::Metadata(metadata) => {
                 self.check_catalogue(replica, executed, &metadata.catalogue());
@@ -24,7 +24,12 @@ impl Auditor {
 
     /// Compares a replica's streams and users with the model. A lagging replica is skipped, because
     /// the model keeps only its latest state.
-    pub fn check_catalogue(&mut self, replica: ReplicaId, executed: Op, catalogue: &Catalogue) {
+    pub(crate) fn check_catalogue(
+        &mut self,
+        replica: ReplicaId,
+        executed: Op,
+        catalogue: &Catalogue,
+    ) {
         let Some(model) = self.model.metadata() else {
             return;
         };
@@ -38,7 +43,7 @@ impl Auditor {
 
     /// Compares a replica's messages and their offsets with the log up to op `executed`. The cost
     /// is linear in the partition's size, so call it only at the end of a run.
-    pub fn check_contents<'a>(
+    pub(crate) fn check_contents<'a>(
         &mut self,
         replica: ReplicaId,
         executed: Op,
@@ -90,14 +95,14 @@ impl Auditor {
 
     /// The number of messages that were verified on at least two replicas.
     #[must_use]
-    pub fn messages_compared(&self) -> u64 {
+    pub(crate) fn messages_compared(&self) -> u64 {
         let holders = self.verified_replicas.values();
         holders.filter(|holders| holders.len() > 1).count() as u64
     }
 
     /// Whether there are acknowledged messages that replicas can be checked against.
     #[must_use]
-    pub fn can_compare_messages(&self) -> bool {
+    pub(crate) fn can_compare_messages(&self) -> bool {
         !self.is_out_of_sync && self.acknowledged_messages > 0
     }
 

@@ -64,18 +64,18 @@ struct RecordedOperation {
 /// The result of checking one group's history for linearizability.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HistoryFinding {
-    pub group: GroupId,
+    pub(crate) group: GroupId,
     /// The number of operations checked, excluding reads that got no reply.
-    pub operations: usize,
+    pub(crate) operations: usize,
     pub searched: SearchResult,
     /// A one-sentence explanation if the history is not linearizable.
-    pub text: Option<String>,
+    pub(crate) text: Option<String>,
 }
 
 impl Histories {
     /// Creates empty histories for topic partitions with this retention.
     #[must_use]
-    pub fn new(retention: impl Into<Retention>) -> Self {
+    pub(crate) fn new(retention: impl Into<Retention>) -> Self {
         Self {
             retention: retention.into(),
             groups: VecMap::new(),
@@ -84,7 +84,7 @@ impl Histories {
 
     /// Records an event. Events that clients cannot observe are ignored.
     #[inline]
-    pub fn observe(&mut self, event: &Event) {
+    pub(crate) fn observe(&mut self, event: &Event) {
         // The linearizability checker has a model only for topic partitions.
         if event.kind.group() == Some(GROUP_METADATA) {
             return;
@@ -173,7 +173,7 @@ impl Histories {
 
     /// Removes a finished group's history and returns it on its own.
     #[must_use]
-    pub fn take(&mut self, group: GroupId) -> Self {
+    pub(crate) fn take(&mut self, group: GroupId) -> Self {
         let history = self.groups.remove(&group);
         Self {
             retention: self.retention,
@@ -185,12 +185,12 @@ impl Histories {
     }
 
     /// Discards a group's history without checking it. Returns whether there was one.
-    pub fn discard(&mut self, group: GroupId) -> bool {
+    pub(crate) fn discard(&mut self, group: GroupId) -> bool {
         self.groups.remove(&group).is_some()
     }
 
     #[must_use]
-    pub fn groups(&self) -> Vec<GroupId> {
+    pub(crate) fn groups(&self) -> Vec<GroupId> {
         self.groups.keys().copied().collect()
     }
 

@@ -20,7 +20,7 @@ const REFUSALS: [LoginRefusal; 4] = [
 ];
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum GeneratedLogin {
+pub(crate) enum GeneratedLogin {
     /// The client uses these credentials from now on.
     Switch(Credentials),
     /// The client tries these credentials once, and keeps its current account.

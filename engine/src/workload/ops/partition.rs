@@ -11,7 +11,7 @@ use crate::workload::action::Action;
 use crate::workload::outcome::Outcome;
 
 /// Number of distinct consumer ids that the workload uses.
-pub const CONSUMERS: u8 = 4;
+pub(crate) const CONSUMERS: u8 = 4;
 /// Maximum number of messages that a generated poll requests.
 const POLL_COUNT_MAX: u32 = 8;
 /// Maximum size of a randomly sized batch.

@@ -1,6 +1,8 @@
 //! The WAL recovery table covers every pair of header and prepare states exactly once, and never discards an
 //! op that may have been acked.
 
+use std::collections::BTreeMap;
+
 use super::*;
 use crate::ids::{Checksum, GROUP_PARTITION_0};
 
@@ -90,7 +92,7 @@ fn entry_beyond_the_wal_is_discarded() {
     let headers = [(SLOT, header_of(&beyond))].into_iter().collect();
     let prepares = [(SLOT, beyond)].into_iter().collect();
     let marks = Marks::default();
-    let wal = recover_slots(&headers, &prepares, WINDOW, &marks, None);
+    let wal = recover_wal(&headers, &prepares, WINDOW, &marks, None);
     marks.assert_hit(Mark::SlotBeyondWal);
     assert_eq!(
         (wal.prepares.len(), wal.unreadable.len(), wal.cut),
@@ -200,7 +202,11 @@ fn recovery_lists_prepares_header_rewrites_and_unreadable_slots_in_op_order() {
         (4, Sector::Damaged),
     ]
     .into();
-    let wal = recover_wal(&headers, &prepares, WINDOW);
+    let (headers, prepares) = (
+        headers.into_iter().collect(),
+        prepares.into_iter().collect(),
+    );
+    let wal = recover_wal(&headers, &prepares, WINDOW, &Marks::default(), None);
     let ops = |found: &[Rc<Prepare>]| -> Vec<u64> {
         found.iter().map(|prepare| prepare.header.op.0).collect()
     };

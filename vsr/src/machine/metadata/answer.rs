@@ -80,7 +80,7 @@ pub enum Refusal {
 
 impl Refusal {
     /// Every variant, indexed by its wire code.
-    pub const ALL: [Self; 22] = [
+    pub(crate) const ALL: [Self; 22] = [
         Self::Undecodable,
         Self::StreamNotFound,
         Self::TopicNotFound,

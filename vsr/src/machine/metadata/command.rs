@@ -10,7 +10,7 @@ use crate::protocol::io::{Durability, Malformed};
 /// Maximum number of partitions that one command creates or deletes.
 pub const PARTITIONS_AT_ONCE_MAX: u8 = 4;
 /// Maximum length of a hash or salt.
-pub const SECRET_BYTES_MAX: usize = 64;
+pub(crate) const SECRET_BYTES_MAX: usize = 64;
 /// The lowest tag byte of metadata requests and replies. All topic partition tags are lower.
 pub(in crate::machine) const TAG_MIN: u8 = 128;
 

@@ -6,7 +6,7 @@ use crate::protocol::io::{Durability, Malformed};
 
 /// Returns a short description of a request body.
 #[must_use]
-pub fn describe(body: &[u8]) -> String {
+pub(crate) fn describe(body: &[u8]) -> String {
     let Ok(command) = Command::decode(body) else {
         return format!("malformed {}-byte command", body.len());
     };
@@ -64,7 +64,7 @@ pub fn describe(body: &[u8]) -> String {
 
 /// Returns a short description of a reply body.
 #[must_use]
-pub fn describe_answer(result: &[u8]) -> String {
+pub(crate) fn describe_answer(result: &[u8]) -> String {
     match Answer::decode(result) {
         Ok(answer) => answer.describe(),
         Err(Malformed) => format!("malformed {}-byte reply", result.len()),
@@ -122,7 +122,7 @@ impl Answer {
 
 impl Refusal {
     #[must_use]
-    pub fn describe(self) -> &'static str {
+    pub(crate) fn describe(self) -> &'static str {
         match self {
             Self::Undecodable => "malformed command",
             Self::StreamNotFound => "stream not found",

@@ -13,16 +13,15 @@ mod streams;
 mod users;
 
 pub use answer::{Answer, Catalogue, ConsumerGroupView, Refusal, StreamView, TopicView, UserView};
-pub use command::{
-    Command, ConsumerGroupPath, PARTITIONS_AT_ONCE_MAX, Password, SECRET_BYTES_MAX, TopicPath,
-};
+pub use command::{Command, ConsumerGroupPath, PARTITIONS_AT_ONCE_MAX, Password, TopicPath};
 pub use consumer_groups::MEMBERS_MAX;
-pub use display::{describe, describe_answer};
+pub(crate) use display::{describe, describe_answer};
 pub use streams::{
     CONSUMER_GROUPS_OF_TOPIC_MAX, PARTITIONS_ALIVE_MAX, PARTITIONS_OF_TOPIC_MAX, STREAMS_MAX,
     TOPICS_OF_STREAM_MAX,
 };
-pub use users::{StoredPassword, TOKENS_MAX, Token, USERS_MAX, User};
+pub(crate) use users::Token;
+pub use users::{StoredPassword, TOKENS_MAX, USERS_MAX, User};
 
 use crate::collections::{VecMap, sort_by_key};
 use crate::digest::{Field, checksum_bytes, mix};
@@ -39,8 +38,6 @@ pub struct Metadata {
     users: VecMap<UserId, User>,
     last: LastIds,
     digest: u64,
-    /// Partition creations and deletions not yet passed to the replica. Not replicated state.
-    changes: Vec<GroupChange>,
 }
 
 /// The last id allocated for each kind of entity. Ids are never reused.
@@ -76,21 +73,11 @@ impl Default for Genesis {
 pub struct PartitionGroup {
     pub group: GroupId,
     /// Inherited from the topic.
-    pub durability: Durability,
-    pub stream: StreamId,
+    pub(crate) durability: Durability,
+    pub(crate) stream: StreamId,
     pub topic: TopicId,
     /// Zero-based index within the topic.
-    pub partition: u8,
-}
-
-/// A change to the set of topic partition groups that replicas must run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum GroupChange {
-    Created(PartitionGroup),
-    /// The group is deleted permanently. Its id is never reused.
-    Deleted {
-        group: GroupId,
-    },
+    pub(crate) partition: u8,
 }
 
 /// The header fields of a log entry that commands depend on.
@@ -181,7 +168,6 @@ impl Metadata {
                 consumer_group: ConsumerGroupId(0),
             },
             digest: 0,
-            changes: Vec::new(),
         }
     }
 
@@ -277,12 +263,6 @@ impl Metadata {
             ));
         }
         fields
-    }
-
-    /// Returns the topic partitions created or deleted since the last call, in order. A snapshot
-    /// restore reports none: compare [`Metadata::groups`] with the running groups instead.
-    pub fn take_changes(&mut self) -> Vec<GroupChange> {
-        std::mem::take(&mut self.changes)
     }
 
     /// Returns the groups of all topic partitions, sorted by group id.

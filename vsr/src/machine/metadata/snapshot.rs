@@ -63,7 +63,6 @@ pub(super) fn read(bytes: &[u8]) -> Result<Metadata, Malformed> {
         },
         streams: reader.sorted_map(STREAMS_MAX, Reader::stream_entry)?,
         users: reader.sorted_map(USERS_MAX, Reader::user_entry)?,
-        changes: Vec::new(),
     };
     reader.finish()?;
     if metadata.is_consistent() {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use super::answer::{Answer, Refusal, StreamView, TopicView};
 use super::command::TopicPath;
 use super::consumer_groups::ConsumerGroup;
-use super::{EntryContext, GroupChange, Metadata, PartitionGroup};
+use super::{EntryContext, Metadata, PartitionGroup};
 use crate::collections::VecMap;
 use crate::ids::{ConsumerGroupId, GroupId, Op, StreamId, TopicId};
 use crate::protocol::io::Durability;
@@ -136,10 +136,7 @@ impl Metadata {
     }
 
     pub(super) fn delete_stream(&mut self, id: StreamId) -> Result<Answer, Refusal> {
-        let stream = self.streams.remove(&id).ok_or(Refusal::StreamNotFound)?;
-        for topic in stream.topics.values() {
-            self.report_deleted_groups(&topic.partitions);
-        }
+        self.streams.remove(&id).ok_or(Refusal::StreamNotFound)?;
         Ok(Answer::Done)
     }
 
@@ -164,7 +161,6 @@ impl Metadata {
         }
         self.last.topic.0 += 1;
         let topic = self.last.topic;
-        let path = TopicPath { stream, topic };
         let created = new_group_ids(entry.op, partitions);
         let new = Topic {
             name: Rc::from(name),
@@ -172,8 +168,6 @@ impl Metadata {
             partitions: created.clone(),
             consumer_groups: VecMap::new(),
         };
-        self.changes
-            .extend(new.groups(path).map(GroupChange::Created));
         self.stream_mut(stream)?.topics.insert(topic, new);
         Ok(Answer::TopicCreated {
             topic,
@@ -196,8 +190,7 @@ impl Metadata {
 
     pub(super) fn delete_topic(&mut self, of: TopicPath) -> Result<Answer, Refusal> {
         let topics = &mut self.stream_mut(of.stream)?.topics;
-        let topic = topics.remove(&of.topic).ok_or(Refusal::TopicNotFound)?;
-        self.report_deleted_groups(&topic.partitions);
+        topics.remove(&of.topic).ok_or(Refusal::TopicNotFound)?;
         Ok(Answer::Done)
     }
 
@@ -219,9 +212,6 @@ impl Metadata {
         let created = new_group_ids(entry.op, count);
         topic.partitions.extend(&created);
         topic.rebalance();
-        let changes: Vec<_> = topic.groups(of).skip(present).collect();
-        self.changes
-            .extend(changes.into_iter().map(GroupChange::Created));
         Ok(Answer::PartitionsCreated(created))
     }
 
@@ -234,9 +224,8 @@ impl Metadata {
         let present = topic.partitions.len();
         let left = present.checked_sub(usize::from(count));
         let left = left.ok_or(Refusal::TooFewPartitions)?;
-        let deleted = topic.partitions.split_off(left);
+        topic.partitions.truncate(left);
         topic.rebalance();
-        self.report_deleted_groups(&deleted);
         Ok(Answer::Done)
     }
 
@@ -258,12 +247,6 @@ impl Metadata {
             .values()
             .flat_map(|stream| stream.topics.values());
         topics.map(|topic| topic.partitions.len()).sum()
-    }
-
-    fn report_deleted_groups(&mut self, partitions: &[GroupId]) {
-        let deleted = partitions.iter();
-        self.changes
-            .extend(deleted.map(|&group| GroupChange::Deleted { group }));
     }
 }
 

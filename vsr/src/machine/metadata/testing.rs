@@ -42,7 +42,7 @@ impl Fixture {
 
     pub fn execute_as(&mut self, client: ClientId, command: Command<'_>) -> Answer {
         let result = self.run(client, command.encode());
-        Answer::decode(&result).unwrap()
+        Answer::decode(&result).expect("the state machine encoded it")
     }
 
     pub fn execute(&mut self, command: Command<'_>) -> Answer {

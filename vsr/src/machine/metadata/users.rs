@@ -29,11 +29,11 @@ pub struct StoredPassword {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Token {
+pub(crate) struct Token {
     /// Hash of the secret that a client presents to log in.
-    pub hash: Rc<[u8]>,
+    pub(crate) hash: Rc<[u8]>,
     /// The virtual time at which the token expires. `None` means never.
-    pub expiry_micros: Option<u64>,
+    pub(crate) expiry_micros: Option<u64>,
 }
 
 impl Token {
@@ -45,7 +45,7 @@ impl Token {
     }
 
     #[must_use]
-    pub fn is_expired(&self, now_micros: u64) -> bool {
+    pub(crate) fn is_expired(&self, now_micros: u64) -> bool {
         self.expiry_micros
             .is_some_and(|expiry| expiry <= now_micros)
     }
@@ -103,13 +103,13 @@ impl Metadata {
     }
 
     #[must_use]
-    pub fn has_user(&self, id: UserId) -> bool {
+    pub(crate) fn has_user(&self, id: UserId) -> bool {
         self.users.contains_key(&id)
     }
 
     /// Looks up a token and its owner by the token's hash, even if it has expired.
     #[must_use]
-    pub fn token_by_hash(&self, hash: &[u8]) -> Option<(UserId, &Token)> {
+    pub(crate) fn token_by_hash(&self, hash: &[u8]) -> Option<(UserId, &Token)> {
         self.tokens().find(|(_, token)| *token.hash == *hash)
     }
 

@@ -267,7 +267,7 @@ impl Partition {
 
     /// The offset of the oldest retained message, or [`Self::next_offset`] if there is none.
     #[must_use]
-    pub fn first_offset(&self) -> u64 {
+    pub(crate) fn first_offset(&self) -> u64 {
         if self.retention.refuses_when_full {
             return 0;
         }
@@ -277,13 +277,15 @@ impl Partition {
 
     /// The offset the next message will get.
     #[must_use]
-    pub fn next_offset(&self) -> u64 {
+    #[cfg(test)]
+    pub(crate) fn next_offset(&self) -> u64 {
         self.next_offset
     }
 
     /// Returns the payload at `offset`, if it is still retained.
     #[must_use]
-    pub fn message(&self, offset: u64) -> Option<&[u8]> {
+    #[cfg(test)]
+    pub(crate) fn message(&self, offset: u64) -> Option<&[u8]> {
         if offset < self.first_offset() {
             return None;
         }
@@ -301,7 +303,7 @@ impl Partition {
     }
 
     #[must_use]
-    pub fn consumer_offset(&self, consumer: u8) -> Option<u64> {
+    pub(crate) fn consumer_offset(&self, consumer: u8) -> Option<u64> {
         self.consumers.get(&consumer).copied()
     }
 }

@@ -79,11 +79,11 @@ const _: () = assert!(Mark::NAMES.len() <= u64::BITS as usize);
 pub struct Marks(Cell<u64>);
 
 impl Marks {
-    pub fn hit(&self, mark: Mark) {
+    pub(crate) fn hit(&self, mark: Mark) {
         self.hit_if(true, mark);
     }
 
-    pub fn hit_if(&self, condition: bool, mark: Mark) {
+    pub(crate) fn hit_if(&self, condition: bool, mark: Mark) {
         self.0
             .update(|bits| bits | u64::from(condition) << mark as u32);
     }

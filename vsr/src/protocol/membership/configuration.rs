@@ -85,7 +85,7 @@ impl Replica {
     }
 
     /// View 0 of the configuration that this group had after `op`, which this replica must have executed.
-    pub fn configuration_at(&self, op: Op) -> View {
+    pub(crate) fn configuration_at(&self, op: Op) -> View {
         let first = self.deployment.first_view(self.config.replica_count);
         self.sessions.handovers.view_at(op).unwrap_or(first).base()
     }

@@ -201,7 +201,7 @@ impl Replica {
     }
 
     /// The highest view that this replica is in, or has heard of in a later configuration.
-    pub fn newest_known_view(&self) -> View {
+    pub(crate) fn newest_known_view(&self) -> View {
         self.view.max(self.membership.later_view)
     }
 

@@ -26,7 +26,7 @@ pub(in crate::protocol) fn may_drop_committed_handover(
 
 impl Replica {
     /// The first view that the entry at `op` names, if it is a handover.
-    pub fn handover_at(&self, op: Op) -> Option<View> {
+    pub(crate) fn handover_at(&self, op: Op) -> Option<View> {
         self.log.header(op)?.hands_over_to()
     }
 

@@ -241,7 +241,7 @@ impl Replica {
     }
 
     /// Whether the host should call [`Self::set_disk_full`] before it completes the superblock write.
-    pub fn is_testing_disk(&self) -> bool {
+    pub(crate) fn is_testing_disk(&self) -> bool {
         !self.membership.respondent.awaiting_disk.is_empty()
     }
 
@@ -251,7 +251,7 @@ impl Replica {
         (respondent.quick_writes_owed == 0, !respondent.is_disk_full)
     }
 
-    pub fn set_disk_full(&mut self, is_full: bool) {
+    pub(crate) fn set_disk_full(&mut self, is_full: bool) {
         self.membership.respondent.is_disk_full = is_full;
     }
 

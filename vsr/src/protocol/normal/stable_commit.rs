@@ -42,7 +42,7 @@ impl Replica {
     /// The highest commit number that this replica knows to be stable. Before it sends or stores anything in a
     /// group, a host waits for this to reach the op that created the group.
     #[must_use]
-    pub fn stable_commit(&self) -> Op {
+    pub(crate) fn stable_commit(&self) -> Op {
         self.stable.known
     }
 

@@ -19,7 +19,7 @@ const HANDOVERS: u64 = u64::MAX;
 
 impl Sessions {
     #[must_use]
-    pub fn encode(&self) -> Rc<[u8]> {
+    pub(crate) fn encode(&self) -> Rc<[u8]> {
         let mut out = Writer::default().u64(self.digest);
         for (client, session) in self.sessions.iter() {
             out = out
@@ -81,7 +81,7 @@ impl Sessions {
     ///
     /// # Errors
     /// If the bytes are not exactly what [`Sessions::encode`] writes.
-    pub fn decode(&self, bytes: &[u8]) -> Result<Self, Malformed> {
+    pub(crate) fn decode(&self, bytes: &[u8]) -> Result<Self, Malformed> {
         let mut input = Reader::new(bytes);
         let digest = input.u64()?;
         let mut sessions = VecMap::new();

@@ -15,7 +15,7 @@ use crate::protocol::message::{Rejection, Reply, Request};
 mod codec;
 
 /// The number of replies cached per session.
-pub const REPLIES_KEPT: usize = 5;
+pub(crate) const REPLIES_KEPT: usize = 5;
 
 #[derive(Debug)]
 struct Session {
@@ -33,7 +33,7 @@ struct Session {
 
 /// The session table's classification of an incoming request.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Verdict {
+pub(crate) enum Verdict {
     /// The request is new and should be prepared.
     New,
     /// The request was already executed, with this cached reply.
@@ -48,11 +48,11 @@ pub enum Verdict {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Executed {
     /// The reply or the rejection, which is the same on every replica.
-    pub answer: Result<Rc<Reply>, Rejection>,
+    pub(crate) answer: Result<Rc<Reply>, Rejection>,
     /// Whether the entry changed the session table or the state machine.
-    pub effect: bool,
+    pub(crate) effect: bool,
     /// The client and session that were evicted to make space for a new session.
-    pub evicted: Option<(ClientId, Op)>,
+    pub(crate) evicted: Option<(ClientId, Op)>,
 }
 
 /// The session table, which ensures that a retried request executes only once.
@@ -89,7 +89,7 @@ impl Sessions {
 
     /// Classifies a request before it is prepared. `executed` is the last executed op.
     #[must_use]
-    pub fn classify(&self, request: &Request, executed: Op) -> Verdict {
+    pub(crate) fn classify(&self, request: &Request, executed: Op) -> Verdict {
         self.classify_as(request, executed, None)
     }
 
@@ -153,14 +153,14 @@ impl Sessions {
 
     /// Whether the client skipped request numbers since its last executed request.
     #[must_use]
-    pub fn has_gap_before(&self, request: &Request) -> bool {
+    pub(crate) fn has_gap_before(&self, request: &Request) -> bool {
         let session = self.sessions.get(&request.client);
         session.is_some_and(|session| request.request.0 > session.latest_request.0 + 1)
     }
 
     /// Whether the entry's request, or a later one of the same session, has been executed.
     #[must_use]
-    pub fn has_executed(&self, header: &Header) -> bool {
+    pub(crate) fn has_executed(&self, header: &Header) -> bool {
         header.operation == Operation::Machine
             && self.sessions.get(&header.client).is_some_and(|session| {
                 session.epoch == header.session
@@ -305,7 +305,7 @@ impl Sessions {
 
     /// Returns a digest of every entry executed through the table, and of its result.
     #[must_use]
-    pub fn digest(&self) -> Checksum {
+    pub(crate) fn digest(&self) -> Checksum {
         Checksum(self.digest)
     }
 
@@ -318,7 +318,7 @@ impl Sessions {
 
     /// Returns the body of a session's registration, which identifies its user.
     #[must_use]
-    pub fn session_owner(&self, client: ClientId, epoch: Op) -> Option<&[u8]> {
+    pub(crate) fn session_owner(&self, client: ClientId, epoch: Op) -> Option<&[u8]> {
         let session = self.sessions.get(&client)?;
         (session.epoch == epoch).then_some(&session.owner)
     }
@@ -329,7 +329,8 @@ impl Sessions {
     }
 
     #[must_use]
-    pub fn is_empty(&self) -> bool {
+    #[cfg(test)]
+    pub(crate) fn is_empty(&self) -> bool {
         self.sessions.is_empty()
     }
 }

@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use crate::digest::{checksum_bytes, checksum_words};
-use crate::ids::{Checksum, GroupId, Op};
+use crate::ids::{Checksum, Op};
 use crate::protocol::entry::Header;
 use crate::protocol::superblock::Checkpoint;
 
@@ -59,18 +59,13 @@ impl Snapshot {
     }
 
     #[must_use]
-    pub fn group(&self) -> GroupId {
-        self.header.group
-    }
-
-    #[must_use]
     pub fn bytes(&self) -> u64 {
         self.machine.len() as u64 + self.sessions.len() as u64
     }
 
     /// Whether this is the snapshot that `checkpoint` references, and its checksum is valid.
     #[must_use]
-    pub fn matches_checkpoint(&self, checkpoint: &Checkpoint) -> bool {
+    pub(crate) fn matches_checkpoint(&self, checkpoint: &Checkpoint) -> bool {
         self.header == checkpoint.header
             && self.checksum == checkpoint.snapshot
             && self.checksum == checksum_of(&self.header, &self.machine, &self.sessions)
@@ -78,7 +73,7 @@ impl Snapshot {
 
     /// Returns the manifest for transferring this snapshot in chunks of `chunk_bytes`.
     #[must_use]
-    pub fn manifest(&self, chunk_bytes: u32) -> SnapshotManifest {
+    pub(crate) fn manifest(&self, chunk_bytes: u32) -> SnapshotManifest {
         let chunk_bytes = chunk_bytes.max(1);
         let halves = [&self.machine, &self.sessions];
         let chunks = halves.into_iter().flat_map(|half| {
@@ -97,7 +92,7 @@ impl Snapshot {
 
     /// Returns the chunk at `index`, or `None` if it is out of range.
     #[must_use]
-    pub fn chunk(&self, chunk_bytes: u32, index: u32) -> Option<Rc<[u8]>> {
+    pub(crate) fn chunk(&self, chunk_bytes: u32, index: u32) -> Option<Rc<[u8]>> {
         let chunk = to_usize(chunk_bytes.max(1));
         let index = to_usize(index);
         let of_machine = self.machine.len().div_ceil(chunk);
@@ -122,14 +117,9 @@ impl SnapshotManifest {
         to_u32(self.chunks.len())
     }
 
-    #[must_use]
-    pub fn is_empty(&self) -> bool {
-        self.chunks.is_empty()
-    }
-
     /// Reassembles a snapshot from its chunks. Returns `None` if the checksum does not match.
     #[must_use]
-    pub fn assemble(&self, chunks: &[Rc<[u8]>]) -> Option<Snapshot> {
+    pub(crate) fn assemble(&self, chunks: &[Rc<[u8]>]) -> Option<Snapshot> {
         let of_machine = self.machine_bytes.div_ceil(self.chunk_bytes.max(1));
         let (machine, sessions) = chunks.split_at_checked(to_usize(of_machine))?;
         let joined = |parts: &[Rc<[u8]>]| -> Rc<[u8]> { parts.concat().into() };

@@ -42,7 +42,8 @@ impl Replica {
 
     /// Returns a peer that has recently requested a state transfer, if there is one.
     #[must_use]
-    pub fn peer_in_transfer(&self) -> Option<ReplicaId> {
+    #[cfg(test)]
+    pub(crate) fn peer_in_transfer(&self) -> Option<ReplicaId> {
         let now = self.timers.now();
         let mut receivers = (0_u8..).map(ReplicaId).zip(&self.state_server.receivers);
         let active = receivers.find(|(_, receiver)| now < receiver.active_until);

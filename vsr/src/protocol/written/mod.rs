@@ -132,7 +132,7 @@ impl WrittenRules {
     /// The fewest acks, from `have` up, with which a written `commit` rule commits. It exceeds `replicas` if the
     /// rule never does.
     #[inline]
-    pub fn acks_needed(&self, have: u8, replicas: u8) -> Option<u8> {
+    pub(crate) fn acks_needed(&self, have: u8, replicas: u8) -> Option<u8> {
         Some(self.get(RuleName::Commit)?.acks_needed(have, replicas))
     }
 }

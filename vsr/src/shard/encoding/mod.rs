@@ -43,7 +43,7 @@ use crate::protocol::message::Frame;
 
 /// The default version of a record. It increases with any change to the fields or variants of an encoded type,
 /// except for a new last variant. With [`Codec::with_version`], a program's disk and wire formats each have their own.
-pub const FORMAT_VERSION: u16 = 1;
+pub(crate) const FORMAT_VERSION: u16 = 1;
 
 /// The size of a record's header.
 pub const HEADER_BYTES: usize = 48;
@@ -115,18 +115,10 @@ pub struct RecordHeader {
 }
 
 impl RecordHeader {
-    /// Reads the header at the start of `bytes`, of any cluster.
+    /// Reads the header at the start of `bytes`, of any cluster, for a record of the `expected` format version.
     ///
     /// # Errors
     /// If it is incomplete, corrupt or of another format version, or announces an oversized frame.
-    pub fn decode(bytes: &[u8]) -> Result<Self, DecodeError> {
-        Self::decode_version(bytes, FORMAT_VERSION)
-    }
-
-    /// Like [`Self::decode`], for a record of the given version.
-    ///
-    /// # Errors
-    /// As for [`Self::decode`].
     pub fn decode_version(bytes: &[u8], expected: u16) -> Result<Self, DecodeError> {
         let header: &[u8; HEADER_BYTES] = bytes.first_chunk().ok_or(DecodeError::Truncated)?;
         let word = |at: usize| u64::from_le_bytes(std::array::from_fn(|index| header[at + index]));

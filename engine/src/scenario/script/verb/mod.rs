@@ -123,7 +123,7 @@ pub struct Action {
 impl Action {
     /// Creates an action with no target group.
     #[must_use]
-    pub fn of(verb: Verb) -> Self {
+    pub(crate) fn of(verb: Verb) -> Self {
         Self { verb, group: None }
     }
 
@@ -141,7 +141,7 @@ impl Action {
     /// # Errors
     /// If one does not exist. Groups are not checked, since they are created and deleted during a
     /// run.
-    pub fn validate(&self, cluster: Cluster) -> Result<(), InputError> {
+    pub(crate) fn validate(&self, cluster: Cluster) -> Result<(), InputError> {
         self.check(cluster)
             .map_err(|problem| problem.at(format!("action {self}")))
     }

@@ -17,7 +17,7 @@ type Sent = (u8, u64, u64, u32);
 impl Fixture {
     fn new() -> Self {
         Self {
-            client: Connection::new(ClientId(2), GROUP_PARTITION_0, 3, REQUEST_TIMEOUT_TICKS),
+            client: Connection::new(ClientId(2), GROUP_PARTITION_0, 3, 200),
             out: Vec::new(),
         }
     }

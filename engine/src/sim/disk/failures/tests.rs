@@ -28,7 +28,7 @@ fn after_failed_fsync() -> Fixture {
     fixture.sync();
     fixture.write(1, 11);
     fixture.write(2, 20);
-    fixture.disk.set_sync_failing(true);
+    fixture.disk.set_fault(FaultKind::FailingFsync, true);
     assert!(!fixture.disk.has_sync_failed(), "no fsync has failed yet");
     assert_eq!(await_result(&fixture, fixture.disk.sync()), Err(SyncFailed));
     fixture
@@ -78,7 +78,7 @@ fn failed_fsync_does_not_undo_a_concurrent_successful_one() {
     let quick = sync_after(1_000_000);
     let next = || fixture.complete_next().map(|done| done.kind);
     assert_eq!(next(), Some(CompletionKind::Synced { writes: 1 }));
-    fixture.disk.set_sync_failing(true);
+    fixture.disk.set_fault(FaultKind::FailingFsync, true);
     assert_eq!(next(), Some(CompletionKind::SyncFailed { writes: 0 }));
     assert_eq!(await_result(&fixture, quick), Ok(()));
     assert_eq!(await_result(&fixture, slow), Err(SyncFailed));
@@ -129,7 +129,7 @@ fn read_error_is_transient_but_corruption_persists() {
     fixture.write(1, 10);
     fixture.sync();
     fixture.disk.damage(1);
-    fixture.disk.set_read_failing(true);
+    fixture.disk.set_fault(FaultKind::FailingRead, true);
     let read = || await_result(&fixture, fixture.disk.read(vec![1, 2]));
     assert_eq!(read(), Err(ReadFailed));
     assert_eq!(read(), Ok(vec![vsr::journal::Sector::Damaged, Empty]));
@@ -139,10 +139,10 @@ fn read_error_is_transient_but_corruption_persists() {
 fn full_disk_rejects_allocation_but_accepts_writes_to_allocated_space() {
     let fixture = fixture();
     assert_eq!(fixture.disk.allocate(&(1..2)), Ok(()));
-    fixture.disk.set_full(true);
+    fixture.disk.set_fault(FaultKind::FullDisk, true);
     assert_eq!(fixture.disk.allocate(&(2..3)), Err(DiskFull));
     fixture.write(1, 10);
     assert_eq!(fixture.sync(), 1);
-    fixture.disk.set_full(false);
+    fixture.disk.set_fault(FaultKind::FullDisk, false);
     assert_eq!(fixture.disk.allocate(&(2..3)), Ok(()));
 }

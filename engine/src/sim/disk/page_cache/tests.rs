@@ -25,7 +25,7 @@ fn kill_keeps_the_cache_until_a_power_loss() {
 fn kill_drops_the_pages_of_a_failed_fsync() {
     let it = fixture();
     it.write(1, 10);
-    it.disk.set_sync_failing(true);
+    it.disk.set_fault(FaultKind::FailingFsync, true);
     drop(it.disk.sync());
     it.complete_all();
     it.write(2, 20);

@@ -19,7 +19,7 @@ use crate::run_hash::RunHash;
 pub(in crate::sim) use inspect::LiveTask;
 
 /// The poll budget of one round, which runs tasks until none is ready. Exceeding it is a livelock.
-pub const POLLS_PER_ROUND_MAX: u32 = 100_000;
+pub(crate) const POLLS_PER_ROUND_MAX: u32 = 100_000;
 
 /// Tags in the schedule hash. Poll numbers count from 1 and never reach these values.
 const MARK_TIMER: u64 = 0xFFFF_0000_0000_0001;
@@ -31,21 +31,21 @@ const LOCK_FREE_WAKEUPS: usize = 64;
 /// A shared handle to the executor. Tasks may hold a clone to spawn others. That forms a reference
 /// cycle, which the creator must break with [`Executor::abort_all`].
 #[derive(Clone)]
-pub struct Executor {
+pub(crate) struct Executor {
     inner: Rc<Inner>,
 }
 
 /// Identifies a task. Slots are reused, but a slot and generation together are unique.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct TaskId {
+pub(crate) struct TaskId {
     /// Index in the task slab.
-    pub slot: u32,
+    pub(crate) slot: u32,
     /// The number of earlier tasks that used this slot.
-    pub generation: u32,
+    pub(crate) generation: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PollOutcome {
+pub(crate) enum PollOutcome {
     /// No task was ready.
     Idle,
     Polled {
@@ -60,13 +60,13 @@ pub enum PollOutcome {
 /// Tasks kept waking each other until the round's poll budget ran out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Error)]
 #[error("executor livelock: tasks were still waking each other after {polls} polls in one round")]
-pub struct Livelock {
-    pub polls: u32,
+pub(crate) struct Livelock {
+    pub(crate) polls: u32,
 }
 
 /// Picks the next ready task at random. The PRNG is keyed by tick, so ticks are independent.
 #[derive(Clone, Debug)]
-pub struct TaskPicker {
+pub(crate) struct TaskPicker {
     seed: u64,
     tick: u64,
     choices: u64,
@@ -132,7 +132,7 @@ struct TaskWaker {
 
 impl Executor {
     #[must_use]
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self {
             inner: Rc::new(Inner {
                 wake_queue: Arc::default(),
@@ -142,7 +142,8 @@ impl Executor {
     }
 
     /// Spawns a task. It joins the ready set, in wake order, before the next poll.
-    pub fn spawn(&self, owner: u16, future: impl Future<Output = ()> + 'static) -> TaskId {
+    #[cfg(test)]
+    pub(crate) fn spawn(&self, owner: u16, future: impl Future<Output = ()> + 'static) -> TaskId {
         self.spawn_as(owner, TaskKind::Unnamed, Box::pin(future))
     }
 
@@ -175,14 +176,14 @@ impl Executor {
 
     /// Resets the poll budget, at the start of running tasks until none is ready.
     #[inline]
-    pub fn begin_round(&self) {
+    pub(crate) fn begin_round(&self) {
         self.inner.state.borrow_mut().polls_of_round = 0;
     }
 
     /// Whether any task is ready to be polled.
     #[must_use]
     #[inline]
-    pub fn has_ready(&self) -> bool {
+    pub(crate) fn has_ready(&self) -> bool {
         let mut state = self.inner.state.borrow_mut();
         state.drain_wakeups(&self.inner.wake_queue);
         !state.ready.is_empty()
@@ -193,7 +194,7 @@ impl Executor {
     /// # Errors
     /// Returns [`Livelock`] if the round's poll budget is spent and a task is still ready.
     #[inline]
-    pub fn poll_one(&self, choices: &mut TaskPicker) -> Result<PollOutcome, Livelock> {
+    pub(crate) fn poll_one(&self, choices: &mut TaskPicker) -> Result<PollOutcome, Livelock> {
         // Every round ends with a call that finds nothing, and most have no other.
         match self.has_ready() {
             true => self.poll_ready(choices),
@@ -257,7 +258,7 @@ impl Executor {
     ///
     /// # Panics
     /// Panics if a task of `owner` is being polled, since a running task cannot be dropped.
-    pub fn abort_owner(&self, owner: u16) {
+    pub(crate) fn abort_owner(&self, owner: u16) {
         let running = self.inner.state.borrow().running_owner;
         assert!(running != Some(owner), "a task cannot abort its own owner");
         self.abort_where(|of| of == owner);
@@ -265,7 +266,7 @@ impl Executor {
 
     /// Drops every task, which breaks the reference cycle with tasks that hold the executor. Never
     /// panics, because it may run while a task's panic unwinds.
-    pub fn abort_all(&self) {
+    pub(crate) fn abort_all(&self) {
         self.abort_where(|_| true);
     }
 
@@ -294,7 +295,7 @@ impl Executor {
 
     /// Pauses or resumes the tasks of `owner`. While paused, they are not polled. On resume, its
     /// ready tasks join the back of the ready set.
-    pub fn pause(&self, owner: u16, paused: bool) {
+    pub(crate) fn pause(&self, owner: u16, paused: bool) {
         let mut state = self.inner.state.borrow_mut();
         state.drain_wakeups(&self.inner.wake_queue);
         state.paused.retain(|&other| other != owner);
@@ -315,12 +316,12 @@ impl Executor {
     }
 
     #[must_use]
-    pub fn is_paused(&self, owner: u16) -> bool {
+    pub(crate) fn is_paused(&self, owner: u16) -> bool {
         self.inner.state.borrow().paused.contains(&owner)
     }
 
     /// Mixes a fired timer into the schedule hash.
-    pub fn record_timer(&self, sequence: u64) {
+    pub(crate) fn record_timer(&self, sequence: u64) {
         let mut state = self.inner.state.borrow_mut();
         state.hash.fold(MARK_TIMER);
         state.hash.fold(sequence);
@@ -328,22 +329,24 @@ impl Executor {
 
     /// Returns a hash of every poll, fired timer and spawn so far.
     #[must_use]
-    pub fn schedule_hash(&self) -> u64 {
+    pub(crate) fn schedule_hash(&self) -> u64 {
         self.inner.state.borrow().hash.value()
     }
 
     #[must_use]
-    pub fn polls(&self) -> u64 {
+    pub(crate) fn polls(&self) -> u64 {
         self.inner.state.borrow().polls
     }
 
     #[must_use]
-    pub fn live(&self) -> usize {
+    #[cfg(test)]
+    pub(crate) fn live(&self) -> usize {
         self.inner.state.borrow().live
     }
 
     #[must_use]
-    pub fn live_of(&self, owner: u16) -> usize {
+    #[cfg(test)]
+    pub(crate) fn live_of(&self, owner: u16) -> usize {
         let state = self.inner.state.borrow();
         let tasks = state.slots.iter().filter_map(|slot| slot.task.as_ref());
         tasks.filter(|task| task.owner == owner).count()
@@ -359,7 +362,7 @@ impl Default for Executor {
 impl TaskPicker {
     /// Creates a picker at tick 0.
     #[must_use]
-    pub fn new(seed: u64) -> Self {
+    pub(crate) fn new(seed: u64) -> Self {
         Self {
             seed,
             tick: 0,
@@ -369,12 +372,12 @@ impl TaskPicker {
     }
 
     /// Reseeds all future choices.
-    pub fn set_seed(&mut self, seed: u64) {
+    pub(crate) fn set_seed(&mut self, seed: u64) {
         self.seed = seed;
     }
 
     /// Starts a tick: resets the choice counter and clears overrides.
-    pub fn enter_tick(&mut self, tick: u64) {
+    pub(crate) fn enter_tick(&mut self, tick: u64) {
         self.tick = tick;
         self.choices = 0;
         self.overrides.clear();

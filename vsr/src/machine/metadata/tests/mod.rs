@@ -78,7 +78,6 @@ fn assert_rejected(fixture: &mut Fixture, command: Command<'_>, refusal: Refusal
     assert_eq!(answer, Answer::Refused(refusal), "{command:?}");
     assert_eq!(fixture.metadata.catalogue(), before.catalogue());
     assert_eq!(fixture.metadata.last, before.last);
-    assert_eq!(fixture.metadata.changes, before.changes);
 }
 
 #[test]
@@ -103,45 +102,34 @@ fn initial_state_has_a_stream_a_topic_and_root() {
 }
 
 #[test]
-fn partition_changes_are_reported_with_ids_derived_from_the_op() {
+fn partition_groups_have_ids_derived_from_the_op() {
     let mut fixture = populated_fixture();
-    let created = |group, partition| {
-        GroupChange::Created(PartitionGroup {
-            group: GroupId(group),
-            durability: Durability::Replicated,
-            stream: STREAM,
-            topic: TopicId(2),
-            partition,
-        })
+    let ids =
+        |fixture: &Fixture| Vec::from_iter(fixture.metadata.groups().iter().map(|it| it.group.0));
+    let created = |group, partition| PartitionGroup {
+        group: GroupId(group),
+        durability: Durability::Replicated,
+        stream: STREAM,
+        topic: TopicId(2),
+        partition,
     };
     assert_eq!(
-        fixture.metadata.take_changes(),
+        fixture.metadata.groups()[1..],
         [created(0x201, 0), created(0x202, 1)]
     );
-    assert_eq!(fixture.metadata.take_changes(), []);
     let of = topic(2, 2);
     let answer = fixture.execute_ok(Command::CreatePartitions { of, count: 1 });
     assert_eq!(answer, Answer::PartitionsCreated(vec![GroupId(0xa01)]));
-    assert_eq!(fixture.metadata.take_changes(), [created(0xa01, 2)]);
+    assert_eq!(fixture.metadata.groups()[3..], [created(0xa01, 2)]);
     fixture.execute_ok(Command::DeletePartitions { of, count: 2 });
-    let deleted = |group| GroupChange::Deleted {
-        group: GroupId(group),
-    };
-    assert_eq!(
-        fixture.metadata.take_changes(),
-        [deleted(0x202), deleted(0xa01)]
-    );
+    assert_eq!(ids(&fixture), [1, 0x201]);
     fixture.execute_ok(Command::CreatePartitions { of, count: 1 });
-    assert_eq!(fixture.metadata.take_changes(), [created(0xc01, 1)]);
+    assert_eq!(fixture.metadata.groups()[2..], [created(0xc01, 1)]);
     fixture.execute_ok(Command::DeleteTopic { of });
-    assert_eq!(
-        fixture.metadata.take_changes(),
-        [deleted(0x201), deleted(0xc01)]
-    );
+    assert_eq!(ids(&fixture), [1]);
     fixture.execute_ok(Command::DeleteStream {
         stream: StreamId(1),
     });
-    assert_eq!(fixture.metadata.take_changes(), [deleted(1)]);
     assert_eq!(fixture.metadata.groups(), []);
 }
 

@@ -1,7 +1,5 @@
 //! Metadata snapshots are complete and canonical, and invalid ones are rejected.
 
-use std::collections::BTreeMap;
-
 use super::*;
 
 #[test]
@@ -16,7 +14,6 @@ fn snapshot_restores_all_state_but_no_pending_changes() {
     assert_eq!(theirs.digest(), ours.metadata.digest());
     assert_eq!(theirs.catalogue(), ours.metadata.catalogue());
     assert_eq!(theirs.groups(), ours.metadata.groups());
-    assert_eq!(theirs.take_changes(), []);
     assert_eq!(theirs.snapshot(), snapshot);
     let (_, alice) = theirs.user_named("alice").unwrap();
     assert_eq!(*alice.password().hash, *b"hash");
@@ -168,41 +165,15 @@ mod properties {
             let snapshot = ours.metadata.snapshot();
             prop_assert_eq!(theirs.metadata.restore(&snapshot), Ok(()));
             theirs.op = ours.op;
-            ours.metadata.take_changes();
             prop_assert_eq!(ours.metadata.digest(), theirs.metadata.digest());
             prop_assert_eq!(theirs.metadata.snapshot(), snapshot);
             for (client, body) in after {
                 let answer = ours.run(client, Rc::clone(&body));
                 prop_assert_eq!(answer, theirs.run(client, body));
                 prop_assert_eq!(ours.metadata.digest(), theirs.metadata.digest());
-                prop_assert_eq!(ours.metadata.take_changes(), theirs.metadata.take_changes());
                 prop_assert_eq!(ours.metadata.groups(), theirs.metadata.groups());
             }
             prop_assert_eq!(ours.metadata.snapshot(), theirs.metadata.snapshot());
-        }
-
-        /// Applying every reported creation and deletion yields exactly the current partition
-        /// groups.
-        #[test]
-        fn reported_changes_track_the_partition_groups(requests in vec(any_request(), 0..120)) {
-            let mut fixture = Fixture::default();
-            let mut hosted: BTreeMap<GroupId, PartitionGroup> = BTreeMap::new();
-            hosted.extend(fixture.metadata.groups().into_iter().map(|group| (group.group, group)));
-            for (client, body) in requests {
-                fixture.run(client, body);
-                for change in fixture.metadata.take_changes() {
-                    match change {
-                        GroupChange::Created(group) => {
-                            prop_assert!(hosted.insert(group.group, group).is_none());
-                        }
-                        GroupChange::Deleted { group } => {
-                            prop_assert!(hosted.remove(&group).is_some());
-                        }
-                    }
-                }
-                let groups: Vec<_> = hosted.values().copied().collect();
-                prop_assert_eq!(groups, fixture.metadata.groups());
-            }
         }
 
         #[test]

@@ -74,7 +74,7 @@ impl Replica {
     }
 
     /// Whether a wiped replica's claim is still to be granted. From then on it records its own incarnation.
-    pub fn is_claiming_incarnation(&self) -> bool {
+    pub(crate) fn is_claiming_incarnation(&self) -> bool {
         self.is_rebuilding() && !self.knows_own_incarnation()
     }
 

@@ -203,7 +203,7 @@ impl Replica {
     /// The last op whose commit may have been [stable](Self::stable_commit) before the disk was wiped, once it is
     /// rebuilt. An earlier incarnation may have served any group created up to this op.
     #[must_use]
-    pub fn rebuilt_head(&self) -> Option<Op> {
+    pub(crate) fn rebuilt_head(&self) -> Option<Op> {
         self.rebuild.completed_head
     }
 

@@ -43,7 +43,7 @@ pub struct Merge {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Conflict {
     /// The op at which the conflict was found.
-    pub op: Op,
+    pub(crate) op: Op,
 }
 
 /// What can change the rules of the merge. The default is the correct protocol.
@@ -63,7 +63,7 @@ impl MergeRules {
 
 /// Merges logs with the default quorums and the correct rules.
 #[cfg(test)]
-pub fn merge(senders: &[&DoViewChange], replica_count: u8) -> Result<Merge, Conflict> {
+pub(crate) fn merge(senders: &[&DoViewChange], replica_count: u8) -> Result<Merge, Conflict> {
     let quorums = Quorums::of(replica_count);
     merge_for(
         None,

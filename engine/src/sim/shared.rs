@@ -1,5 +1,4 @@
 //! The parts of the simulator that `vsr-node` shares, so that a URL means the same on real processes.
-//! Unstable: this module is not part of the library API.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -19,7 +18,7 @@ use super::network::verbs::NetworkActionError;
 use super::script::links;
 use crate::prng::Seeds;
 use crate::scenario::{Run, Verb};
-use crate::trace::{Context, Event, Row, describe_with};
+use crate::trace::{Context, Event, Row};
 use crate::workload::Generator;
 
 #[must_use]
@@ -143,7 +142,7 @@ pub fn describe(event: Event, run: &Run) -> Row {
         events: &events,
         place: 0,
     };
-    describe_with(&events[0], &context, run.quorums())
+    crate::trace::describe(&events[0], &context, run.quorums())
 }
 
 /// Whether a replica has durably entered the configuration that it is in.
