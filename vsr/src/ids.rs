@@ -58,13 +58,9 @@ id!(
     Op(u64)
 );
 id!(
-    /// Simulated time in ticks of 10 ms.
+    /// Time in ticks of 10 ms.
     Tick(u64)
 );
-
-/// The highest tick allowed in a run: 115 days of virtual time. The limit keeps sums of ticks from
-/// overflowing, and exactly representable in JavaScript.
-pub const TICK_MAX: u64 = 1_000_000_000;
 
 id!(
     /// A client's sequence number for a request. It increases within a session.

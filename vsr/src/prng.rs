@@ -56,7 +56,7 @@ impl Draw {
         (-libm::log(self.unit_interval()) * f64::from(mean)) as u64
     }
 
-    /// Like [`Self::exponential`], but returns at least `min`. Most results below `min` skip the
+    /// Like `exponential`, but returns at least `min`. Most results below `min` skip the
     /// logarithm, using the bound -ln u <= (1 - u) / u.
     #[must_use]
     pub fn exponential_at_least(self, min: u32, mean: u32) -> u64 {

@@ -368,7 +368,7 @@ export type ClockFrame = {
 /** A frame without the contents of `FrameTables`. */
 export type CompactFrame = {
   /** Its `checks` are empty, and its `mutations` are only those that are on or have been hit. */
-  frame: DiagnosedFrame,
+  frame: Frame,
   checks: Array<CheckCounts>,
 };
 
@@ -509,7 +509,7 @@ export type Departure = {
   evidence: string | null,
 };
 
-/** What a card says about one thing. Unstable. */
+/** What a card says about one thing. */
 export type Details = {
   title: string,
   subtitle: string,
@@ -535,87 +535,6 @@ export type Details = {
   is_in_flight: boolean,
   /** Null unless it describes a message. */
   message: MessageFacts | null,
-};
-
-/** A [`Frame`] with the selected group's diagnosis and the active faults. */
-export type DiagnosedFrame = {
-  diagnosis: Diagnosis,
-  active_faults: Array<FaultSpan>,
-  /** The actions that undo every active fault. */
-  heal: Array<string>,
-  /** One for each replica. */
-  cache_faults: Array<CacheFaults>,
-  /** The regions that have a replica or client, or none if all are in one. */
-  regions: Array<RegionFrame>,
-  retries_to_all: boolean,
-  membership: MembershipFrame,
-  /** The quorum sizes that the selected group's replicas use, which disabled rules can shrink. */
-  effective_quorums: Quorums,
-  /** By replica, as far as is known without running ahead. Empty if no link is cut. */
-  outlooks: Array<Outlook>,
-  /** The acknowledged ops that are lost without a violation. `totals` counts them only once a checker has accepted the loss. */
-  lost_ops: number,
-  /** Whether random faults were on under earlier settings of this run. */
-  had_random_faults: boolean,
-  /** The next view change is to a view above this. After a handover, no member may have entered the diagnosis's view yet. */
-  entered_view: View,
-  /** The view in which the newest configuration begins, without an election. Null until the members change. */
-  first_view: View | null,
-  /** By replica, the committed ops that it lacks. Zero for a spare, and while they may still be in flight. */
-  lags: Array<number>,
-  /** Whose acks and logs the selected group's primaries counted. */
-  counted: CountedQuorums,
-  /** The entries in the selected group's packets. */
-  payloads: Array<Payload>,
-  /** The entries that its replicas truncated recently. */
-  truncated: Array<TruncatedEntry>,
-  /** What its replicas are counting or have just decided, the most important first. */
-  decisions: Array<Decision>,
-  /** The expressions that decide in place of built-in rules. */
-  written_rules?: Array<WrittenRule>,
-  /** The client that sends only what the user types. */
-  own_client: ClientId | null,
-  /** The goals of free play that the user has reached in the selected group, oldest first. */
-  goals: Array<FreePlayGoal>,
-  /** By replica, what its view number stands for. */
-  views: Array<ViewParts>,
-  /** The same for the view of the diagnosis. */
-  view: ViewParts,
-  /** For how long, and why, each liveness check was suspended. Unstable. */
-  suspensions: Array<Suspension>,
-  tick: Tick,
-  step: number,
-  hash: Checksum,
-  schedule_hash: Checksum,
-  virtual_micros: number,
-  seed: string,
-  replica_count: number,
-  client_count: number,
-  /** The number of topic partitions that the cluster started with. */
-  partition_count: number,
-  shards: Shards,
-  /** Those of the selected group's current configuration. */
-  quorums: Quorums,
-  knobs: Knobs,
-  faults: FaultsView,
-  workload: WorkloadView,
-  replicas: Array<ReplicaFrame>,
-  clients: Array<ClientFrame>,
-  data: DataFrame,
-  links: Array<LinkFrame>,
-  groups: Array<GroupFrame>,
-  /** The name of the group that `replicas`, `clients` and `why` describe. */
-  group: string,
-  /** The reason that the group is stalled, if it is. */
-  why: StallReason | null,
-  checks: Array<Check>,
-  violations: Array<ViolationFrame>,
-  totals: Totals,
-  mutations: Array<MutationState>,
-  story: StoryView,
-  settle: QuiesceView | null,
-  verdict: Verdict,
-  next_event: number,
 };
 
 /** The state of one consensus group, as a type and in words. */
@@ -1013,10 +932,8 @@ export type Frame = {
   data: DataFrame,
   links: Array<LinkFrame>,
   groups: Array<GroupFrame>,
-  /** The name of the group that `replicas`, `clients` and `why` describe. */
+  /** The name of the group that `replicas`, `clients` and `diagnosis` describe. */
   group: string,
-  /** The reason that the group is stalled, if it is. */
-  why: StallReason | null,
   checks: Array<Check>,
   violations: Array<ViolationFrame>,
   totals: Totals,
@@ -1025,6 +942,50 @@ export type Frame = {
   settle: QuiesceView | null,
   verdict: Verdict,
   next_event: number,
+  diagnosis: Diagnosis,
+  active_faults: Array<FaultSpan>,
+  /** The actions that undo every active fault. */
+  heal: Array<string>,
+  /** One for each replica. */
+  cache_faults: Array<CacheFaults>,
+  /** The regions that have a replica or client, or none if all are in one. */
+  regions: Array<RegionFrame>,
+  retries_to_all: boolean,
+  membership: MembershipFrame,
+  /** The quorum sizes that the selected group's replicas use, which disabled rules can shrink. */
+  effective_quorums: Quorums,
+  /** By replica, as far as is known without running ahead. Empty if no link is cut. */
+  outlooks: Array<Outlook>,
+  /** The acknowledged ops that are lost without a violation. `totals` counts them only once a checker has accepted the loss. */
+  lost_ops: number,
+  /** Whether random faults were on under earlier settings of this run. */
+  had_random_faults: boolean,
+  /** The next view change is to a view above this. After a handover, no member may have entered the diagnosis's view yet. */
+  entered_view: View,
+  /** The view in which the newest configuration begins, without an election. Null until the members change. */
+  first_view: View | null,
+  /** By replica, the committed ops that it lacks. Zero for a spare, and while they may still be in flight. */
+  lags: Array<number>,
+  /** Whose acks and logs the selected group's primaries counted. */
+  counted: CountedQuorums,
+  /** The entries in the selected group's packets. */
+  payloads: Array<Payload>,
+  /** The entries that its replicas truncated recently. */
+  truncated: Array<TruncatedEntry>,
+  /** What its replicas are counting or have just decided, the most important first. */
+  decisions: Array<Decision>,
+  /** The expressions that decide in place of built-in rules. */
+  written_rules?: Array<WrittenRule>,
+  /** The client that sends only what the user types. */
+  own_client: ClientId | null,
+  /** The goals of free play that the user has reached in the selected group, oldest first. */
+  goals: Array<FreePlayGoal>,
+  /** By replica, what its view number stands for. */
+  views: Array<ViewParts>,
+  /** The same for the view of the diagnosis. */
+  view: ViewParts,
+  /** For how long, and why, each liveness check was suspended. */
+  suspensions: Array<Suspension>,
 };
 
 /** The static parts of `Frame::mutations` and `Frame::checks`, in the same order, and the page's tools. */
@@ -1123,7 +1084,7 @@ export type Holding = "stored"
   | "committed"
   | "lost";
 
-/** What the clients have seen so far. Unstable. */
+/** What the clients have seen so far. */
 export type Impact = {
   writes: number,
   /** Null after a violation, which reports its own loss. */
@@ -1241,7 +1202,7 @@ export type Knobs = {
   jitter: boolean,
 };
 
-/** One decision of a replica. Unstable. */
+/** One decision of a replica. */
 export type LaneDecision = {
   event: number,
   tick: Tick,
@@ -1260,7 +1221,7 @@ export type LaneDecision = {
   text: string,
 };
 
-/** What a replica does in a group. Unstable. */
+/** What a replica does in a group. */
 export type LaneRole = "primary"
   | "stale-primary"
   | "backup"
@@ -1614,7 +1575,7 @@ export type MilestoneKind = "timeout"
   | "handover"
   | "configuration";
 
-/** One thing that happened. Unstable. */
+/** One thing that happened. */
 export type Moment = {
   /** The event's number. */
   number: number,
@@ -1654,7 +1615,7 @@ export type Moment = {
   text: string,
 };
 
-/** What happened in a moment. Unstable. */
+/** What happened in a moment. */
 export type MomentKind = "action"
   | "fault"
   | "crash"
@@ -1880,7 +1841,7 @@ export type OfferedSubject = {
 /** A position in a group's log, from 1. Op 0 is the root of the hash chain. */
 export type Op = number;
 
-/** One machine's copies of an op. Unstable. */
+/** One machine's copies of an op. */
 export type OpCopies = {
   /** In its log or its state machine. */
   in_memory: boolean,
@@ -1922,7 +1883,7 @@ export type OpVerdict = "committed"
   | "awaited"
   | "pending";
 
-/** One client's outage with its facts. Unstable. */
+/** One client's outage with its facts. */
 export type Outage = {
   /** The time before, in and after a view change, as labels and ticks. They add up to the wait. */
   parts: Array<[string, number]>,
@@ -1937,7 +1898,7 @@ export type Outage = {
   is_answered: boolean,
 };
 
-/** An outage's facts, and the causes proved so far. Unstable. */
+/** An outage's facts, and the causes proved so far. */
 export type OutageCard = {
   /** Such as `No reply for 5.6 s`. */
   title: string,
@@ -1956,7 +1917,7 @@ export type OutageCard = {
   is_forgotten: boolean,
 };
 
-/** Faults without which an outage is gone, or much shorter. Unstable. */
+/** Faults without which an outage is gone, or much shorter. */
 export type OutageCause = {
   /** The replay that proves it. */
   removal: Removal,
@@ -1966,7 +1927,7 @@ export type OutageCause = {
   left_ticks: number,
 };
 
-/** An event of the trace. Unstable. */
+/** An event of the trace. */
 export type OutageFact = {
   tick: Tick,
   /** `None` if no one event shows it, such as the loss of a quorum. */
@@ -1975,7 +1936,7 @@ export type OutageFact = {
   text: string,
 };
 
-/** A replay to run, with the arguments of [`TrialRun`]. Unstable. */
+/** A replay to run, with the arguments of [`TrialRun`]. */
 export type OutageTrial = {
   removal: Removal,
   from: Tick,
@@ -2264,7 +2225,7 @@ export type RegionFrame = {
   latency_ticks: Array<number>,
 };
 
-/** A run without some of its faults. Unstable. */
+/** A run without some of its faults. */
 export type Removal = {
   /** Such as `R1 crashed`. */
   label: string,
@@ -2805,7 +2766,7 @@ export type SentenceKind = "fault"
   | "harm"
   | "summary";
 
-/** Everything in the selected group that overlaps a range of ticks, oldest first. Unstable. */
+/** Everything in the selected group that overlaps a range of ticks, oldest first. */
 export type Sequence = {
   /** How far the run had come. */
   now: Tick,
@@ -2997,7 +2958,7 @@ export type SnapshotSlotView = {
   bytes: number | null,
 };
 
-/** A line of the engine's source. */
+/** A line of the Rust source. */
 export type SourceLine = {
   /** Relative to the repository's root. */
   path: string,
@@ -3039,15 +3000,6 @@ export type Staging = {
 
 /** Stall counts by cause. Serialized by name, so that adding a cause keeps saved results valid. */
 export type StallCounts = Record<string, number>;
-
-/** The reason that a group is not committing. */
-export type StallReason = {
-  /** A machine-readable identifier. */
-  code: string,
-  text: string,
-  /** The replica that the explanation refers to. */
-  replica: ReplicaId | null,
-};
 
 /** What a replica has of one group in one place. */
 export type StorageLayer = {
@@ -3214,7 +3166,7 @@ export type StoryView = {
   stuck: string | null,
 };
 
-/** What happened in a range of ticks. The roles are those of the selected group. Unstable. */
+/** What happened in a range of ticks. The roles are those of the selected group. */
 export type Strip = {
   /** How far the run had come. */
   now: Tick,
@@ -3235,7 +3187,7 @@ export type Strip = {
   timeouts: Array<LaneWait>,
 };
 
-/** A fault, or another action that can cause an outage. Unstable. */
+/** A fault, or another action that can cause an outage. */
 export type StripFault = {
   id: number,
   from: Tick,
@@ -3276,7 +3228,7 @@ export type StripHeadline = {
   is_harmed: boolean,
 };
 
-/** The outage of one or more clients. Unstable. */
+/** The outage of one or more clients. */
 export type StripOutage = {
   from: Tick,
   /** Null while a client still waits. */
@@ -3291,7 +3243,6 @@ export type StripOutage = {
   who: string | null,
 };
 
-/** Unstable. */
 export type StripRole = {
   replica: ReplicaId,
   role: LaneRole,
@@ -3330,7 +3281,7 @@ export type Survival = {
   seeds_stalled: number,
 };
 
-/** The time for which one reason suspended the check of a liveness invariant. Unstable. */
+/** The time for which one reason suspended the check of a liveness invariant. */
 export type Suspension = {
   invariant: Invariant,
   /** The name of the reason, such as `timeouts`. */
@@ -3355,19 +3306,6 @@ export type TableEntry = {
   text: string | null,
   /** The next members, if the entry is a handover. It then has no client or request. */
   hands_over_to?: ReplicaSet,
-};
-
-/** What a `TaskView` says in words. */
-export type TaskFacts = {
-  kind: TaskVerb,
-  /** The group for which it works, such as `g0` or `meta`. */
-  group: string | null,
-  /** The op that it appends. */
-  op: Op | null,
-  /** What else it works on, such as `snapshot`. */
-  object: string | null,
-  /** Null if it is ready. */
-  wait: TaskWait | null,
 };
 
 /** One scheduling decision. */
@@ -3401,6 +3339,15 @@ export type TaskView = {
   name: string,
   /** What the task is blocked on, or `None` if it is ready. */
   waits_for: string | null,
+  /** The same as data. */
+  wait: TaskWait | null,
+  kind: TaskVerb,
+  /** The group for which it works, such as `g0` or `meta`. */
+  group: string | null,
+  /** The op that it appends. */
+  op: Op | null,
+  /** What else it works on, such as `snapshot`. */
+  object: string | null,
 };
 
 /** What would wake a task. If nothing is set, nothing will. */
@@ -3429,6 +3376,23 @@ export type TickPhase = "start"
   | "deliver"
   | "second-round"
   | "drain";
+
+/** Everything that the executor did in one tick. */
+export type TickSchedule = {
+  tick: Tick,
+  /** The number of shards per replica. */
+  shards: number,
+  /** The poll budget of one round, which runs tasks until none is ready. */
+  budget: number,
+  /** The number of polls in all earlier ticks. */
+  polls_before: number,
+  /** The number of polls in this tick. If there are very many, `moments` lists only the first. */
+  polls: number,
+  /** The seed of each PRNG stream by name, as of the end of the tick. */
+  seeds: Array<[string, Checksum]>,
+  /** The state before the tick, then after each poll and each phase without polls. */
+  moments: Array<ScheduleEntry>,
+};
 
 export type Timer = "heartbeat"
   | "heartbeat-wait"
@@ -3547,25 +3511,6 @@ export type Totals = {
   stalls_recovered: StallCounts,
   /** Expected stalls that persisted after all faults were healed. */
   stalls_permanent: StallCounts,
-};
-
-/** A schedule, and the fields for which its released types have no room. */
-export type TracedTick = {
-  /** For each of `moments`, the facts of its `changed` tasks, in their order. */
-  task_facts: Array<Array<TaskFacts>>,
-  tick: Tick,
-  /** The number of shards per replica. */
-  shards: number,
-  /** The poll budget of one round, which runs tasks until none is ready. */
-  budget: number,
-  /** The number of polls in all earlier ticks. */
-  polls_before: number,
-  /** The number of polls in this tick. If there are very many, `moments` lists only the first. */
-  polls: number,
-  /** The seed of each PRNG stream by name, as of the end of the tick. */
-  seeds: Array<[string, Checksum]>,
-  /** The state before the tick, then after each poll and each phase without polls. */
-  moments: Array<ScheduleEntry>,
 };
 
 /** The progress of a state transfer: `have` of `of` chunks are received. */
@@ -3880,7 +3825,7 @@ export type WriteStep = {
   start: string,
 };
 
-/** A run's written rule, for display. Unstable. */
+/** A run's written rule, for display. */
 export type WrittenRule = {
   name: RuleName,
   key: string,

@@ -3,7 +3,7 @@
 /** @typedef {import("../pure/types.js").Frame} Frame */
 
 /**
- * @param {import("../pure/types.js").DiagnosedFrame} frame
+ * @param {import("../pure/engine-types.js").Frame} frame
  * @param {Pick<Frame, "tools" | "aliases">} tables
  * @returns {Frame} the frame with the tools, and with each replica's faults merged into its `disk`
  */

@@ -192,7 +192,7 @@ fn generated_test_matches_checked_in_copy() {
     let output = run_cli(&format!("test --link {link}&at=3000 --property I4"));
     let kept = include_str!("../../../engine/tests/library/printed_by_workload_fuzz.rs");
     assert_eq!(stdout(&output), kept, "{}", stderr(&output));
-    // The API reference hides the names of earlier releases, so imports must be in the guide.
+    // Only documented names keep working, so its imports must be in the guide.
     let guide = include_str!("../../../docs/library.md");
     let (guide, _) = guide.split_once("## Compatibility").unwrap();
     let imports = kept

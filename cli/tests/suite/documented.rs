@@ -47,7 +47,7 @@ const OTHER_PROGRAMS: [&str; 4] = ["node.md", "hosting.md", "library.md", "perfo
 const KEYS: [(&str, &str); 13] = [
     (
         "replay v=1&load=0.5&act=100.crash.0&at=1000 --prove full --json",
-        "note totals suspensions account.topic account.text outages.text outages.parts
+        "note totals.acked_ops_lost suspensions account.topic account.text outages.text outages.parts
         worst_outage.from worst_outage.facts worst_outage.causes worst_outage.is_complete
         unfinished_script",
     ),

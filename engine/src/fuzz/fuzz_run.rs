@@ -145,13 +145,12 @@ impl FuzzRun {
     /// longer latency, they can prevent every commit. The quiesce phase must then commit a write.
     fn write_if_starved(&mut self) {
         let run = self.simulation.run();
-        let is_changed = |it: Setting| it.read(run) != it.read(&Run::default());
+        let default = Run::default();
+        let is_changed = |it: Setting| it.is_deployment() && it.read(run) != it.read(&default);
         if run.workload.load_per_million > 0
             && has_load_client(run)
             && self.simulation.totals().replies == 0
-            && Setting::all()
-                .filter(|it| it.is_deployment())
-                .any(is_changed)
+            && (run.regions != default.regions || Setting::all().any(is_changed))
         {
             self.simulation
                 .schedule_action(Action::of(Verb::Enqueue(ClientId(0))));

@@ -157,7 +157,7 @@ impl Judge {
         None
     }
 
-    /// Replays until the attempt is decided, which takes at most [`ATTEMPT_TICKS_MAX`] ticks.
+    /// Replays until the attempt is decided, which takes at most `ATTEMPT_TICKS_MAX` ticks.
     #[must_use]
     pub fn finish(mut self) -> Ruling {
         self.advance(u32::MAX);

@@ -51,7 +51,6 @@ pub(crate) use violation::ViolationLog;
 
 use serde::Serialize;
 use vsr::Deployment;
-use vsr::Rules;
 use vsr::events::host::HostEvent;
 use vsr::events::protocol::ProtocolEvent;
 use vsr::ids::{
@@ -59,6 +58,7 @@ use vsr::ids::{
     View,
 };
 use vsr::message::{Frame, Message};
+use vsr::mutation::Rules;
 use vsr::step::ReplicaStep;
 use vsr::timeout::Timer;
 use vsr::{ReplicaConfig, ReplicaSet};

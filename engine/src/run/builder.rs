@@ -1,11 +1,12 @@
 //! Configures and starts a simulation.
 
-use vsr::ids::{GROUP_PARTITION_0, ReplicaId, TICK_MAX, Tick};
+use vsr::ids::{GROUP_PARTITION_0, ReplicaId, Tick};
 use vsr::mutation::Mutation;
 
 use super::actions::validated;
 use super::{Gates, Simulation};
 use crate::error::InputError;
+use crate::scenario::TICK_MAX;
 use crate::scenario::{Action, Profile, Run, Setting, TimedAction};
 use crate::sim::Simulator;
 use crate::trace::{EVENTS_KEPT_DEFAULT, Recorder, Recording};

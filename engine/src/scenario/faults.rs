@@ -48,7 +48,7 @@ impl Profile {
         Self::Chaos,
     ];
 
-    /// Iterates over [`Self::ALL`].
+    /// Iterates over all profiles.
     pub fn all() -> impl DoubleEndedIterator<Item = Self> {
         Self::ALL.iter().copied()
     }

@@ -6,7 +6,7 @@
 
 use std::fmt::Write as _;
 
-use vsr::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX, TICK_MAX, Tick};
+use vsr::ids::{CLIENTS_MAX, PARTITIONS_MAX, REPLICAS_MAX, Tick};
 use vsr::written::RuleName;
 
 use super::duration::{parse_duration, to_ticks};
@@ -22,6 +22,7 @@ use super::setting::Setting;
 use super::story_scripts::StoryScript;
 use super::suggest;
 use crate::error::InputError;
+use crate::scenario::TICK_MAX;
 use crate::scenario::written::read_url_rule;
 
 /// The maximum length of an encoded run.

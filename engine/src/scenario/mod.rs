@@ -50,6 +50,7 @@ pub use plane::Plane;
 pub(crate) use problem::excerpt_for_error;
 pub use problem::whole_number;
 pub(crate) use rate::{MILLION, millionths_to_text};
+pub(crate) use run::TICK_MAX;
 pub use run::{Cursor, Run, Story};
 pub(crate) use script::condition::{ClientFacts, ObservedCluster, ReplicaFacts};
 pub use script::condition::{Condition, Predicate, ReplicaCondition, ReplicaPredicate};

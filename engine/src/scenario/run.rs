@@ -15,6 +15,10 @@ use super::swarm;
 use super::values::Values;
 use crate::error::InputError;
 
+/// The highest tick allowed in a run: 115 days of virtual time. The limit keeps sums of ticks from
+/// overflowing, and exactly representable in JavaScript.
+pub(crate) const TICK_MAX: u64 = 1_000_000_000;
+
 /// A position in a run: a tick, and optionally an event within it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 pub struct Cursor {

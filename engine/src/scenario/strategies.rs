@@ -3,9 +3,7 @@
 use proptest::collection::vec;
 use proptest::option;
 use proptest::prelude::*;
-use vsr::ids::{
-    ClientId, Op, PARTITIONS_MAX, Process, ReplicaId, RequestNumber, TICK_MAX, Tick, View,
-};
+use vsr::ids::{ClientId, Op, PARTITIONS_MAX, Process, ReplicaId, RequestNumber, Tick, View};
 use vsr::kind::KindSet;
 use vsr::message::MessageKind;
 use vsr::mutation::Mutation;
@@ -14,6 +12,7 @@ use super::script::targets::OP_KINDS;
 use super::*;
 use crate::prng::Stream;
 use crate::process_set::ProcessSet;
+use crate::scenario::TICK_MAX;
 
 /// The cluster size that all strategies assume, so that every generated run is valid.
 const REPLICAS: u8 = 5;

@@ -1,15 +1,15 @@
 //! The settings of a run: cluster size, workload, random faults, and protocol timeouts and limits.
 
 use serde::Serialize;
+use vsr::Deployment;
 use vsr::ids::{ClientId, View};
 use vsr::io::Durability;
 use vsr::knobs::Knobs;
 use vsr::machine::{RETENTION_DEFAULT, Retention};
-use vsr::mutation::Mutations;
+use vsr::mutation::{Mutations, Rules};
 use vsr::planted::Planted;
 use vsr::quorum::Quorums;
 use vsr::written::WrittenRules;
-use vsr::{Deployment, Rules};
 
 use super::faults::Faults;
 use super::plane::Plane;
@@ -153,7 +153,7 @@ pub struct Cluster {
 }
 
 /// The settings of the clients' randomly generated requests.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Workload {
     /// Probability per tick that an idle client sends a request.
     pub load_per_million: u32,

@@ -1,5 +1,5 @@
 //! The environment that all replicas of a run share: virtual time, the executor, disks, outboxes
-//! and the event record. Each replica accesses it through its own [`SimBus`].
+//! and the event record. Each replica accesses it through its own `SimBus`.
 
 use std::cell::{Cell, RefCell};
 use std::ops::Range;

@@ -20,7 +20,7 @@ use engine::scenario::decode;
 use engine::shard::boot::{Boot, start_group};
 use engine::shard::start::{boot_and_run, start_pumps};
 use engine::sim::shared;
-use engine::vsr::Rules;
+use engine::vsr::mutation::Rules;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
 use tokio::task::spawn_local;

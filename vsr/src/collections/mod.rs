@@ -1,7 +1,7 @@
 //! Ordered collections and sorting that compile to little code.
 //!
-//! The standard B-tree and sorts add 5 to 15 kB of wasm for each type they are used with. The
-//! engine's maps are small or grow at the end, so sorted vectors perform just as well. Use
+//! The standard B-tree and sorts add 5 to 15 kB of wasm for each type they are used with. Our
+//! maps are small or grow at the end, so sorted vectors perform just as well. Use
 //! `BTreeMap` for a large map with random insertions.
 
 mod map;

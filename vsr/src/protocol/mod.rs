@@ -45,7 +45,7 @@ pub mod written;
 #[cfg(test)]
 mod testing;
 
-pub use config::{ReplicaConfig, Rules};
+pub use config::ReplicaConfig;
 pub use deployment::Deployment;
 pub use io::{Effect, Input, StateMachine};
 pub use membership::{Health, Obstacle, Wish};

@@ -4,7 +4,11 @@
 
 use serde::Serialize;
 
+use crate::protocol::deployment::Deployment;
+use crate::protocol::knobs::Knobs;
+use crate::protocol::planted::Planted;
 use crate::protocol::quorum::Quorums;
+use crate::protocol::written::WrittenRules;
 
 /// Defines [`Mutation`]. Each row has the variant, its number, its permanent code in share URLs,
 /// the rule, the behaviour when the rule is disabled, and the invariants that may fail first.
@@ -495,6 +499,28 @@ impl FromIterator<Mutation> for Mutations {
         mutations
             .into_iter()
             .fold(Self::NONE, |set, mutation| set.with(mutation, true))
+    }
+}
+
+/// A replica's protocol settings. Only `knobs` and `mutations` can change while it runs.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Rules {
+    pub knobs: Knobs,
+    pub deployment: Deployment,
+    /// The disabled rules.
+    pub mutations: Mutations,
+    /// The expressions that decide in place of built-in rules.
+    pub written: WrittenRules,
+    pub planted: Planted,
+}
+
+/// The correct protocol with these timeouts and limits.
+impl From<Knobs> for Rules {
+    fn from(knobs: Knobs) -> Self {
+        Self {
+            knobs,
+            ..Self::default()
+        }
     }
 }
 

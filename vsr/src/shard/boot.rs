@@ -12,13 +12,12 @@ use crate::journal::{
 };
 use crate::machine::{Genesis, Machine, Retention};
 use crate::prng::{self, Rng};
-use crate::protocol::Rules;
 use crate::protocol::events::host::{Allocation, HostEvent};
 use crate::protocol::events::mark::Marks;
 use crate::protocol::events::protocol::ProtocolEvent;
 use crate::protocol::io::{Checkpoint, Durability, Superblock};
 use crate::protocol::message::Prepare;
-use crate::protocol::mutation::Mutation;
+use crate::protocol::mutation::{Mutation, Rules};
 use crate::protocol::sync::snapshot::Snapshot;
 use crate::protocol::{Context, DamagedSlot, Recovered, Replica, ReplicaConfig};
 use crate::shard::auth::Authenticator;

@@ -1,4 +1,4 @@
-//! A shard's interface to time, tasks, the network and the disk. The simulator implements it.
+//! A shard's interface to time, tasks, the network and the disk. A simulator or a real server implements it.
 
 use std::future::Future;
 use std::ops::Range;
@@ -53,7 +53,7 @@ pub trait MessageBus: Clone + 'static {
     /// A pending read, which yields one sector per address.
     type Read: Future<Output = Result<Vec<Sector<Block>>, ReadFailed>> + 'static;
 
-    /// Returns the ticks since the simulation began. Clock skew does not affect them.
+    /// Returns the ticks since a fixed start. Clock skew does not affect them.
     fn ticks(&self) -> u64;
     /// Sleeps for a duration, measured from this call rather than from the first poll.
     fn sleep(&self, duration_micros: u64) -> Self::Sleep;

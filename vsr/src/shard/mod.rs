@@ -1,5 +1,5 @@
 //! Runs the protocol on a replica's shards. Each shard has an event loop (its pump) and short-lived
-//! tasks. This module performs the effects that `vsr` returns, makes no protocol decisions, and
+//! tasks. This module performs the effects that the protocol returns, makes no protocol decisions, and
 //! does all I/O through the `MessageBus` trait.
 
 pub mod auth;

@@ -234,7 +234,7 @@ mutation_sites! {
     BOOT: IgnoreHeaderMismatch, TruncateUnreadableTail, NewGroupInheritsView;
     CHECKPOINT: SnapshotWithoutSessions, ReuseSlotBeforeCheckpoint;
     CLIENT: ReuseRequestNumbers;
-    CONFIGURATION: KeepQuorumSizes;
+    DEPLOYMENT: KeepQuorumSizes;
     ENTERING: VoteWithoutSnapshot, NoAnnouncement;
     HANDOVER: EnterBeforeCommit, SkipReadiness;
     CLAIM: HandoverWithoutIncarnations;
@@ -254,7 +254,7 @@ mutation_sites! {
     NORMAL_MUTATIONS: CommitWithoutQuorum, ExecuteDuplicates, ReplyBeforeCommit, ServeLocalReads,
         AcceptRequestsEarly, RejectRequestNumberGaps;
     FORWARDING: NoHeartbeatForwarding;
-    GATE: AcceptOldViewPrepare, AdoptOlderView;
+    GATE: AcceptOldViewPrepare;
     INVENTORY: WithholdReportedBody;
     QUEUE: UnboundedPipeline;
     REPLICATED: AcceptOtherHistory;
@@ -264,7 +264,7 @@ mutation_sites! {
         TruncateOnNewerView, NewerViewIgnored, TruncateAtGap, NackAfterLosingMemory;
     REPAIR: RepairFromExecuted, NoCorruptSlotRewrite, ServeOnlyExecutedOps;
     REPLICA: SkipLogViewPersist, VotesNeverExpire, RecoveringNeverVotes;
-    START_VIEW: AcceptStaleStartView, IgnoreStartViewHeaders;
+    START_VIEW: AdoptOlderView, AcceptStaleStartView, IgnoreStartViewHeaders;
     STATE_SERVER: UnpinnedSnapshot;
     TRANSITIONS: SkipRebuildAfterWipe;
     VIEW_CHANGE: SmallViewQuorum, SkipLogMerge, NackCorruptSlot, SendDoViewChangeBeforeSync, NeverWithdrawVote,
@@ -293,7 +293,7 @@ rule_sites! {
     IgnoreStartViewHeaders => LOG "Self::Held { prepare, .. } => prepare.header.checksum == header.checksum";
     TruncateOnNewerView => RECOVERY "if may_ask {";
     RepairFromExecuted => REPAIR ".find(is_missing)";
-    NoInboxWakeup => MAILBOX "pub fn push_forwarded(";
+    NoInboxWakeup => MAILBOX "fn push_forwarded(";
     BorrowAcrossAwait => HOST "if groups[index].is_held()";
     AckFromPageCache => STORAGE "bus.sync().await";
 }

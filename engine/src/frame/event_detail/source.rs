@@ -81,7 +81,7 @@ source_files! {
     GATE "vsr/src/protocol/gate.rs";
     REPLICATED "vsr/src/protocol/replicated/mod.rs";
     INVENTORY "vsr/src/protocol/replicated/inventory.rs";
-    CONFIGURATION "vsr/src/protocol/membership/configuration.rs";
+    DEPLOYMENT "vsr/src/protocol/deployment.rs";
     ENTERING "vsr/src/protocol/membership/entering.rs";
     HANDOVER "vsr/src/protocol/membership/handover.rs";
     MEMBERS_GATE "vsr/src/protocol/membership/gate.rs";

@@ -3,13 +3,14 @@
 
 use std::ops::Range;
 
-use vsr::ids::{ReplicaId, TICK_MAX, Tick};
+use vsr::ids::{ReplicaId, Tick};
 
 use super::ways::{self, Victim, Way};
 use super::{CrashPoints, DiskOperation, ListError, Scope, count};
 use crate::error::InputError;
 use crate::run::Simulation;
 use crate::scenario::Run;
+use crate::scenario::TICK_MAX;
 use crate::sim::Simulator;
 use crate::trace::{Recorder, Recording};
 

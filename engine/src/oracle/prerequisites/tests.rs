@@ -231,7 +231,7 @@ fn new_group_needs_its_creation_on_a_quorum() {
 fn disabled_rule_ends_the_checks() {
     let mut world = formatted(2);
     let mutations = Mutations::default().with(Mutation::SkipLogViewPersist, true);
-    world.oracles = world.oracles.with_rules(&vsr::Rules {
+    world.oracles = world.oracles.with_rules(&vsr::mutation::Rules {
         mutations,
         ..Default::default()
     });

@@ -32,7 +32,7 @@ fn each_way_to_grow_stops_at_the_memory_limit() {
         assert!(verdict.kind.is_failure());
         assert!(verdict.text.contains("memory limit of 2 MiB"));
         let error = sim.check_invariants().unwrap_err();
-        assert!(error.text.contains("too large to replay"), "{error}");
+        assert!(error.to_string().contains("too large to replay"), "{error}");
     }
 }
 

@@ -1,10 +1,11 @@
 //! Runs at the size limit: nothing is added that does not fit, and every URL that is written opens.
 
-use vsr::ids::{ReplicaId, TICK_MAX, Tick};
+use vsr::ids::{ReplicaId, Tick};
 
 use super::*;
 use crate::fuzz::{FuzzOptions, FuzzRun, Strategy};
 use crate::run::{ActionError, Simulation};
+use crate::scenario::TICK_MAX;
 use crate::scenario::{Cursor, ParsedStory, Verb, decode};
 use crate::testing::{simulate, simulation_from_url};
 use crate::trace::{Recorder, Recording};

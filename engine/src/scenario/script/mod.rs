@@ -15,12 +15,13 @@ pub(crate) mod words;
 use std::fmt;
 
 use vsr::collections::sort_by_key;
-use vsr::ids::{TICK_MAX, Tick};
+use vsr::ids::Tick;
 
 use super::duration::parse_duration;
 use super::problem::{Problem, excerpt_for_error};
 use super::values::Cluster;
 use crate::error::InputError;
+use crate::scenario::TICK_MAX;
 use group_name::GroupName;
 use trigger::Trigger;
 use verb::Action;

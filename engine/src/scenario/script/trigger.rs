@@ -2,9 +2,10 @@
 
 use std::fmt;
 
-use vsr::ids::{TICK_MAX, Tick};
+use vsr::ids::Tick;
 
 use super::group_condition::GroupCondition;
+use crate::scenario::TICK_MAX;
 use crate::scenario::duration::parse_duration;
 use crate::scenario::problem::Problem;
 use crate::scenario::values::Cluster;

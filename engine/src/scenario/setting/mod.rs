@@ -71,7 +71,7 @@ enum Flag {
 }
 
 impl Setting {
-    /// Iterates over [`Self::ALL`].
+    /// Iterates over all settings.
     pub fn all() -> impl Iterator<Item = Self> + Clone {
         Self::ALL.iter().copied()
     }
@@ -204,7 +204,7 @@ impl Setting {
     }
 
     /// Parses a value in URL syntax. `what` names the input in errors. Probabilities are rounded to whole
-    /// ppm; see [`Self::rounded`].
+    /// ppm; see `rounded`.
     ///
     /// # Errors
     /// If the text is not a valid value for this setting.

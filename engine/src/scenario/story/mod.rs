@@ -441,10 +441,10 @@ impl BuiltIn {
         self.parse_staged().0
     }
 
-    /// Like [`Self::parse`], and also returns how the story is presented.
+    /// Like `parse`, and also returns how the story is presented.
     ///
     /// # Panics
-    /// As for [`Self::parse`].
+    /// As for `parse`.
     #[must_use]
     pub fn parse_staged(&self) -> (ParsedStory, Staging) {
         let parsed = ParsedStory::read_staged(self.text);

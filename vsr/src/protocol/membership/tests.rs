@@ -3,13 +3,12 @@
 use super::{Obstacle, Wish};
 use crate::ids::{ClientId, Op, ReplicaId, View};
 use crate::protocol::Deployment;
-use crate::protocol::Rules;
 use crate::protocol::events::reason::{Ignored, RequestDropped};
 use crate::protocol::io::Input;
 use crate::protocol::kind::MessageKind;
 use crate::protocol::knobs::Knobs;
 use crate::protocol::message::Message;
-use crate::protocol::mutation::Mutations;
+use crate::protocol::mutation::{Mutations, Rules};
 use crate::protocol::replica_set::ReplicaSet;
 use crate::protocol::sessions::Sessions;
 use crate::protocol::superblock::Durability;

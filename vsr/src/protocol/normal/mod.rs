@@ -19,7 +19,7 @@ use crate::protocol::io::Effect;
 use crate::protocol::knobs::RESEND_DOUBLINGS_MAX;
 use crate::protocol::log::{FillError, SlotState};
 use crate::protocol::message::{Message, Rejection, Reply, Request};
-use crate::protocol::mutation::Mutation;
+use crate::protocol::mutation::{Mutation, Mutations};
 use crate::protocol::normal::abdication::CatchUpProgress;
 use crate::protocol::replica::assertions::precondition;
 use crate::protocol::replica::{Context, Replica, Sender};
@@ -450,8 +450,11 @@ impl Replica {
     pub(super) fn write_prepare(&mut self, prepare: &Rc<Prepare>, ctx: &mut Context<'_>) {
         ctx.effects.push(Effect::WritePrepare(Rc::clone(prepare)));
         self.track_wal_body(prepare);
-        let has_slot = |disabled| prepare.header.op <= self.journal_limit_with(disabled);
-        self.decide([Mutation::ReuseSlotBeforeCheckpoint], ctx, has_slot);
+        let has_slot = prepare.header.op <= self.journal_limit_with(Mutations::NONE);
+        let mutation = Mutation::ReuseSlotBeforeCheckpoint;
+        self.decide([mutation], ctx, |disabled| {
+            has_slot || disabled.contains(mutation)
+        });
         if self.status() == Status::Normal && self.mutation_applies(Mutation::AckBeforeSync, ctx) {
             self.send_ack(prepare.header.op, prepare.header.checksum, ctx);
         }

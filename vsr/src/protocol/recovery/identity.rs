@@ -24,7 +24,7 @@ impl Superblock {
     /// rebuilding holds no promises, so its replica count is ignored. This lets a wiped replica
     /// that was started with the wrong count be restarted with the right one.
     #[must_use]
-    pub(crate) fn matches_config(&self, config: ReplicaConfig) -> bool {
+    pub fn matches_config(&self, config: ReplicaConfig) -> bool {
         let found = self.config();
         let with_same_count = ReplicaConfig {
             replica_count: config.replica_count,

@@ -14,7 +14,6 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, ReplicaId, View};
 use crate::prng::Rng;
-use crate::protocol::Rules;
 use crate::protocol::config::ReplicaConfig;
 use crate::protocol::entry::{Header, Prepare};
 use crate::protocol::events::mark::Mark;
@@ -22,7 +21,7 @@ use crate::protocol::events::protocol::ProtocolEvent;
 use crate::protocol::events::reason::{Ignored, LeaveCause, TransferCause};
 use crate::protocol::kind::MessageKind;
 use crate::protocol::message::{Message, StartView};
-use crate::protocol::mutation::Mutation;
+use crate::protocol::mutation::{Mutation, Rules};
 use crate::protocol::recovery::earlier_acks::EarlierAcks;
 use crate::protocol::replica::assertions::precondition;
 use crate::protocol::replica::{Context, Replica, Sender};

@@ -10,14 +10,13 @@ use crate::ids::{
     Checksum, ClientId, GROUP_PARTITION_0, Incarnation, Op, Process, ReplicaId, RequestNumber, View,
 };
 use crate::prng::{self, Rng};
-use crate::protocol::Rules;
 use crate::protocol::entry::{Header, Operation, Prepare};
 use crate::protocol::events::protocol::ProtocolEvent;
 use crate::protocol::io::{Effect, Input, Malformed, StateMachine};
 use crate::protocol::kind::MessageKind;
 use crate::protocol::knobs::Knobs;
 use crate::protocol::message::{Frame, Message, Reply, Request};
-use crate::protocol::mutation::Mutations;
+use crate::protocol::mutation::{Mutations, Rules};
 use crate::protocol::replica_set::ReplicaSet;
 use crate::protocol::superblock::{Durability, Superblock};
 use crate::protocol::sync::snapshot::Snapshot;

@@ -271,7 +271,7 @@ impl Replica {
         let entries = (first..=last.0).map(Op).map(|op| DvcEntry {
             op,
             header: self.log.header(op).map(Rc::clone),
-            vote: self.vote_on(op, self.mutations),
+            vote: self.sent_vote(op, self.mutations),
         });
         let lineage = self.lineage_below(commit_max).map(|header| DvcEntry {
             op: header.op,
@@ -297,17 +297,29 @@ impl Replica {
     }
 
     /// Returns our vote on `op` for a DoViewChange. A nack promises that we never acked the op.
-    fn vote_on(&self, op: Op, disabled: Mutations) -> Vote {
-        // A corrupt slot may have held an entry that we acked.
-        let may_have_acked =
-            self.log.is_damaged(op) && !disabled.contains(Mutation::NackCorruptSlot);
+    fn vote_on(&self, op: Op) -> Vote {
         match self.log.state(op) {
             SlotState::Held { .. } | SlotState::Checkpointed => Vote::Present,
-            SlotState::Known | SlotState::Missing if may_have_acked => Vote::Abstain,
-            SlotState::Known if disabled.contains(Mutation::AbstainOnMissingBody) => Vote::Abstain,
+            // A corrupt slot may have held an entry that we acked.
+            SlotState::Known | SlotState::Missing if self.log.is_damaged(op) => Vote::Abstain,
             // The slot is readable, and this body was never written to it, even if we know its header.
             SlotState::Known | SlotState::Missing => Vote::Nack,
         }
+    }
+
+    /// The vote that is sent, which mutations M09 and M67 change.
+    fn sent_vote(&self, op: Op, disabled: Mutations) -> Vote {
+        let mut vote = self.vote_on(op);
+        if vote == Vote::Abstain && disabled.contains(Mutation::NackCorruptSlot) {
+            vote = Vote::Nack;
+        }
+        if vote == Vote::Nack
+            && disabled.contains(Mutation::AbstainOnMissingBody)
+            && matches!(self.log.state(op), SlotState::Known)
+        {
+            vote = Vote::Abstain;
+        }
+        vote
     }
 
     /// Records a hit for the mutation of the votes on corrupt slots, and for that of the votes on readable ones.
@@ -320,7 +332,7 @@ impl Replica {
                 let ops = dvc.log().iter().map(|it| it.op);
                 let slots = ops.filter(|&op| self.log.is_damaged(op) == is_corrupt);
                 slots
-                    .filter(|&op| self.vote_on(op, disabled) == Vote::Nack)
+                    .filter(|&op| self.sent_vote(op, disabled) == Vote::Nack)
                     .count()
             });
         }
@@ -424,7 +436,7 @@ impl Replica {
                 kept: decision.kept,
                 copies: decision.copies,
                 nacks: decision.nacks,
-                own: self.vote_on(decision.op, Mutations::NONE),
+                own: self.vote_on(decision.op),
             });
         }
         ctx.emit(ProtocolEvent::Merged {

@@ -43,7 +43,7 @@ use crate::protocol::message::Frame;
 
 /// The default version of a record. It increases with any change to the fields or variants of an encoded type,
 /// except for a new last variant. With [`Codec::with_version`], a program's disk and wire formats each have their own.
-pub(crate) const FORMAT_VERSION: u16 = 1;
+pub const FORMAT_VERSION: u16 = 1;
 
 /// The size of a record's header.
 pub const HEADER_BYTES: usize = 48;
@@ -233,7 +233,7 @@ impl Codec {
         parse(self.decode_header(bytes)?, RecordKind::Custom, bytes)
     }
 
-    /// Like [`RecordHeader::decode`], but only for this cluster.
+    /// Like [`RecordHeader::decode_version`], but only for this cluster.
     ///
     /// # Errors
     /// Also if the record is from another cluster.

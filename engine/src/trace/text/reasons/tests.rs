@@ -149,7 +149,6 @@ fn describes_ignored_messages_and_rejected_requests() {
             Client | 1 dropped request #3 from C0: the pipeline is full, 1 op is waiting for a quorum
             Client | 1 dropped request #3 from C0: all 32 WAL slots are in use until the next checkpoint
             Client | 1 dropped request #3 from C0: it is already prepared as op 7 and waiting for a quorum
-            Client | 1 dropped request #3 from C0: the op that opened its session has not been executed yet
             Client | 1 dropped request #3 from C0: a request with a lower number has never been executed
             Client | 1 queued request #3 from C0 in place 3: the pipeline is full, 8 ops are waiting for a quorum
             Client | 1 rejected request #3 from C0: the client has no session

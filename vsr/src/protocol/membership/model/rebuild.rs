@@ -33,7 +33,7 @@ fn play(
     durability: Durability,
 ) -> Result<(), String> {
     let (old, replication, view_change) = choices.pick(shapes);
-    let mut rules = crate::protocol::Rules {
+    let mut rules = crate::protocol::mutation::Rules {
         mutations: scope.mutations,
         ..Default::default()
     };

@@ -22,9 +22,8 @@ use std::ops::Range;
 
 use crate::ids::{Incarnation, Op, ReplicaId, View};
 use crate::prng::Rng;
-use crate::protocol::Rules;
 use crate::protocol::config::ReplicaConfig;
-use crate::protocol::mutation::Mutation;
+use crate::protocol::mutation::{Mutation, Rules};
 use crate::protocol::replica::{Context, Replica};
 use crate::protocol::superblock::Durability;
 

@@ -34,13 +34,12 @@ use std::rc::Rc;
 
 use crate::ids::{Incarnation, Op, REPLICAS_MAX, ReplicaId, View};
 use crate::prng::Rng;
-use crate::protocol::Rules;
 use crate::protocol::config::ReplicaConfig;
 use crate::protocol::events::protocol::ProtocolEvent;
 use crate::protocol::events::reason::{Ignored, LeaveCause, TransferEnd};
 use crate::protocol::log::SlotState;
 use crate::protocol::message::{DoViewChange, Message, MinIncarnations, StartView};
-use crate::protocol::mutation::Mutation;
+use crate::protocol::mutation::{Mutation, Rules};
 use crate::protocol::replica::{Context, Replica, Sender};
 use crate::protocol::status::Status;
 use crate::protocol::superblock::{Durability, Superblock};

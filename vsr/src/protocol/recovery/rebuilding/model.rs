@@ -9,7 +9,7 @@
 //! truncated if the wiped one is counted by its `RequestRebuild`, sends its log without the promise, or
 //! keeps the promise only in memory. With a persisted promise, neither happens.
 //!
-//! Run it with `cargo test -p engine --lib rebuilding::model`.
+//! Run it with `cargo test -p vsr --lib rebuilding::model`.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;

@@ -6,7 +6,7 @@
 //! must execute them.
 //!
 //! Each view has 60 choices: which backup misses it, how far it gets, and which partition or crashes end it.
-//! `cargo test -p engine --lib deep_model -- --ignored` plays all histories of three views, and some of eight.
+//! `cargo test -p vsr --lib deep_model -- --ignored` plays all histories of three views, and some of eight.
 
 use std::rc::Rc;
 
