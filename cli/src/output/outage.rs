@@ -7,11 +7,10 @@ use engine::command::replay_command;
 use engine::explain::cause::OutageCard;
 use engine::explain::narrative::WhatHappened;
 use engine::explain::proof::{PROOF_EVENTS, prove_worst};
-use engine::explain::strip::{Strip, StripRole, roles_near, strip};
+use engine::explain::strip::{Role, Strip, StripRole, roles_near, strip};
 use engine::fuzz::compare::duration_text;
 use engine::run::Simulation;
 use engine::scenario::decode;
-use engine::sim::roles::Role;
 use serde::Serialize;
 
 use crate::args::Prove;

@@ -5,7 +5,7 @@
 pub mod client;
 mod client_pool;
 mod cluster;
-pub mod copies;
+pub(crate) mod copies;
 mod deleted_groups;
 pub mod disk;
 mod facade;
@@ -18,7 +18,7 @@ mod probe;
 mod quiesce;
 pub mod record;
 pub(crate) mod requests;
-pub mod roles;
+pub(crate) mod roles;
 pub(crate) mod runtime;
 mod schedule;
 mod script;

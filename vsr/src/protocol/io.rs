@@ -83,7 +83,7 @@ pub trait StateMachine {
         None
     }
     /// The op that created the newest group that still exists, if this state machine creates groups. The
-    /// replica makes that op's commit [stable](crate::protocol::Replica::stable_commit).
+    /// replica makes that op's commit stable.
     fn newest_group_op(&self) -> Op {
         Op(0)
     }

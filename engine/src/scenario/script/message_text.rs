@@ -16,7 +16,7 @@ pub struct MessageText {
 }
 
 impl MessageText {
-    /// Returns `None` if the text is empty or longer than 100.
+    /// Returns `None` if the text is empty or longer than 100 bytes.
     #[must_use]
     pub fn new(text: &str) -> Option<Self> {
         let length = u8::try_from(text.len()).ok().filter(|&length| length > 0)?;
