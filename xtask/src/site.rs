@@ -25,7 +25,7 @@ pub(crate) const EMBEDS_ZIP: &str = "vsr-embeds.zip";
 /// The staging folder in `dist/`, so that a failed build leaves the previous site intact.
 const STAGE: &str = ".stage";
 
-/// The crates that become wasm modules. They give the engine's dependencies the same features, so it compiles once.
+/// The crates that become wasm modules.
 const MODULES: [&str; 2] = ["sim-wasm", "story-wasm"];
 
 const JOBS_MIN: usize = 6;
@@ -203,30 +203,22 @@ fn compile(project: &Project, profile: Profile) -> Result<PathBuf, Failure> {
         Profile::Release => "wasm",
         Profile::Incremental | Profile::Debug => "wasm-incremental",
     };
-    for module in MODULES {
-        let mut command = cargo::in_workspace(project);
-        // Cargo skips LTO for a crate that is also built as an rlib.
-        command.args([
-            "rustc",
-            "--locked",
-            "--crate-type=cdylib",
-            "--package",
-            module,
-        ]);
-        // With only two jobs, cargo starts the engine last, and its single thread then runs alone.
-        let jobs =
-            thread::available_parallelism().map_or(JOBS_MIN, |cores| cores.get().max(JOBS_MIN));
-        if env::var_os("CARGO_BUILD_JOBS").is_none() {
-            command.arg(format!("--jobs={jobs}"));
-        }
-        command.args(["--target", WASM_TARGET, "--profile", name]);
-        command.arg("--target-dir").arg(project.target());
-        if profile == Profile::Release {
-            let given = env::var("RUSTFLAGS").unwrap_or_default();
-            command.env("RUSTFLAGS", format!("{} {given}", RELEASE_FLAGS.join(" ")));
-        }
-        process::run("compiling the engine", &mut command)?;
+    let mut command = cargo::in_workspace(project);
+    // One command links both modules at the same time, each on one core.
+    command.args(["build", "--locked"]);
+    command.args(MODULES.map(|module| format!("--package={module}")));
+    // With only two jobs, cargo starts the engine last, and its single thread then runs alone.
+    let jobs = thread::available_parallelism().map_or(JOBS_MIN, |cores| cores.get().max(JOBS_MIN));
+    if env::var_os("CARGO_BUILD_JOBS").is_none() {
+        command.arg(format!("--jobs={jobs}"));
     }
+    command.args(["--target", WASM_TARGET, "--profile", name]);
+    command.arg("--target-dir").arg(project.target());
+    if profile == Profile::Release {
+        let given = env::var("RUSTFLAGS").unwrap_or_default();
+        command.env("RUSTFLAGS", format!("{} {given}", RELEASE_FLAGS.join(" ")));
+    }
+    process::run("compiling the engine", &mut command)?;
     Ok(project.target().join(WASM_TARGET).join(name))
 }
 
