@@ -17,7 +17,6 @@ use engine::ids::{GROUP_PARTITION_0, Incarnation, RequestNumber, TICK_MICROS};
 use engine::scenario::decode;
 use engine::shard::encoding::{CLIENT_ID_MAX, Codec};
 use engine::sim::client::connection::{Connection, ConnectionEffect};
-use engine::sim::shared;
 use engine::vsr::message::{Frame, Message, Operation, Reply};
 use engine::{ClientId, EventKind, GroupId, ReplicaId, Run, Tick, View};
 use tokio::sync::mpsc;
@@ -173,7 +172,7 @@ impl RemoteClient {
                         let _ = connection.submit(now, body, None, &mut effects);
                     } else {
                         // An inherited session would refuse any number below that of its last request.
-                        shared::submit_in_new_session(connection, now, body, &mut effects);
+                        connection.register_again_with(now, body, None, &mut effects);
                     }
                 }
             }
@@ -192,7 +191,7 @@ impl RemoteClient {
                 }
             }
             // After a redirect, this is sooner than `RETRY_TICKS`.
-            let due = self.connection.as_ref().map(shared::next_due);
+            let due = self.connection.as_ref().map(Connection::next_due);
             let micros = due.and_then(|it| it.0.checked_mul(TICK_MICROS));
             let retry_at = micros.map(|it| self.started + Duration::from_micros(it));
             received = self.receive(retry_at).await?;
@@ -211,8 +210,7 @@ impl RemoteClient {
         self.greet(&Control::Client(Some(id)));
         let count = u8::try_from(self.links.len())?;
         let mut connection = Connection::new(id, GROUP_PARTITION_0, count, RETRY_TICKS);
-        let first = RequestNumber(1 + random()? % FIRST_REQUEST_MAX);
-        shared::number_requests_from(&mut connection, first);
+        connection.first_request = RequestNumber(1 + random()? % FIRST_REQUEST_MAX);
         Ok(connection)
     }
 

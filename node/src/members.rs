@@ -3,7 +3,6 @@
 
 use anyhow::{Error, Result};
 use engine::ids::{GROUP_METADATA, formatted_groups};
-use engine::sim::shared;
 use engine::vsr::ReplicaSet;
 use engine::{GroupId, ReplicaId, Run, View};
 
@@ -103,7 +102,9 @@ impl<'a> Survey<'a> {
                 .filter(|(_, it)| it.view == primary.view && it.has_joined_view);
             let followers = ReplicaSet::from_iter(followers.map(|(id, _)| id));
             let missing = wanted.without(self.entered(group, number).intersection(followers));
-            let is_core = wanted.without(missing).len() >= shared::core_size(self.run, view);
+            let size = view.members(self.run.cluster.replicas).len();
+            let core_size = self.run.deployment.quorums(size).for_core(size);
+            let is_core = wanted.without(missing).len() >= core_size;
             (!is_core).then(|| format!("{missing} to join group {name}"))
         })
     }

@@ -2,7 +2,6 @@
 
 use engine::ids::Checksum;
 use engine::shard::Group;
-use engine::sim::shared;
 use engine::vsr::ReplicaSet;
 use engine::{GroupId, Op, ReplicaId, Status, View};
 use serde::{Deserialize, Serialize};
@@ -68,6 +67,7 @@ impl GroupStatus {
     pub(crate) fn of(group: &Group) -> Self {
         let (replica, log) = (&group.replica, group.replica.log());
         let durable = replica.durable();
+        let obstacle = replica.change_obstacle();
         Self {
             group: replica.config().group,
             status: replica.status(),
@@ -80,13 +80,16 @@ impl GroupStatus {
             digest: replica.digest(&group.machine),
             is_spare: replica.is_spare(),
             is_joining: replica.is_joining(),
-            has_entered: shared::has_entered(replica),
+            has_entered: durable.has_entered(replica.view()),
             has_joined_view: replica.status() == Status::Normal
                 && durable.log_view == replica.view(),
             is_sealed: replica.is_sealed(),
-            waits_for: shared::unready_machines(replica).iter().collect(),
-            change_obstacle: shared::change_obstacle(replica),
-            step_down_obstacle: shared::step_down_obstacle(replica),
+            waits_for: obstacle
+                .iter()
+                .flat_map(|it| it.machines().iter())
+                .collect(),
+            change_obstacle: obstacle.map(|it| it.to_string()),
+            step_down_obstacle: replica.step_down_obstacle().map(|it| it.to_string()),
             blocker: engine::diagnosis::replica_blocker(replica),
         }
     }

@@ -50,7 +50,6 @@ pub use violation::Violation;
 pub(crate) use violation::ViolationLog;
 
 use serde::Serialize;
-use vsr::Deployment;
 use vsr::events::host::HostEvent;
 use vsr::events::protocol::ProtocolEvent;
 use vsr::ids::{
@@ -136,12 +135,16 @@ pub(crate) struct Oracles {
 }
 
 impl Oracles {
-    #[must_use]
-    pub(crate) fn new(config: ClusterConfig) -> Self {
-        Self::with_sizes(config, Sizes::new(&config, Deployment::default()))
-    }
-
-    fn with_sizes(config: ClusterConfig, sizes: Sizes) -> Self {
+    /// `rules` gives the deployment, and the disabled and written rules that violations name.
+    pub(crate) fn new(config: ClusterConfig, rules: &Rules) -> Self {
+        let sizes = Sizes::new(&config, rules.deployment);
+        let mut causes = Causes::new(sizes);
+        for mutation in rules.mutations.iter() {
+            causes.set_disabled(mutation, true);
+        }
+        for rule in rules.written.iter() {
+            causes.add_written_rule(rule.rule.name(), &rule.text());
+        }
         Self {
             config,
             sizes,
@@ -152,7 +155,7 @@ impl Oracles {
                 sizes.first_view(),
             )],
             owners: vec![RequestOwners::default()],
-            causes: Causes::new(sizes),
+            causes,
             audited_event: None,
             ticks_checked: 0,
             is_idle: false,
@@ -168,19 +171,6 @@ impl Oracles {
             wrong_steps: Vec::new(),
             violation_log: ViolationLog::default(),
         }
-    }
-
-    /// Sets the deployment, and the disabled and written rules that violations name. Call it first.
-    #[must_use]
-    pub(crate) fn with_rules(mut self, rules: &Rules) -> Self {
-        self = Self::with_sizes(self.config, Sizes::new(&self.config, rules.deployment));
-        for mutation in rules.mutations.iter() {
-            self.causes.set_disabled(mutation, true);
-        }
-        for rule in rules.written.iter() {
-            self.causes.add_written_rule(rule.rule.name(), &rule.text());
-        }
-        self
     }
 
     /// Checks one event. Must be called for every event of the run in order, except for the end of a packet.

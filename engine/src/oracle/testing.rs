@@ -240,7 +240,7 @@ impl FakeCluster {
             },
         };
         Self {
-            oracles: Oracles::new(config),
+            oracles: Oracles::new(config, &Default::default()),
             config,
             members: (0..replica_count).map(healthy_member).collect(),
             logs: FakeLogs::default(),

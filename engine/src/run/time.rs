@@ -5,7 +5,7 @@ use vsr::ids::Tick;
 use super::Simulation;
 use crate::diagnosis;
 use crate::oracle::Invariant;
-use crate::scenario::{Action, Baseline, Cursor, GroupCondition, Verb};
+use crate::scenario::{Action, Cursor, Verb};
 use crate::sim::StopAt;
 use crate::trace::schedule::TickSchedule;
 
@@ -43,20 +43,6 @@ impl Simulation {
             }
         }
         condition(self)
-    }
-
-    /// Like [`run_until`](Self::run_until) for a script condition, but first checked after one tick.
-    pub fn advance_until(&mut self, awaited: &GroupCondition, ticks_max: u32) -> bool {
-        let baseline = Baseline::capture(&self.simulator);
-        for _ in 0..ticks_max {
-            if self.advance(StopAt::Tick).is_none() {
-                return false;
-            }
-            if awaited.holds(&self.simulator, &baseline) {
-                return true;
-            }
-        }
-        false
     }
 
     /// Advances by one step: a delivery, a disk completion, a timer that has an effect, or an action. Returns

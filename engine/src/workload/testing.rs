@@ -27,7 +27,7 @@ impl FakeCluster {
     pub(super) fn new(partitions: u8, retention: u32) -> Self {
         let options = AuditorOptions {
             sessions_max: 8,
-            retention,
+            retention: retention.into(),
             genesis: Genesis {
                 partitions,
                 ..Genesis::default()

@@ -3,7 +3,7 @@
 use engine::frame::frame;
 use engine::ids::Tick;
 use engine::run::Simulation;
-use engine::scenario::{Cursor, GroupCondition, decode};
+use engine::scenario::{Cursor, decode};
 use engine::trace::Recorder;
 
 const LINKS: [&str; 11] = [
@@ -22,14 +22,16 @@ const LINKS: [&str; 11] = [
 
 #[test]
 fn skipping_idle_ticks_matches_running_every_tick() {
-    let awaited = GroupCondition::from_text("violation").unwrap();
     for url in LINKS {
         let start = || Simulation::new(decode(url).unwrap(), Recorder::default()).unwrap();
         let (mut stepped, mut skipping) = (start(), start());
         for end in [1, 17, 160, 911, 1_504, 4_000] {
-            // `advance_until` checks its condition after every tick, so it never skips any.
+            // `run_until` checks its condition after every tick, so it never skips any.
             while stepped.cursor().tick < Tick(end) {
-                assert!(!stepped.advance_until(&awaited, 1), "{url}");
+                assert!(
+                    !stepped.run_until(1, |sim| !sim.violations().is_empty()),
+                    "{url}"
+                );
             }
             skipping.advance_to(Cursor {
                 tick: Tick(end),

@@ -138,9 +138,12 @@ impl Harness {
                     (0..writes).try_for_each(|_| self.write(client, group, None))?;
                 }
             }
-            Verb::Send(client, text) => {
-                self.request(client, group, shared::send_pinned(text.as_str()), None)?
-            }
+            Verb::Send(client, text) => self.request(
+                client,
+                group,
+                engine::machine::codec::send_pinned(text.as_str()),
+                None,
+            )?,
             Verb::Read(client, target) => {
                 let body = self.next_poll(client, group);
                 self.request(client, group, body, target)?;

@@ -123,8 +123,8 @@ impl Harness {
             generator,
             auditors: Auditors::new(AuditorOptions {
                 sessions_max: run.knobs.sessions_max,
-                retention: run.workload.retention,
-                genesis: shared::genesis(&run),
+                retention: run.retention(),
+                genesis: shared::genesis_of(&run),
             }),
             next_offsets: vec![0; groups.len()],
             groups,

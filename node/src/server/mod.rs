@@ -68,9 +68,9 @@ pub(crate) async fn run(options: Options) -> Result<()> {
         // A replica with an empty disk draws its nonce from this seed, so each start needs a new one.
         jitter_seed: Cell::new(random()?),
         life: Incarnation(1),
-        genesis: shared::genesis(&run),
+        genesis: shared::genesis_of(&run),
         retention: run.retention(),
-        mesh: shared::mesh(&run),
+        mesh: shared::new_mesh(&run),
         host: Rc::default(),
         front: None,
     });

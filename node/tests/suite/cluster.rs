@@ -6,7 +6,6 @@ use std::process::Stdio;
 
 use engine::command::real;
 use engine::scenario::decode;
-use engine::sim::shared;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
@@ -172,7 +171,7 @@ fn every_verb_that_is_accepted_has_an_implementation() {
         let run = decode(&format!("v=1&act=1.{action}"));
         run.is_ok_and(|mut run| real::fit(&mut run).is_ok())
     };
-    let accepted = shared::example_actions().into_iter().filter(is_accepted);
+    let accepted = engine::Verb::examples().into_iter().filter(is_accepted);
     // The examples are not meant to be survived together, so only the notes matter.
     let actions = Vec::from_iter((1..).zip(accepted).map(|(tick, it)| format!("{tick}.{it}")));
     assert!(actions.len() > 35, "{actions:?}");

@@ -231,10 +231,13 @@ fn new_group_needs_its_creation_on_a_quorum() {
 fn disabled_rule_ends_the_checks() {
     let mut world = formatted(2);
     let mutations = Mutations::default().with(Mutation::SkipLogViewPersist, true);
-    world.oracles = world.oracles.with_rules(&vsr::mutation::Rules {
-        mutations,
-        ..Default::default()
-    });
+    world.oracles = crate::oracle::Oracles::new(
+        world.config,
+        &vsr::mutation::Rules {
+            mutations,
+            ..Default::default()
+        },
+    );
     world.send(1, 1, Message::Commit { commit_max: Op(0) });
     assert!(violations(world).is_empty());
 }

@@ -125,7 +125,7 @@ pub struct Connection {
     request: RequestNumber,
     /// The number of each session's first request. A reply names only a client id, a session and a number, so
     /// processes that may have the same id must not use the same numbers.
-    pub(in crate::sim) first_request: RequestNumber,
+    pub first_request: RequestNumber,
     in_flight: Option<InFlight>,
     /// The highest view seen in a reply.
     view: View,
@@ -173,16 +173,17 @@ impl Connection {
         self.deferred = Some(request);
     }
 
-    /// Abandons the current session, registers a new one, and then sends `request`.
-    pub(in crate::sim) fn register_again_with(
+    /// Abandons the current session, registers a new one, and then sends `body`.
+    pub fn register_again_with(
         &mut self,
         now: Tick,
-        request: DeferredRequest,
+        body: Rc<[u8]>,
+        target: Option<ReplicaId>,
         out: &mut Vec<ConnectionEffect>,
     ) {
         self.session = None;
         self.request = RequestNumber(0);
-        self.defer(request);
+        self.defer(DeferredRequest { body, target });
         self.register(now, out);
     }
 
@@ -510,7 +511,7 @@ impl Connection {
     }
 
     /// Returns the next tick in which [`Self::tick`] has work to do, assuming no other input.
-    pub(crate) fn next_due(&self) -> Tick {
+    pub fn next_due(&self) -> Tick {
         let timeout = u64::from(self.request_timeout_ticks.max(1));
         match (&self.in_flight, self.state()) {
             (Some(in_flight), _)

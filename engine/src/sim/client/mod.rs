@@ -140,7 +140,7 @@ impl Client {
             return Err(SubmitError::NoSuchReplica { replica });
         }
         if let Some(connection) = self.connection_mut(group) {
-            connection.register_again_with(now, DeferredRequest { body, target }, out);
+            connection.register_again_with(now, body, target, out);
             return Ok(());
         }
         let connection = self.open(group);

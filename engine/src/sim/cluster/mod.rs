@@ -116,14 +116,13 @@ impl Cluster {
         let genesis = genesis_of(&run);
         let mut auditors = Auditors::new(AuditorOptions {
             sessions_max: run.knobs.sessions_max,
-            retention: run.workload.retention,
+            retention: run.retention(),
             genesis: genesis.clone(),
-        })
-        .with_retention(run.retention());
+        });
         if run.workload.shell {
             auditors = auditors.with_logins(&Rc::from(ROOT_PASSWORD));
         }
-        let oracles = Oracles::new(oracle_config(&run)).with_rules(&run.replica_rules());
+        let oracles = Oracles::new(oracle_config(&run), &run.replica_rules());
         let outages = recorder.is_recording().then(|| OutageTracker::new(&run));
         let mut record = Record::new(recorder, oracles, auditors);
         record.outages = outages;
@@ -243,7 +242,7 @@ pub(super) fn secrets_of(run: &Run) -> Option<SecretHasher> {
     is_on.then(|| SecretHasher::new(Seeds::derive(run.seed).workload))
 }
 
-pub(super) fn genesis_of(run: &Run) -> Genesis {
+pub fn genesis_of(run: &Run) -> Genesis {
     let secrets = secrets_of(run);
     let root_password = secrets.map(|secrets| secrets.hash_password(ROOT_PASSWORD));
     Genesis {

@@ -114,7 +114,7 @@ impl Node {
 }
 
 /// Creates the empty inboxes and inter-shard channels of a new process.
-pub(in crate::sim) fn new_mesh(run: &Run) -> Rc<Mesh> {
+pub fn new_mesh(run: &Run) -> Rc<Mesh> {
     let capacity = MailboxCapacity {
         inbox_frames: INBOX_FRAMES_MAX,
         channel_frames: run.shards.channel_frames_max as usize,

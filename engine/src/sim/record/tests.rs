@@ -25,10 +25,14 @@ fn record() -> Record {
     };
     let auditors = Auditors::new(AuditorOptions {
         sessions_max: 8,
-        retention: 128,
+        retention: 128.into(),
         genesis: Genesis::default(),
     });
-    Record::new(Recorder::default(), Oracles::new(config), auditors)
+    Record::new(
+        Recorder::default(),
+        Oracles::new(config, &Default::default()),
+        auditors,
+    )
 }
 
 fn failed_assertion() -> EventKind {

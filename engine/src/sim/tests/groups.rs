@@ -21,7 +21,9 @@ fn view_of(sim: &Simulation, replica: u8, group: GroupId) -> View {
 
 fn advance_until(sim: &mut Simulation, condition: &str, ticks: u32) {
     let awaited = GroupCondition::from_text(condition).unwrap();
-    assert!(sim.advance_until(&awaited, ticks), "{condition}");
+    let baseline = Baseline::capture(sim.simulator());
+    let holds = |sim: &Simulation| awaited.holds(sim.simulator(), &baseline);
+    assert!(sim.run_until(ticks, holds), "{condition}");
 }
 
 #[test]

@@ -34,8 +34,8 @@ const FINDINGS_MAX: usize = 64;
 pub struct AuditorOptions {
     /// Maximum number of open sessions per group.
     pub sessions_max: u32,
-    /// Number of messages that a topic partition retains.
-    pub retention: u32,
+    /// How many messages a topic partition holds, and what happens to further writes.
+    pub retention: Retention,
     pub genesis: Genesis,
 }
 
@@ -66,7 +66,7 @@ impl Auditors {
         let metadata = Auditor::for_metadata(options.sessions_max, &options.genesis);
         Self {
             sessions_max: options.sessions_max,
-            retention: options.retention.into(),
+            retention: options.retention,
             groups: VecMap::from([(GROUP_METADATA, metadata)]),
             deleted: VecDeque::new(),
             findings: Vec::new(),
@@ -78,12 +78,6 @@ impl Auditors {
             unaudited_events: 0,
             may_lose_any: false,
         }
-    }
-
-    /// Replaces the retention of the options, with which topic partitions discard their oldest messages.
-    #[must_use]
-    pub(crate) fn with_retention(self, retention: Retention) -> Self {
-        Self { retention, ..self }
     }
 
     /// Enables login auditing. `root_password` is the root user's plaintext password.

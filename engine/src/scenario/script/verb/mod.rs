@@ -55,7 +55,7 @@ const SLOW_FACTOR_MAX: u32 = 1_000;
 
 impl Verb {
     /// Returns the examples of every verb except assertions, under each of its aliases too.
-    pub(crate) fn examples() -> Vec<String> {
+    pub fn examples() -> Vec<String> {
         let mut examples = Vec::new();
         for usage in USAGES.iter().filter(|usage| !usage.name.ends_with('-')) {
             let aliases = ALIASES.iter().filter(|(_, verb)| *verb == usage.name);
