@@ -3365,7 +3365,7 @@ export type Term = {
   detail: string,
 };
 
-/** Simulated time in ticks of 10 ms. */
+/** Time in ticks of 10 ms. */
 export type Tick = number;
 
 /** The phases of a tick, in order. */
