@@ -33,7 +33,7 @@ test("an event expands in place and opens its op's history, which Messages highl
   await row.click();
   const detail = person.log.locator(".detail");
   await detail.getByText(/^Replica 1 persisted its superblock/).waitFor();
-  await detail.getByText(/^engine\/src\/vsr\/view_change\/[a-z_]+\.rs:[1-9]\d*$/).waitFor();
+  await detail.getByText(/^vsr\/src\/protocol\/view_change\/[a-z_]+\.rs:[1-9]\d*$/).waitFor();
   await detail.locator("code[aria-current]", { hasText: "ViewStarted" }).waitFor();
   const manual = new URL(await detail.getByRole("link", { name: "5. Choosing the new view's log" }).getAttribute("href"), site.url);
   const chapter = await (await page.request.get(manual.href)).text();
