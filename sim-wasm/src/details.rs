@@ -1,8 +1,8 @@
 //! Exposes moments, lanes and the content of cards. They are read from the run as it stands, without a replay.
 
-use engine::explain::history::recent_history;
 use engine::explain::lanes::main_decision;
 use engine::explain::lanes::sequence;
+use engine::explain::select::history::recent_history;
 use engine::frame;
 use engine::ids::{Op, Tick};
 use engine::run::MomentFilter;

@@ -1,6 +1,6 @@
 //! Exposes histories and What happened. They replay the run in a second wasm instance.
 
-use engine::explain::{history, narrative};
+use engine::explain::select::{happened, history};
 use engine::ids::{GroupId, Op, Tick};
 use engine::oracle::Invariant;
 use engine::scenario::decode;
@@ -37,7 +37,7 @@ impl HistoryReplay {
 
 /// Tells what happened in a run.
 #[wasm_bindgen]
-pub struct WhatHappenedReplay(narrative::WhatHappenedReplay);
+pub struct WhatHappenedReplay(happened::WhatHappenedReplay);
 
 #[wasm_bindgen]
 impl WhatHappenedReplay {
@@ -54,7 +54,7 @@ impl WhatHappenedReplay {
         looks_ahead: bool,
     ) -> Result<WhatHappenedReplay, JsError> {
         let replay =
-            narrative::WhatHappenedReplay::new(&decode(link)?, question, GroupId(group as u64))?;
+            happened::WhatHappenedReplay::new(&decode(link)?, question, GroupId(group as u64))?;
         Ok(Self(if looks_ahead {
             replay.looking_ahead()
         } else {

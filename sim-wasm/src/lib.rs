@@ -19,7 +19,7 @@ use engine::bindings::{
 use engine::command::{read_pasted, real, replay_command};
 use engine::explain::lookahead::{Lookahead, Question};
 use engine::explain::outage::fault_history;
-use engine::explain::trial::TrialRun;
+use engine::explain::proof::trial::TrialRun;
 use engine::frame::{frame, packets};
 use engine::ids::Tick;
 use engine::run::{CardStops, Simulation, Until};
@@ -404,7 +404,7 @@ impl Playground {
 
     /// The card of the outage that began at tick `from`, or null. `results` are those of the trials that it has asked for so far.
     pub fn outage_card(&self, from: u32, results: &[u32]) -> Result<JsValue, JsError> {
-        to_js(&engine::explain::cause::outage_card(
+        to_js(&engine::explain::proof::cause::outage_card(
             &self.sim,
             Tick(from.into()),
             results,
@@ -413,7 +413,9 @@ impl Playground {
 
     /// The run without a fault of the strip, or null if it cannot be left out.
     pub fn without_fault(&self, id: u32) -> Result<JsValue, JsError> {
-        to_js(&engine::explain::removal::without_fault(&self.sim, id))
+        to_js(&engine::explain::proof::removal::without_fault(
+            &self.sim, id,
+        ))
     }
 
     /// Throughput and latency before and during a fault of the strip, unless there is too little to compare.

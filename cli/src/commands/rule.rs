@@ -2,7 +2,7 @@
 
 use engine::command::replay_command;
 use engine::error::InputError;
-use engine::explain::narrative::WhatHappened;
+use engine::explain::select::happened::WhatHappened;
 use engine::fuzz::rule_check::{
     RuleCheck, RuleDecision, RuleFailure, RuleOutcome, RuleStepState, SEEDS_MAX,
 };

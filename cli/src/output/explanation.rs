@@ -1,7 +1,7 @@
 //! Explains a failing run as the page does: the history that led to its violation or stall.
 
-use engine::explain::history::{History, HistoryLine, HistoryReplay};
-use engine::explain::narrative::WhatHappened;
+use engine::explain::select::happened::WhatHappened;
+use engine::explain::select::history::{History, HistoryLine, HistoryReplay};
 use engine::frame::ViolationFrame;
 use engine::oracle::Invariant;
 use engine::scenario::Run;

@@ -4,9 +4,9 @@ use std::time::{Duration, Instant};
 
 use engine::Tick;
 use engine::command::replay_command;
-use engine::explain::cause::OutageCard;
-use engine::explain::narrative::WhatHappened;
+use engine::explain::proof::cause::OutageCard;
 use engine::explain::proof::{PROOF_EVENTS, prove_worst};
+use engine::explain::select::happened::WhatHappened;
 use engine::explain::strip::{Role, Strip, StripRole, roles_near, strip};
 use engine::fuzz::compare::duration_text;
 use engine::run::Simulation;

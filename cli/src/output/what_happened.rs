@@ -1,6 +1,6 @@
 //! What happened in a run, with which its report leads.
 
-use engine::explain::narrative::{WhatHappened, WhatHappenedReplay};
+use engine::explain::select::happened::{WhatHappened, WhatHappenedReplay};
 use engine::ids::{GROUP_PARTITION_0, Tick};
 use engine::scenario::Run;
 use serde_json::{Value, json};

@@ -30,7 +30,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<super::ActionFacts>();
     types.visit::<crate::explain::account::AccountLine>();
     types.visit::<crate::explain::impact::Impact>();
-    types.visit::<crate::explain::cause::OutageCard>();
+    types.visit::<crate::explain::proof::cause::OutageCard>();
     types.visit::<crate::explain::lanes::Sequence>();
     types.visit::<crate::explain::strip::Strip>();
     types.visit::<crate::sim::copies::OpCopies>();
@@ -46,8 +46,8 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<crate::frame::Frame>();
     types.visit::<crate::explain::lookahead::Prediction>();
     types.visit::<crate::explain::lookahead::Question>();
-    types.visit::<crate::explain::history::History>();
-    types.visit::<crate::explain::narrative::WhatHappened>();
+    types.visit::<crate::explain::select::history::History>();
+    types.visit::<crate::explain::select::happened::WhatHappened>();
     types.visit::<crate::frame::Vocabulary>();
     types.visit::<crate::fuzz::compare::Metric>();
     types.visit::<crate::fuzz::compare::Plan>();

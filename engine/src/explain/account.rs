@@ -158,7 +158,7 @@ fn describe_change(sim: &Simulation) -> Option<String> {
 }
 
 /// Names a group, unless it is the selected one and there is only one topic partition.
-pub(super) fn place(sim: &Simulation, group: GroupId) -> String {
+pub(crate) fn place(sim: &Simulation, group: GroupId) -> String {
     match sim.simulator().group_name(group) {
         Some(name) if group != sim.selected_group() || sim.groups().len() > 2 => {
             format!(" in {name}")

@@ -17,7 +17,7 @@ use crate::trace::{action_summary, append_group};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
-pub(super) enum FaultIcon {
+pub(crate) enum FaultIcon {
     Down,
     Pause,
     Partition,
@@ -33,18 +33,18 @@ pub(super) enum FaultIcon {
     Change,
 }
 
-pub(super) struct Footprint {
+pub(crate) struct Footprint {
     /// The replicas that it hits hardest. Empty if it singles out none.
-    pub(super) replicas: ReplicaSet,
-    pub(super) icon: FaultIcon,
-    pub(super) word: &'static str,
+    pub(crate) replicas: ReplicaSet,
+    pub(crate) icon: FaultIcon,
+    pub(crate) word: &'static str,
     /// Whether those replicas can do nothing with the others.
     is_total: bool,
 }
 
 impl Footprint {
     /// `count` is the number of replicas.
-    pub(super) fn of(incident: &Incident, count: u8) -> Self {
+    pub(crate) fn of(incident: &Incident, count: u8) -> Self {
         let Some(kind) = incident.fault.map(|it| it.kind) else {
             return Self::of_action(incident.origins.first().map(|it| it.action.verb));
         };
@@ -125,7 +125,7 @@ impl Footprint {
         }
     }
 
-    pub(super) fn takes_out(&self, replica: ReplicaId) -> bool {
+    pub(crate) fn takes_out(&self, replica: ReplicaId) -> bool {
         self.is_total && self.replicas.contains(replica)
     }
 }
@@ -140,7 +140,7 @@ fn packet_of(verb: Verb) -> Option<PacketName> {
 }
 
 /// The directed links of a fault, or the link of the packet that an action hit.
-pub(super) fn links_of(incident: &Incident) -> Vec<(Process, Process)> {
+pub(crate) fn links_of(incident: &Incident) -> Vec<(Process, Process)> {
     if incident.fault.is_some_and(|it| it.kind.is_on_link()) {
         return incident.named_targets();
     }
@@ -160,21 +160,21 @@ fn is_blocking(kind: FaultKind) -> bool {
 }
 
 /// Such as `R1 crashed`, or for an action that does not last, `wipe R1's disk`.
-pub(super) fn label(incident: &Incident) -> String {
+pub(crate) fn label(incident: &Incident) -> String {
     match incident.origins.first() {
         Some(origin) if incident.fault.is_none() => action_summary(origin.action),
         _ => label_of(&incident.spans_on(&incident.named_targets())),
     }
 }
 
-pub(super) fn label_of(spans: &[Span]) -> String {
+pub(crate) fn label_of(spans: &[Span]) -> String {
     let mut reported = Vec::new();
     report(spans, &mut reported);
     Vec::from_iter(reported.into_iter().map(|it| it.label)).join("; ")
 }
 
 /// The packet that an action is about, and what it does to it.
-pub(super) fn packet_fate(verb: Verb) -> Option<(PacketName, &'static str)> {
+pub(crate) fn packet_fate(verb: Verb) -> Option<(PacketName, &'static str)> {
     match verb {
         Verb::Drop(name) => Some((name, "dropped")),
         Verb::Dup(name) => Some((name, "duplicated")),
@@ -185,7 +185,7 @@ pub(super) fn packet_fate(verb: Verb) -> Option<(PacketName, &'static str)> {
 }
 
 /// Like [`label`], but an action is told as what happened: `R1's disk was wiped`.
-pub(super) fn past_label(incident: &Incident) -> String {
+pub(crate) fn past_label(incident: &Incident) -> String {
     let Some(origin) = incident
         .origins
         .first()

@@ -3,8 +3,8 @@
 use serde::Serialize;
 use vsr::ids::Tick;
 
-use super::facts::{facts, facts_text};
 use super::outage::shared_outages;
+use super::select::outage::{facts, facts_text};
 use super::strip::{Headline, lost_ops};
 use crate::run::Simulation;
 use crate::trace::labels::capitalised;

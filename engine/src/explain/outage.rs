@@ -5,7 +5,7 @@ use vsr::collections::sort_by_key;
 use vsr::ids::{Process, Tick};
 
 use super::account::place;
-use super::facts::{facts, facts_text};
+use super::select::outage::{facts, facts_text};
 use crate::diagnosis::diagnose;
 use crate::diagnosis::faults::{FaultSpan, names, report};
 use crate::process_set::ProcessSet;
@@ -31,21 +31,21 @@ pub struct Outage {
 
 /// The outages of clients that were all waiting at one moment. The strip, the card and the account count it as one.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct SharedOutage {
-    pub(super) from: Tick,
-    pub(super) until: Tick,
-    pub(super) clients: ProcessSet,
+pub(crate) struct SharedOutage {
+    pub(crate) from: Tick,
+    pub(crate) until: Tick,
+    pub(crate) clients: ProcessSet,
     /// The longest wait.
-    pub(super) worst: Wait,
-    pub(super) is_over: bool,
-    pub(super) is_in_one_group: bool,
+    pub(crate) worst: Wait,
+    pub(crate) is_over: bool,
+    pub(crate) is_in_one_group: bool,
     /// The time in which all of them waited.
     last_request: Tick,
     first_reply: Tick,
 }
 
 /// Oldest first.
-pub(super) fn shared_outages(sim: &Simulation) -> Vec<SharedOutage> {
+pub(crate) fn shared_outages(sim: &Simulation) -> Vec<SharedOutage> {
     let mut waits = sim.outages();
     sort_by_key(&mut waits, |it| it.from);
     let mut all: Vec<SharedOutage> = Vec::new();
@@ -79,7 +79,7 @@ pub(super) fn shared_outages(sim: &Simulation) -> Vec<SharedOutage> {
 
 impl SharedOutage {
     /// Names its clients, unless it has them all.
-    pub(super) fn who(&self, sim: &Simulation) -> Option<String> {
+    pub(crate) fn who(&self, sim: &Simulation) -> Option<String> {
         match self.clients.len() {
             count if count == u32::from(sim.run().cluster.clients) => None,
             1 | 2 => Some(names(self.clients, " and ")),
@@ -95,7 +95,7 @@ impl SharedOutage {
 
     /// Such as `no reply for 5.6 s` or `no reply to C1 in g1 for 2.0 s so far`. If some of its clients got replies for over
     /// a fifth of that time, or are served again while others wait, it is `waits of up to 5.6 s`.
-    pub(super) fn title(&self, sim: &Simulation) -> String {
+    pub(crate) fn title(&self, sim: &Simulation) -> String {
         let who = self.who(sim).map(|it| format!(" to {it}"));
         let (who, place) = (who.unwrap_or_default(), self.place(sim));
         let more = if self.is_over { "" } else { " so far" };
@@ -109,7 +109,7 @@ impl SharedOutage {
     }
 }
 
-pub(super) fn tenths(ticks: u64) -> String {
+pub(crate) fn tenths(ticks: u64) -> String {
     let tenths = (ticks + 5) / 10;
     format!("{}.{} s", tenths / 10, tenths % 10)
 }
@@ -122,7 +122,7 @@ pub fn describe_stall(sim: &Simulation) -> Option<String> {
         .then(|| format!("no commit for {ticks} ticks. {text}"))
 }
 
-pub(super) fn shortened(mut texts: Vec<String>) -> Vec<String> {
+pub(crate) fn shortened(mut texts: Vec<String>) -> Vec<String> {
     if texts.len() > LISTED_MAX + 1 {
         let rest = texts.split_off(LISTED_MAX).len();
         texts.push(format!("and {rest} more"));

@@ -2,7 +2,7 @@
 
 use vsr::ids::{GROUP_PARTITION_0, Tick};
 
-use crate::explain::narrative::WhatHappenedReplay;
+use crate::explain::select::happened::WhatHappenedReplay;
 use crate::oracle::Violation;
 use crate::run::Simulation;
 

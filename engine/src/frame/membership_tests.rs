@@ -7,7 +7,7 @@ use vsr::quorum::Quorums;
 use crate::diagnosis::membership::MachineRole::{Joining, Leaving, Member, Removed, Spare};
 use crate::diagnosis::membership::*;
 use crate::explain::account::account;
-use crate::explain::history::HistoryReplay;
+use crate::explain::select::history::HistoryReplay;
 use crate::frame::{disk_table, frame, recent_changes, view_change_table};
 use crate::run::Simulation;
 use crate::testing::simulate;

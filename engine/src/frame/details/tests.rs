@@ -6,7 +6,7 @@ use vsr::ids::Op;
 use vsr::message::Frame;
 
 use super::{Details, arrival, details};
-use crate::explain::history::{HistoryReplay, recent_history};
+use crate::explain::select::history::{HistoryReplay, recent_history};
 use crate::frame::{decisions::decisions, event_detail};
 use crate::run::{MomentFilter, Simulation};
 use crate::scenario::decode;

@@ -1,0 +1,261 @@
+//! Ranks the faults of a run by how they bear on the subject. That is an overlap in time and place, and no proof.
+
+use vsr::ReplicaSet;
+use vsr::ids::{Process, Tick};
+
+use super::candidate::{Candidate, Findings, Rank, count_repeats, merged};
+use super::types::{SentenceKind, WaitPartKind};
+use super::waits::LONG_TICKS;
+use crate::explain::footprint::Footprint;
+use crate::explain::index::faults::is_scripted;
+use crate::explain::words::faults::{duration_clause, ending_words};
+use crate::scenario::fault::Impact;
+use crate::scenario::{Effect, Verb};
+use crate::sim::faults::incidents::Incident;
+use crate::sim::roles::Role;
+
+/// A fault that overlaps an interval of waiting for less is a coincidence.
+const OVERLAP_TICKS_MIN: u64 = 10;
+
+/// A fault is decisive if it overlaps a quarter of the wait.
+const DECISIVE_DIVISOR: u64 = 4;
+
+/// Longer than a view change takes with the default timeouts.
+const LONG_AGO_TICKS: u64 = 600;
+
+pub(super) fn fault_sentences(findings: &Findings) -> Vec<Candidate> {
+    let (history, horizon) = (&findings.survey.faults, findings.horizon);
+    let outcome = findings.subject.outcome_at(findings.survey);
+    let halts = findings.halts();
+    let (mut scripted, mut random, mut endings) = (Vec::new(), Vec::new(), Vec::new());
+    for incident in history.incidents.iter().take_while(|it| it.from <= horizon) {
+        let Some((rank, weight)) =
+            rank(findings, incident).filter(|_| !halts.contains(&incident.id))
+        else {
+            continue;
+        };
+        let effect = incident.origins.first().map(|it| it.action.verb.effect());
+        let kind = match effect {
+            Some(Effect::Operates | Effect::Configures) if incident.fault.is_none() => {
+                SentenceKind::Operation
+            }
+            _ => SentenceKind::Fault,
+        };
+        let remark = if history.follows_failed_fsync(incident) {
+            " An fsync had failed."
+        } else {
+            ""
+        };
+        let candidate = Candidate {
+            remark: remark.into(),
+            events: history.beginning(incident),
+            faults: vec![incident.id],
+            ..Candidate::new(
+                kind,
+                rank,
+                incident.from,
+                history.words(incident, findings.replica_count()),
+            )
+        };
+        let beginnings = if is_scripted(incident) {
+            &mut scripted
+        } else {
+            &mut random
+        };
+        beginnings.push(candidate.weighing(weight));
+        for ending in history.endings(incident, horizon) {
+            let rank = match rank {
+                Rank::Relevant | Rank::Decisive
+                    if ending.tick <= outcome && is_scripted(incident) =>
+                {
+                    match incident.fault.is_some_and(|it| it.kind.is_on_link()) {
+                        true => Rank::Scripted,
+                        false => Rank::Relevant,
+                    }
+                }
+                Rank::Decisive if ending.tick <= outcome => Rank::Background,
+                _ if is_scripted(incident) => rank.min(Rank::Useful),
+                _ => continue,
+            };
+            let is_on_link = incident.fault.is_some_and(|it| it.kind.is_on_link());
+            let words = ending_words(
+                incident,
+                &ending,
+                is_on_link && !history.has_link_fault(ending.tick),
+            );
+            endings.push(Candidate {
+                events: ending.events,
+                ended: vec![incident.id],
+                ..Candidate::new(SentenceKind::FaultEnd, rank, ending.tick, words).weighing(weight)
+            });
+        }
+    }
+    [
+        merged(count_repeats(scripted)),
+        merged(random),
+        merged(endings),
+    ]
+    .concat()
+}
+
+impl Findings<'_> {
+    /// How long the faults that a candidate begins lasted, if they have ended and no chosen candidate says so.
+    pub(super) fn duration_of(
+        &self,
+        candidate: &Candidate,
+        chosen: &[Candidate],
+    ) -> Option<String> {
+        let history = &self.survey.faults;
+        let (mut lengths, mut kind) = (Vec::new(), None);
+        for incident in candidate
+            .faults
+            .iter()
+            .map(|&id| &history.incidents[id as usize])
+        {
+            let endings = history.endings(incident, self.survey.now());
+            let is_over =
+                endings.iter().map(|it| it.targets.len()).sum::<usize>() == incident.targets.len();
+            if !is_over || chosen.iter().any(|it| it.ended.contains(&incident.id)) {
+                return None;
+            }
+            lengths.extend(endings.iter().map(|it| it.tick.0 - incident.from.0));
+            kind = incident.fault.map(|it| it.kind);
+        }
+        let longest = *lengths.iter().max()?;
+        duration_clause(kind?, longest, lengths.iter().any(|&it| it < longest))
+    }
+}
+
+/// `None` for a fault that is only counted.
+fn rank(findings: &Findings, incident: &Incident) -> Option<(Rank, u64)> {
+    let subject = findings.subject;
+    let footprint = Footprint::of(incident, findings.survey.sim.run().cluster.replicas);
+    let hits_primary = findings
+        .primary_before(incident.from)
+        .is_some_and(|it| footprint.takes_out(it));
+    let takes_out = footprint.replicas.iter().any(|it| footprint.takes_out(it));
+    let severity = u64::from(takes_out) + u64::from(hits_primary);
+    let overlap = waiting_overlap(findings, incident);
+    if destroys_copy(findings, incident, footprint.replicas) {
+        Some((Rank::Decisive, 0))
+    } else if subject.harm.is_some() && leads_up_to_harm(findings, incident) {
+        // A later fault is closer to the harm.
+        let rank = if takes_out || incident.fault.is_none() {
+            Rank::Relevant
+        } else if is_scripted(incident) {
+            Rank::Scripted
+        } else {
+            Rank::Background
+        };
+        Some((rank, severity << 32 | incident.from.0))
+    } else if overlap > 0 && subject.harm.is_none() {
+        let waited = subject
+            .wait(findings.survey)
+            .map_or(0, |it| it.0.end.0 - it.0.start.0);
+        let rank = match overlap {
+            _ if overlap * DECISIVE_DIVISOR >= waited => Rank::Decisive,
+            _ if overlap > LONG_TICKS || is_scripted(incident) => Rank::Relevant,
+            _ => Rank::Background,
+        };
+        Some((rank, overlap))
+    } else if is_scripted(incident) && is_long_before_harm(findings, incident) {
+        Some((Rank::Background, incident.from.0))
+    } else if is_scripted(incident) {
+        Some((Rank::Scripted, severity))
+    } else {
+        (subject.target.is_none() && subject.harm.is_none()).then_some((Rank::Background, severity))
+    }
+}
+
+/// For how long a fault was on what the subject's client was waiting for.
+fn waiting_overlap(findings: &Findings, incident: &Incident) -> u64 {
+    let can_delay = |kind: crate::scenario::fault::FaultKind| {
+        !matches!(
+            kind.impact(),
+            Impact::Harmless | Impact::Armed | Impact::Undermines
+        )
+    };
+    if !incident.fault.is_some_and(|it| can_delay(it.kind)) {
+        return 0;
+    }
+    let (intervals, targets) = (&findings.follow.waits.intervals, &incident.targets);
+    let first = intervals.partition_point(|it| it.ticks.end <= incident.from);
+    let until = incident.until.unwrap_or(Tick(u64::MAX));
+    let overlaps = intervals[first..]
+        .iter()
+        .take_while(|it| it.ticks.start < until)
+        .map(|interval| {
+            let is_on_it = match interval.waits_on() {
+                Some(process) => targets.iter().any(|it| it.0 == process || it.1 == process),
+                None => targets
+                    .iter()
+                    .any(|it| matches!(it, (Process::Replica(_), Process::Replica(_)))),
+            };
+            let is_routine =
+                interval.length() <= LONG_TICKS && interval.kind() == WaitPartKind::Work;
+            match interval.client.is_some() && is_on_it && !is_routine {
+                true => until.min(interval.ticks.end).0 - incident.from.max(interval.ticks.start).0,
+                false => 0,
+            }
+        });
+    Some(overlaps.sum())
+        .filter(|&it| it >= OVERLAP_TICKS_MIN)
+        .unwrap_or(0)
+}
+
+/// Whether a fault damaged a harmed subject's op, or took a copy of it from a replica that it hit.
+fn destroys_copy(findings: &Findings, incident: &Incident, replicas: ReplicaSet) -> bool {
+    let Some(harm) = findings
+        .subject
+        .harm
+        .as_ref()
+        .filter(|it| incident.from <= it.tick)
+    else {
+        return false;
+    };
+    let entries = &findings.follow.followed.entries;
+    let is_followed = |op| entries.iter().any(|it| it.entry.op == op);
+    let damages_op = incident.origins.iter().any(|it| match it.action.verb {
+        Verb::Corrupt(_, op, _) | Verb::Punch(_, op) => is_followed(op),
+        Verb::Misdirect(_, op, to) => is_followed(op) || is_followed(to),
+        _ => false,
+    });
+    let undermines = incident
+        .fault
+        .is_some_and(|it| matches!(it.kind.impact(), Impact::Undermines | Impact::Armed));
+    let mut histories = findings.histories().filter(|it| replicas.contains(it.0));
+    damages_op
+        || histories.any(|(_, history)| {
+            history.changes().any(|(tick, before, after)| {
+                let is_lost =
+                    after.role == Role::Down && before.held.is_some() && after.held.is_none();
+                let is_then = tick == incident.from || undermines && incident.overlaps(tick, tick);
+                is_lost && is_then && tick <= harm.tick
+            })
+        })
+}
+
+/// Whether a fault was active between the subject's beginning and the harm.
+fn leads_up_to_harm(findings: &Findings, incident: &Incident) -> bool {
+    let harmed = findings.subject.outcome_at(findings.survey);
+    let from = findings.subject.began_at(findings.survey);
+    let is_harmless = incident
+        .fault
+        .is_some_and(|it| it.kind.impact() == Impact::Harmless);
+    incident.overlaps(from, harmed) && !is_harmless
+}
+
+/// Whether a fault was over well before any entry of a harmed subject or of a rival existed.
+fn is_long_before_harm(findings: &Findings, incident: &Incident) -> bool {
+    let entries = findings
+        .follow
+        .followed
+        .entries
+        .iter()
+        .map(|it| it.entry.at.tick);
+    let began = entries.fold(findings.subject.began_at(findings.survey), Tick::min);
+    let ended = incident
+        .until
+        .or(incident.fault.is_none().then_some(incident.from));
+    findings.subject.harm.is_some() && ended.is_some_and(|it| it.0 + LONG_AGO_TICKS < began.0)
+}
