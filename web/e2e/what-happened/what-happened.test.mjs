@@ -66,9 +66,11 @@ test("on a phone it is the first screen, and Watch leads to the cluster", async 
   await expect(stepsOf(person).last()).toBeInViewport({ ratio: 1 });
   await isClean(person, "a shared run on a phone");
   const sentences = (await stepsOf(person).first().locator("[id]").innerText()).trim();
+  const time = await stepsOf(person).first().getByRole("button").innerText();
   await person.button("Watch").tap();
   const caption = page.locator("vsr-free-play .caption");
   await expect(caption).toContainText(sentences);
+  await expect(caption).toContainText(`(${time})`);
   await expect(person.replica(0)).toBeInViewport({ ratio: 1 });
   await person.button("Pause").tap();
   await expect(caption).toBeHidden();

@@ -1,7 +1,7 @@
 /** During Watch, the step's sentences take the place of free play's headline. */
 
 import { css, html, nothing } from "lit";
-import { secondsText } from "../../pure/format.js";
+import { stepLabel } from "../../pure/what-happened/table.js";
 import { short, upright } from "../controls/sizes.js";
 
 export const watchCaptionStyles = css`
@@ -79,8 +79,8 @@ const LONG = 140;
 /** @param {Readonly<import("../panel.js").State>} state */
 export function watchCaption({ whatHappened: { watch } }) {
   if (!watch) return nothing;
-  const { tick, text, waits } = watch.steps[watch.index];
-  const label = `Step ${watch.index + 1} of ${watch.steps.length}, at ${secondsText(tick)}`;
+  const { text, waits } = watch.steps[watch.index];
+  const label = stepLabel(watch.steps, watch.index);
   const waited = waits.join(" ");
   // A phone has room for the waits only under the picture.
   return html`<p class="caption ${text.length >= LONG ? "long" : ""}">

@@ -2,7 +2,7 @@
 
 import { css, html, nothing } from "lit";
 import { onFrame, wake } from "../../browser/animation.js";
-import { secondsText } from "../../pure/format.js";
+import { stepLabel } from "../../pure/what-happened/table.js";
 import { StepReplay } from "../../state/what-happened/replay.js";
 import { Panel, shared } from "../panel.js";
 import "../stage/stage.js";
@@ -184,9 +184,8 @@ export class RunReplay extends Panel {
   /** @param {number} index */
   #caption(index) {
     const { steps } = this.result;
-    const { tick, waits } = steps[index];
-    const label = `Step ${index + 1} of ${steps.length}, at ${secondsText(tick)}.`;
-    return html`<small class="num">${label} ${waits.join(" ")}</small>${sentenceSpans(steps[index])}`;
+    const step = steps[index];
+    return html`<small class="num">${stepLabel(steps, index)}. ${step.waits.join(" ")}</small>${sentenceSpans(step)}`;
   }
 }
 

@@ -1,6 +1,6 @@
 /** What happened in a run, as Markdown for an issue or a chat, where a URL's fragment gets no preview. */
 
-import { secondsText } from "../format.js";
+import { timeLabel } from "../what-happened/table.js";
 import { markdownText } from "./markdown-text.js";
 
 /** @import { CellEntry, NarratedStep, ReplicaCell, WhatHappened } from "../engine-types.js" */
@@ -42,9 +42,9 @@ export function whatHappenedMarkdown({ headline, steps, setup, folded_label: fol
 function table(steps) {
   if (steps.length === 0) return "";
   const replicas = steps[0].cells.map((_, id) => `R${id}`);
-  const rows = steps.flatMap(({ tick, waits, text, cells }) => [
-    ...waits.map((wait) => ["", `*${markdownText(wait)}*`, ...replicas.map(() => "")]),
-    [secondsText(tick), markdownText(text), ...cells.map((cell) => markdownText(cellText(cell)))],
+  const rows = steps.flatMap((step) => [
+    ...step.waits.map((wait) => ["", `*${markdownText(wait)}*`, ...replicas.map(() => "")]),
+    [timeLabel(step), markdownText(step.text), ...step.cells.map((cell) => markdownText(cellText(cell)))],
   ]);
   const header = [
     ["Time", "What happened", ...replicas],

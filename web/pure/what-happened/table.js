@@ -72,6 +72,9 @@ export function timeLabel({ tick, sentences: [first] }) {
   return first.tick >= tick ? end : secondsRangeText(first.tick, tick);
 }
 
+/** @param {NarratedStep[]} steps @param {number} index @returns {string} such as `Step 2 of 5 (5.96–6.04 s)` */
+export const stepLabel = (steps, index) => `Step ${index + 1} of ${steps.length} (${timeLabel(steps[index])})`;
+
 /** @param {NarratedStep[]} steps @returns {KeyItem[]} the marks that they use */
 export function keyOf(steps) {
   const cells = steps.flatMap((step) => step.cells);

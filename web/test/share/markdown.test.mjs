@@ -14,14 +14,15 @@ parser.linkify.set({ fuzzyLink: true });
 
 const cell = (role, entry = null, isPaused = false) => ({ role, view: 0, is_paused: isPaused, entry, text: "" });
 const entry = (holding, label, isTyped = true) => ({ holding, label, is_typed: isTyped, op: 13, view: 1 });
+const since = (tick, kind = "request") => [{ tick, kind }];
 const result = (headline, steps, setup = [], folded = null) => ({ headline, steps, setup, folded_label: folded });
 
 test("it has the headline, the note, a row for each step and wait, and the URL", () => {
   const first = [cell("primary", entry("stored", "milk")), cell("backup", null, true)];
   const second = [cell("down", entry("lost", "milk")), cell("primary", entry("committed", "op 13", false))];
   const steps = [
-    { tick: 623, waits: [], text: "C0 sends “milk” as request #1.", cells: first },
-    { tick: 783, waits: ["the backups wait 5 s"], text: "R1 starts view 1.", cells: second },
+    { tick: 623, sentences: since(623), waits: [], text: "C0 sends “milk” as request #1.", cells: first },
+    { tick: 783, sentences: since(783), waits: ["the backups wait 5 s"], text: "R1 starts view 1.", cells: second },
   ];
   assert.equal(
     whatHappenedMarkdown(result("“milk” was lost", steps, ["2 replicas."], "12 more faults"), URL_OF_RUN, "Why?"),
@@ -46,13 +47,20 @@ Replay it: <${URL_OF_RUN}>
   assert.equal(uneventful, `**No fault**\n\nReplay it: <${URL_OF_RUN}>\n`);
 });
 
+test("a step has the time that the page gives it: its range, or for a summary its end", () => {
+  const step = (tick, sentences) => ({ tick, sentences, waits: [], text: "Text.", cells: [] });
+  const steps = [step(604, since(596)), step(756, since(756, "summary"))];
+  const times = whatHappenedMarkdown(result("A restart", steps), URL_OF_RUN, "").match(/(?<=^\| ).+(?= \| Text)/gm);
+  assert.deepEqual(times, ["5.96–6.04 s", "By 7.56 s"]);
+});
+
 test("whatever is typed stays text, in its own cell", async () => {
   const marks = [..."|`\\*_~[]()<>&$#@!:./ \n\r\t\u202e\x1ba1é主", "```", "\\|", "&amp;", "&#64;", "<b>", "<!--"];
   const links = ["[a](b)", "![a](b)", "https://a.test/x", "www.a.test", "a.com", "//a.test", "a@b.org", "@all", "#12"];
   const typed = fc.array(fc.constantFrom(...marks, ...links, ":+1:", "GH-1"), { minLength: 1, maxLength: 8 });
   const check = (parts) => {
     const text = `“${parts.join("")}”`;
-    const step = { tick: 1, waits: [text], text, cells: [cell("down", entry("lost", parts.join("")))] };
+    const step = { tick: 1, sentences: since(1), waits: [text], text, cells: [cell("down", entry("lost", parts.join("")))] };
     const tokens = parser.parse(whatHappenedMarkdown(result(text, [step], [text]), URL_OF_RUN, text), {});
     const lines = tokens.filter(({ type }) => type === "inline").map(({ children }) => children);
     const shown = cleanNote(text);
