@@ -1,15 +1,18 @@
 /** Makes a story from a run, and verifies that it reproduces the run. */
 
-import { secondsText } from "../../pure/format.js";
+import { countText, secondsText } from "../../pure/format.js";
 import { cardsAsMarkdown, composeStory, headerAsMarkdown, scriptOf } from "../../pure/editor/compose.js";
 import { generatedIn, NOTHING_GENERATED } from "../../pure/editor/generated.js";
 import { mergeLink, tickOf } from "../../pure/link.js";
+import { STORY_TICKS_MAX } from "../../pure/story/limits.js";
 import { isWithoutRules } from "../../pure/story/playback.js";
 import { violatedProperties } from "../../pure/violations.js";
 import { replayTo, startRun } from "../../sim/replay.js";
 import { callParser, parseStory } from "../../sim/stories.js";
 import { whatHappenedIn } from "../../sim/what-happened.js";
 import { linkOf } from "../branches.js";
+import { storyDeadline } from "../story/lookahead.js";
+import { CHECK_TICKS_MAX } from "./check-budget.js";
 import { currentEpoch, statedEpoch, withEpoch } from "./epoch.js";
 import { askWhatHappened } from "./narration.js";
 import { recordSamples } from "./record.js";
@@ -18,6 +21,8 @@ import { recordSamples } from "./record.js";
 const UNSTARTED_TICKS = 100;
 /** Appended to a header so that it parses as a story. */
 const SAMPLE_CARD = "\n\n## Sample card\n";
+/** Expectations take one more tick. */
+const END_MAX = CHECK_TICKS_MAX - 1;
 const CANCELLED = { markdown: "", warning: "" };
 
 /**
@@ -37,20 +42,21 @@ export async function storyFromRun(branch, group, isWanted, open) {
   const header = telling?.words ? await headerOf(telling, settings) : "";
   const stops = cards.length > 0 && telling ? telling.stops : "";
   const copyAt = (/** @type {number} */ tick) => open(linkOf(branch, null), tick, isWanted);
-  const recorded = await recordSamples({ copyAt, acts, from: 1, end: last, group, cards, stops }, isWanted);
+  const recorded = await recordSamples({ copyAt, acts, from: 1, end: Math.min(last, END_MAX), group, cards, stops }, isWanted);
   if (!recorded) return CANCELLED;
   const { actions, cutAt } = scriptOf(settings, recorded.samples);
-  const end = cutAt ?? last;
 
   // The engine is asked about the story's own run, as it will be when the editor checks the captions.
   const link = mergeLink(`v=1&${settings}`, { do: actions.map(({ line }) => line).join("_") || null });
+  const deadline = Math.min(storyDeadline(link), END_MAX);
+  const end = Math.min(cutAt ?? last, deadline);
   const replay = await startRun(link);
   await replayTo(replay, end, isWanted);
   const isSame = stateOf(replay, group) === stateOf(recorded.sim, group);
   const { data, groups } = replay.frame();
-  const isWriteOpen = cutAt === null && data.writes.some(({ state }) => state === "pending");
+  const isWriteOpen = end === last && data.writes.some(({ state }) => state === "pending");
   const ahead = isWriteOpen ? await whatHappenedIn(link, end, { looksAhead: true }, isWanted) : null;
-  const answers = await askWhatHappened(link, ahead?.until ?? end, data.writes, isWanted);
+  const answers = await askWhatHappened(link, Math.min(ahead?.until ?? end, deadline), data.writes, isWanted);
   if (!answers) return CANCELLED;
   await replayTo(replay, answers[0].until, isWanted);
 
@@ -64,9 +70,19 @@ export async function storyFromRun(branch, group, isWanted, open) {
     keptHeader: header,
     generated: telling?.words ? generatedIn(telling) : NOTHING_GENERATED,
   });
+  if (end < (cutAt ?? last)) return { markdown, warning: lengthWarning(end, last) };
   if (cutAt !== null)
     return { markdown, warning: `The story ends at ${secondsText(end)} of ${secondsText(last)}, because more actions would not fit in a URL.` };
   return { markdown, warning: isSame ? "" : "The story ends in a different state than your run. Check its captions, or go back to share the run itself." };
+}
+
+/** @param {number} end of the story @param {number} last tick of the run */
+function lengthWarning(end, last) {
+  const limit =
+    end === END_MAX
+      ? `a story can take at most ${countText(CHECK_TICKS_MAX)} ticks`
+      : `a card can wait at most ${countText(STORY_TICKS_MAX)} ticks after the last action`;
+  return `The story covers only the first ${secondsText(end)} of ${secondsText(last)}, because ${limit}.`;
 }
 
 /**

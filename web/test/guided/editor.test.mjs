@@ -94,6 +94,20 @@ sweep("a generated story reproduces its run", async () => {
   }
 });
 
+test("a story ends where its cards can wait no longer, and says so", async () => {
+  for (const [actions, end] of [
+    ["", "1000.00"],
+    ["&act=300.crash.0", "1003.00"],
+  ]) {
+    const author = await Author.open(`v=1&replicas=1&load=0${actions}&at=100500`);
+    await author.session.start({ kind: "run", branch: branchOf(author.visitor.state) });
+    assert.deepEqual(await author.problems(), []);
+    assert.match(author.session.warning, new RegExp(`first ${end} s of 1005.00 s, because a card can wait`));
+  }
+  const late = await Author.open("v=1&replicas=1&load=0&act=100200.crash.0&at=100500");
+  assert.match(await late.makeStory(), /100200\.crash\.0/);
+});
+
 /** @returns {string[]} a card's title and sentences */
 const statementsOf = ({ title, text }) => [title, ...sentencesOf(text).map(withoutFullStop)];
 const TWO_WRITES = "v=1&seed=2&clients=2&act=150.send.c0.eggs_300.cut.0c0-12c1_340.send.c0.milk_1500.heal";
