@@ -75,6 +75,17 @@ for (const { name, ...device } of DEVICES) {
   });
 }
 
+test("the decision in bold is the blamed rule's, and its conclusion is not left out for another rule's", async () => {
+  const person = await Person.calm(host.site);
+  const { result, button } = editorIn(person.page);
+  await person.open("", "?rule=all&review=0");
+  await button("Blame the commit rule").click();
+  await result.getByText("Right: the check blames the commit rule.").waitFor(CHECK);
+  await expect(result.getByRole("list", { name: "Steps" }).locator(".decision")).toHaveText([/committed/]);
+  await expect(result.getByRole("group", { name: "The decision" })).toContainText("2 > 1");
+  await person.close();
+});
+
 test("a review without a seed draws one that stays", async () => {
   const person = await Person.calm(host.site);
   await person.open("", "?rule=all&review");

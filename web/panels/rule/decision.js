@@ -16,14 +16,14 @@ const RAFT_NOTE =
   "Raft can rank by the last op, because its leader commits an old entry only along with one of its own term " +
   "(Figure 8 of its paper). A VSR primary commits an old op as it is, so a later view’s log can end in an older op.";
 
-/** @param {RuleDecision} decision @param {NarratedStep[]} steps @returns {boolean} whether a sentence tells it */
-function isTold({ tick }, steps) {
-  return steps.some((step) => step.tick >= tick && step.sentences.some(({ kind }) => kind === "decision"));
+/** Only the log rule's sentence has its values. @param {RuleDecision} decision @param {NarratedStep[]} steps */
+function isTold({ rule }, steps) {
+  return rule === "log" && steps.some((step) => step.sentences.some(({ kind }) => kind === "decision"));
 }
 
 /**
  * @param {RuleDecision} decision
- * @param {NarratedStep[]} steps of what happened, which it does not repeat
+ * @param {NarratedStep[]} steps from `withBlame`, which it does not repeat
  * @param {boolean} isOneOfSeveral rules, so that it needs its name
  */
 export function wrongDecision(decision, steps, isOneOfSeveral) {

@@ -6,13 +6,12 @@ import { isEmbedsOnly } from "../../browser/site.js";
 import { RULE_NAMES } from "../../pure/rule/exercise.js";
 import { exerciseQuery, puzzleOf, reviewedRules, wrongForm } from "../../pure/rule/review.js";
 import { checkStatus } from "../../pure/rule/status.js";
-import { withoutDecisions } from "../../pure/what-happened/without-decisions.js";
 import { RuleChecker } from "../../state/analysis/rule-checker.js";
 import { Reviewer } from "../../state/course/review.js";
 import { UrlCopier } from "../story/url-copier.js";
 import { frontPageUrl } from "./together.js";
 
-/** @import { RuleFailure, RuleInfo, RuleName, WhatHappened } from "../../pure/types.js" */
+/** @import { RuleFailure, RuleInfo, RuleName } from "../../pure/types.js" */
 /** @import { RuleCheck } from "../../state/analysis/rule-checker.js" */
 /** @import { WriteRule } from "./write-rule.js" */
 
@@ -28,8 +27,6 @@ const HINTS = [
 export class ReviewScreen {
   #host;
   #copier;
-  /** A new object would end the replay of a failure. @type {WeakMap<WhatHappened, WhatHappened>} */
-  #withheld = new WeakMap();
 
   /** @param {WriteRule} host */
   constructor(host) {
@@ -117,13 +114,6 @@ export class ReviewScreen {
       <button @click=${another}>Review another</button>
       ${this.#copier.field("URL of the review")}
     </div>`;
-  }
-
-  /** @param {WhatHappened | null | undefined} result @returns what may be told of it */
-  told(result) {
-    if (!result || this.isNamed) return result;
-    if (!this.#withheld.has(result)) this.#withheld.set(result, withoutDecisions(result));
-    return this.#withheld.get(result);
   }
 
   /** @param {RuleFailure} failure @param {string} checked the rules that failed */

@@ -283,7 +283,7 @@ export class WriteRule extends Panel {
   /** It stays while the rule is corrected. @param {RuleOutcome} outcome @param {RuleCheck} check @param {boolean} isStale */
   #outcome(outcome, check, isStale) {
     const [review, text] = [this.#review, check.text];
-    const whatHappened = review ? review.told(check.whatHappened) : check.whatHappened;
+    const whatHappened = this.#isWithheld ? check.withheld : check.whatHappened;
     const stale = isStale ? html`<span class="tag soft">Before your edit</span>` : nothing;
     const back = html`<button class="back" @click=${this.#backToRule}>${this.#backLabel}</button>`;
     if (outcome.kind === "passed") {

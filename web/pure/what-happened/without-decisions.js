@@ -2,14 +2,18 @@
 
 /** @import { NarratedStep, WhatHappened } from "../types.js" */
 
-/** @param {WhatHappened} result @returns {WhatHappened} without the sentences that tell what a rule decided */
-export function withoutDecisions(result) {
+/**
+ * @param {WhatHappened} result
+ * @param {NarratedStep["sentences"][number]["kind"][]} kinds of the sentences that tell what a rule decided
+ * @returns {WhatHappened} without them
+ */
+export function withoutDecisions(result, kinds = ["decision"]) {
   /** @type {NarratedStep[]} */
   const steps = [];
   /** The step before, if it was left empty. Its waits pass to the next. @type {NarratedStep | null} */
   let emptied = null;
   for (const step of result.steps) {
-    const sentences = step.sentences.filter(({ kind }) => kind !== "decision");
+    const sentences = step.sentences.filter(({ kind }) => !kinds.includes(kind));
     /** @type {NarratedStep} */
     const told = {
       ...step,

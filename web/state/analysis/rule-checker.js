@@ -1,6 +1,7 @@
 /** “Write a rule”: keeps the drafts, has the engine parse them, and checks one in a worker. */
 
 import { mergeLink } from "../../pure/link.js";
+import { withBlame, withoutBlame } from "../../pure/rule/blame.js";
 import { RULE_NAMES, singleRules } from "../../pure/rule/exercise.js";
 import { reviewedRules } from "../../pure/rule/review.js";
 import { Engine } from "../../sim/engine.js";
@@ -18,7 +19,8 @@ import { whatHappenedIn } from "../../sim/what-happened.js";
  * @property {string | undefined} attack the link of its first stage
  * @property {RuleProgress | null} progress null until the worker has started
  * @property {RuleOutcome | null} outcome
- * @property {WhatHappened | null} [whatHappened] in the run that failed; null if its replay failed
+ * @property {WhatHappened} [whatHappened] in the run that failed; absent if its replay failed
+ * @property {WhatHappened} [withheld] the same, for a review in which no rule has been named
  * @property {boolean} isRunning
  * @property {string} error
  */
@@ -132,13 +134,14 @@ export class RuleChecker {
   async #finish(progress, outcome) {
     const stops = this.#stops;
     const isWanted = () => stops === this.#stops;
-    let whatHappened = null;
+    let told = {};
     if (outcome.kind !== "passed") {
-      const { link, tick, invariant } = outcome.failure;
+      const { link, tick, invariant, decision } = outcome.failure;
       // Without it, the verdict and the decision are still worth showing.
-      whatHappened = await whatHappenedIn(link, tick, { question: invariant ?? "run" }, isWanted).catch(() => null);
+      const result = await whatHappenedIn(link, tick, { question: invariant ?? "run" }, isWanted).catch(() => null);
+      if (result) told = { whatHappened: withBlame(result, decision), withheld: withoutBlame(result) };
     }
-    if (isWanted()) this.#update({ progress, outcome, whatHappened, isRunning: false });
+    if (isWanted()) this.#update({ progress, outcome, ...told, isRunning: false });
   }
 
   /** Keeps the progress so far. */

@@ -5,6 +5,7 @@ import { beforeEach } from "node:test";
 import { engine } from "../../e2e/person.mjs";
 import { ruleFigure } from "../../pure/figure/task.js";
 import { mergeLink } from "../../pure/link.js";
+import { withBlame, withoutBlame } from "../../pure/rule/blame.js";
 import { exerciseOf, parseExercise, RULE_NAMES, reviewOf } from "../../pure/rule/exercise.js";
 import * as review from "../../pure/rule/review.js";
 import { FINALE_ID } from "../../pure/story/course.js";
@@ -20,7 +21,6 @@ const { forgetReviews, openReview, Reviewer } = await import("../../state/course
 const { savedProgress } = await import("../../state/course/saved-progress.js");
 
 const { drawSeed, reviewedRules, reviewPuzzleQuery, RIGHT_FORMS, WRONG_FORMS } = review;
-const { withoutDecisions } = await import("../../pure/what-happened/without-decisions.js");
 const glue = await engine("review");
 const catalog = glue.rule_catalog();
 /** Every combination of a wrong rule and two right ones. */
@@ -70,6 +70,7 @@ test("each seed has one wrong rule, and no rule that a lesson gave", () => {
 
 sweep("each wrong rule survives a failover, fails the check, and is the one that is blamed", async () => {
   let withheld = 0;
+  const stressed = new Set();
   for (const seed of SEEDS.slice(0, sized(WRONG_FORMS.length, SEEDS.length))) {
     const lines = reviewedRules(seed).split("\n");
     const failover = runWith(lines, "v=1&clients=1&load=0&act=50.write.c0_150.crash.0_200.write.c0");
@@ -82,12 +83,25 @@ sweep("each wrong rule survives a failover, fails the check, and is the one that
 
     const result = await whatHappenedIn(failure.link, failure.tick, { question: failure.invariant ?? "run" });
     const sentences = result.steps.flatMap((step) => step.sentences);
-    const { steps } = withoutDecisions(result);
-    const others = sentences.filter(({ kind }) => kind !== "decision");
+    const { steps } = withoutBlame(result);
+    const others = sentences.filter(({ kind }) => kind !== "decision" && kind !== "merge");
     assert.ok(steps.length > 0 && steps.every(({ text }) => text));
     assert.equal(steps.map(({ text }) => text).join(" "), others.map(({ text }) => text).join(" "));
     withheld += sentences.length - others.length;
+
+    const { rule, tick } = failure.decision;
+    for (const logKind of ["decision", "merge"]) {
+      const given = structuredClone(result);
+      for (const each of given.steps.flatMap((step) => step.sentences)) {
+        if (["decision", "merge"].includes(each.kind)) each.kind = logKind;
+      }
+      const bold = withBlame(given, failure.decision).steps.flatMap((step) => step.sentences.filter(({ kind }) => kind === "decision"));
+      assert.ok(bold.length <= 1 && bold.every((each) => each.tick <= tick && tick <= each.until), `${seed}: ${logKind}`);
+      if (bold.length > 0) stressed.add(`${rule} ${logKind}`);
+      assert.deepEqual(withoutBlame(given).steps, steps);
+    }
   }
+  assert.equal(stressed.size, 2 * RULE_NAMES.length);
   assert.ok(withheld > 0);
 });
 
