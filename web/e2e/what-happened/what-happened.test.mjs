@@ -1,5 +1,6 @@
 /** What happened in the browser: a recipient's first screen, its steps, Watch, and the cards that answer “Why?”. */
 
+import assert from "node:assert/strict";
 import { after } from "node:test";
 import { test } from "../../test/soak.mjs";
 import { MILK, OWN_CLIENT, VIOLATED } from "../../test/what-happened/runs.mjs";
@@ -164,6 +165,20 @@ test("a step's button works while the note is selected", async () => {
   const last = stepsOf(person).last();
   await last.getByRole("button").click();
   await person.at(await tickOf(last));
+  await person.close();
+});
+
+test("copied steps have a line for each step and wait, and none for a cell or the key", async () => {
+  const person = await receive({ ...WIDE, permissions: ["clipboard-read", "clipboard-write"] }, `${MILK}&at=923`);
+  const { page, whatHappened: told } = person;
+  await told.locator(".table").evaluate((table) => getSelection().selectAllChildren(table));
+  await page.keyboard.press("Control+c");
+  const copied = await page.evaluate(() => navigator.clipboard.readText());
+  const rows = await told.locator(".wait, .step > [id]").allInnerTexts();
+  const times = await stepsOf(person).getByRole("button").allInnerTexts();
+  const lines = copied.split("\n").filter((line) => line.trim());
+  assert.equal(lines.length, rows.length, copied);
+  for (const text of [...rows, ...times.map((time) => `${time} `)]) assert.ok(copied.includes(text), `${text}\n${copied}`);
   await person.close();
 });
 

@@ -232,6 +232,11 @@ export const whatHappenedStyles = css`
       filter: saturate(0.55);
     }
   }
+  /* As copied text, each mark would be a line that means nothing. */
+  .cells, .columns, .key, .watch {
+    -webkit-user-select: none;
+    user-select: none;
+  }
   .cells {
     flex: none;
     display: flex;
