@@ -182,6 +182,36 @@ test("copied steps have a line for each step and wait, and none for a cell or th
   await person.close();
 });
 
+test("during a slow replay, the last answer stays after a new action, and goes after a change of the past", async () => {
+  const person = await receive(WIDE, `${MILK}&at=2000`);
+  const { page } = person;
+  const told = page.getByRole("region", { name: "What happened" });
+  await page.evaluate(() => {
+    const { app } = document.querySelector("vsr-page");
+    // No answer for the whole run comes while another subject is followed.
+    globalThis.endReplay = app.whatHappened.follow({ question: "loss", group: 0 });
+  });
+  await person.button("Crash").click();
+  await person.replica(2).click();
+  await expect(told.getByText("Updating…")).toBeVisible();
+  await told.evaluate((section) => Promise.all(section.getAnimations({ subtree: true }).map(({ finished }) => finished)));
+  const first = told.getByRole("list", { name: "Steps" }).getByRole("button").first();
+  await expect(first).toBeVisible();
+  await expect(told.getByText("Replaying the run…")).toHaveCount(0);
+  await person.button("Watch").click();
+  await person.button("Stop").click();
+
+  await first.click();
+  await person.at(272);
+  await person.button("Heal").click();
+  await expect(told.getByText("Replaying the run…")).toBeVisible();
+  await expect(first).toBeHidden();
+  await page.evaluate(() => globalThis.endReplay());
+  await expect(stepsOf(person).first()).toBeVisible();
+  await expect(told.getByText("Updating…")).toHaveCount(0);
+  await person.close();
+});
+
 test("a write's card drops its steps when an action removes the write", async () => {
   const person = await receive(WIDE, `${MILK}&at=923`);
   await person.page.getByTitle("Show what happened to this write").first().click();

@@ -82,8 +82,8 @@ export const whatHappenedStyles = css`
       grid-area: 1 / 1;
     }
   }
-  /* The last result stays during a brief replay, and gives way during a long one. */
-  [aria-busy="true"] .result {
+  /* A result that is no longer true stays during a brief replay, and gives way during a long one. */
+  .outdated .result {
     visibility: hidden;
     transition: visibility 0s 0.5s;
   }

@@ -6,7 +6,7 @@ import { secondsText } from "../../pure/format.js";
 import { comparePositions } from "../../pure/link.js";
 import { showOutageGroup } from "../../state/analysis/inquiry.js";
 import { isSameSubject } from "../../state/what-happened/narrator.js";
-import { runLink } from "../../state/what-happened/shown.js";
+import { isStillTrue, runLink } from "../../state/what-happened/shown.js";
 import { reveal } from "../controls/reveal.js";
 import { Panel, shared } from "../panel.js";
 import { foldedFaults, lengthClass, resultHeader } from "./narrative.js";
@@ -122,25 +122,27 @@ export class WhatHappenedPanel extends Panel {
   render() {
     const answer = this.#answer;
     const isBusy = answer?.link !== runLink(this.state);
+    const isOutdated = isBusy && !isStillTrue(answer, this.state);
     const note = isEmbed ? "" : this.state.senderNote;
     const size = answer?.result ? lengthClass(answer.result, note) : "";
     return html`<section class=${size} aria-label="What happened" aria-busy=${isBusy}>
       ${note === "" ? nothing : senderNote(note)}
-      <div class="answer">
-        ${isBusy ? html`<p class="replaying soft">Replaying the run…</p>` : nothing}
-        ${answer?.result ? this.#result(answer.result) : nothing}
+      <div class="answer ${isOutdated ? "outdated" : ""}">
+        ${isOutdated ? html`<p class="replaying soft">Replaying the run…</p>` : nothing}
+        ${answer?.result ? this.#result(answer.result, isBusy && !isOutdated) : nothing}
         ${answer?.error ? html`<p role="alert">What happened cannot be shown: ${answer.error}.</p>` : nothing}
       </div>
     </section>`;
   }
 
-  /** @param {WhatHappened} result */
-  #result(result) {
+  /** @param {WhatHappened} result @param {boolean} isUpdating */
+  #result(result, isUpdating) {
     const { setup, steps } = result;
     const reached = this.#reached;
     const playhead = { reached, current: this.state.whatHappened.watch?.index ?? reached - 1 };
     const hint = html`<p class="soft">Inject a fault or send a write, and its steps appear here.</p>`;
-    const eyebrow = html`<p class="eyebrow num">${this.#outcomeLabel(result)}</p>`;
+    const updating = isUpdating ? html`<span class="replaying"> · Updating…</span>` : nothing;
+    const eyebrow = html`<p class="eyebrow num">${this.#outcomeLabel(result)}${updating}</p>`;
     const goTo = (/** @type {number} */ tick) => this.#goTo(result, tick);
     return html`<div class="result">
       ${resultHeader(result, eyebrow, steps.length > 0 && this.#canWatch ? this.#watchButton(result) : nothing)}
@@ -162,8 +164,9 @@ export class WhatHappenedPanel extends Panel {
     const isWatching = this.state.whatHappened.watch !== null;
     const press = () => {
       if (isWatching) return commands.stopWatching();
+      if (!isStillTrue(this.#answer, this.state)) return;
       showOutageGroup(this.app, result.group);
-      void commands.watch(result.steps, this.#answer?.link ?? "");
+      void commands.watch(result.steps, runLink(this.state));
       this.dispatchEvent(new Event("watch", { bubbles: true }));
     };
     const [label, icon] = isWatching ? ["Stop", "M1 1h8v8H1Z"] : ["Watch", "M1 0l9 5-9 5Z"];

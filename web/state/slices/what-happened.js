@@ -14,6 +14,7 @@ import { Slice } from "./slice.js";
  * @typedef {object} Answer
  * @property {Subject} subject
  * @property {string} link of the run that was replayed
+ * @property {number | null} openTick the last tick of that run, if more actions could still join it
  * @property {WhatHappened | null} result null if the replay failed
  * @property {string} error why it failed
  */

@@ -156,8 +156,10 @@ export class Narrator {
       const wanted = this.#request();
       return wanted !== null && isSameQuestion(wanted, request) && wanted.until >= request.until;
     };
+    const live = liveOf(this.#store.state);
+    const openTick = live.step > 0 ? live.tick : null;
     /** @type {Answer} */
-    const answer = { subject: request.subject, link: request.link, result: null, error: "" };
+    const answer = { subject: request.subject, link: request.link, openTick, result: null, error: "" };
     try {
       const replay = await this.#replayFor(request);
       answer.result = await inSlices(() => replay.advance(request.until), isWanted);

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { Engine } from "../../sim/engine.js";
 import { endOf } from "../../state/scale.js";
 import { WHOLE_RUN } from "../../state/what-happened/narrator.js";
-import { runLink, stepTicks } from "../../state/what-happened/shown.js";
+import { isStillTrue, runLink, stepTicks } from "../../state/what-happened/shown.js";
 import { at, MILK, OWN_CLIENT } from "./runs.mjs";
 
 /** Resolves once the answer on screen passes a check. */
@@ -69,12 +69,36 @@ test("an action and Undo start it again, and the last answer stays until the nex
   const first = await answered(app);
   const seen = new Set();
   app.store.subscribe(({ whatHappened }) => seen.add(whatHappened.answer));
+  await app.commands.seek(at(700));
   await app.commands.act("crash.2");
   assert.deepEqual(stepTicks(app.store.state), [], "the timeline has no steps of another run");
   assert.notDeepEqual((await answered(app)).result, first.result);
   await app.commands.undo();
   assert.deepEqual((await answered(app)).result.steps, first.result.steps);
   assert.ok(!seen.has(null));
+});
+
+test("an answer is still true after later actions, but not after a change of its past or of the run", async () => {
+  const app = await openPage(`${OWN_CLIENT}&at=100`);
+  await app.commands.actAndFinishTick("crash.0");
+  await app.commands.seek(at(900));
+  const stop = app.whatHappened.follow(WHOLE_RUN);
+  const answer = await answered(app, ({ result }) => result.until === 900);
+  const holds = (kept = answer) => isStillTrue(kept, app.store.state);
+  await app.commands.act("restart.0");
+  assert.ok(holds());
+  const ofOpenTick = await answered(app);
+  stop();
+  await app.commands.act("crash.2");
+  assert.ok(holds() && holds(ofOpenTick), "another action joins the open tick");
+  await app.commands.undo();
+  await app.commands.undo();
+  assert.ok(holds() && !holds(ofOpenTick), "Undo");
+  await app.commands.seek(at(899));
+  await app.commands.act("crash.2");
+  assert.ok(!holds(), "an action in its last tick");
+  await app.commands.open(`${OWN_CLIENT}&seed=2&act=101.crash.0&at=900`, { isCalm: true });
+  assert.ok(!holds(), "another seed");
 });
 
 test("the subject on top is answered, and a caller gets the whole run meanwhile", async (context) => {
