@@ -9,6 +9,7 @@ import { runOf, valueIn } from "../pure/link.js";
 import { PANEL_NAMES, upgradeViews } from "../pure/routes.js";
 import { showsFinale } from "../pure/rule/exercise.js";
 import { noteIn, withNote } from "../pure/share/note.js";
+import { toldUntilIn, withToldUntil } from "../pure/share/told-range.js";
 import { queryForm } from "../pure/share/url-forms.js";
 import { hasPendingRule, withPendingRule } from "../state/challenge/solution.js";
 import { openLayers } from "../state/navigation/layers.js";
@@ -16,6 +17,8 @@ import { pausedCard } from "../state/navigation/places.js";
 import { receivedNote } from "../state/slices/notes.js";
 import { branchOf } from "../state/store.js";
 import { goToCard } from "../state/story/moves.js";
+import { untilToShare } from "../state/what-happened/arrivals.js";
+import { sharedUntil } from "../state/what-happened/shown.js";
 import { currentUrl } from "./current-url.js";
 import { pageUrl, showExtras, showRoute, showView, viewQuery } from "./view-query.js";
 
@@ -170,7 +173,10 @@ export class Address {
 
   /** @param {State} state @param {string} link */
   #urlOf(state, link) {
-    return withNote(pageUrl(link, viewQuery(state)), this.#noteOf(state));
+    const note = this.#noteOf(state);
+    // Until the visitor takes over, the address keeps the position that it came with.
+    const until = state.run.hasActed ? untilToShare(state, state.run.shown.tick, note) : sharedUntil(state);
+    return withNote(withToldUntil(pageUrl(link, viewQuery(state)), until), note);
   }
 
   #write() {
@@ -291,7 +297,8 @@ export class Address {
       return true;
     };
     try {
-      const how = { isCalm: store.state.preferences.isCalm, reusesBranch: true, words: entry?.words ?? null, note, onShown };
+      const given = { words: entry?.words ?? null, note, toldUntil: toldUntilIn(href) };
+      const how = { isCalm: store.state.preferences.isCalm, reusesBranch: true, ...given, onShown };
       if (!(await (isSameRun ? commands.send("edit", showEntry) : commands.open(link, how, showEntry)))) {
         void this.#leaveIfCancelled(position, link);
         return false;

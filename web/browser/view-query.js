@@ -48,6 +48,7 @@ const KEYS = [
   "compare",
   "name",
   "note",
+  "subject",
   ...EXPERIMENT_KEYS,
 ];
 const NAME_LENGTH_MAX = 80;

@@ -30,6 +30,7 @@ export const CASES = [
   ["present=1", STORY, ["vsr-presenter", "Exit"], CARD],
   [`compare=${btoa("v=1&seed=4&load=0.1")}&name=Crash&name=Calm`, RUN, ["vsr-pair", /Crash.*Calm/s]],
   ["note=Look+here", STORY, ["vsr-banners", "Look here"], CARD],
+  ["subject=run.900", "v=1&seed=4&load=0.1&faults=heavy&at=1", ["vsr-what-happened .later", /\w/]],
   ["card=off", STORY, tab("Overview")],
   ["card=on", "v=1&story=a1&act=100.end-story&at=200", ["vsr-card .words", "You left the story"]],
   ["panels=explore.events", RUN, ["vsr-logs", "R2"], ["vsr-events", "R1"]],

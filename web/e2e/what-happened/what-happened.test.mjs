@@ -60,6 +60,44 @@ test("a shared URL opens with its note and every step in view, and a step moves 
   await person.close();
 });
 
+test("the sender's account survives a step and a reload, a copy of the address, and Share from the beginning", async () => {
+  const person = await receive(WIDE, `${OWN_CLIENT}&faults=heavy&at=2513&note=Look`);
+  const { page, whatHappened: told } = person;
+  const sentences = told.locator("h2, .step > [id]");
+  const account = await sentences.allTextContents();
+  const first = stepsOf(person).first();
+  const tick = await tickOf(first);
+  await first.getByRole("button").click();
+  await expect(page).toHaveURL(new RegExp(`&at=${tick}&`));
+  const address = page.url();
+  await page.reload();
+  await person.at(tick);
+  await expect(sentences).toHaveText(account);
+
+  await person.share();
+  await page.getByRole("combobox", { name: "Start at" }).selectOption("The beginning");
+  const field = page.getByRole("textbox", { name: "URL", exact: true });
+  await expect(field).not.toHaveValue(/&at=/);
+  const shared = await field.inputValue();
+  for (const url of [address, shared]) {
+    assert.equal(new URL(url).search, "");
+    await person.leave();
+    await page.goto(url);
+    await expect(sentences).toHaveText(account);
+    await person.idle();
+    await page.reload();
+    await expect(sentences).toHaveText(account);
+  }
+
+  await person.share("Playground");
+  await expect(page.getByRole("textbox", { name: "Code" })).toHaveValue(/^(?!.*subject=).*faults=heavy/s);
+  await page.keyboard.press("Escape");
+  await person.button("Crash").click();
+  await person.replica(2).click();
+  await expect(page, "the visitor's own run has its own range").toHaveURL(/^(?!.*subject=).*crash\.2/);
+  await person.close();
+});
+
 test("on a phone it is the first screen, and Watch leads to the cluster", async () => {
   const person = await receive({ ...PHONE, colorScheme: "dark" }, `${MILK}&at=300`);
   const { page } = person;

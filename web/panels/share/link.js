@@ -10,9 +10,11 @@ import { SCREENS } from "../../pure/routes.js";
 import { whatHappenedMarkdown } from "../../pure/share/markdown.js";
 import { isNoteTooLong, withNote } from "../../pure/share/note.js";
 import { startsBefore } from "../../pure/share/starts.js";
+import { withToldUntil } from "../../pure/share/told-range.js";
 import { lacksFix } from "../../state/challenge/solution.js";
 import { messageOf } from "../../state/errors.js";
 import { branchOf } from "../../state/store.js";
+import { untilToShare } from "../../state/what-happened/arrivals.js";
 import "../editor/authoring.js";
 import { Panel, shared } from "../panel.js";
 import { draftNote } from "./note-field.js";
@@ -104,7 +106,9 @@ export class ShareLink extends Panel {
   get #plainUrl() {
     const { subject } = this;
     if (subject.kind === "puzzle") return puzzleUrl(subject.puzzle);
-    return subject.kind === "solution" ? subject.url : shareUrl(this.app, this.#start);
+    if (subject.kind === "solution") return subject.url;
+    const until = this.#hasRun ? untilToShare(this.state, this.#start ?? this.state.run.shown.tick, this.#note) : 0;
+    return withToldUntil(shareUrl(this.app, this.#start), until);
   }
 
   get #hasRun() {

@@ -12,9 +12,9 @@ import { verdictOf } from "../../pure/verdict.js";
 import { drawWhatHappened } from "../../pure/what-happened/picture.js";
 import { PictureReader } from "../../state/analysis/picture-reader.js";
 import { messageOf } from "../../state/errors.js";
-import { branchOf, liveOf, showsCardPicture, tableChoice } from "../../state/store.js";
+import { branchOf, showsCardPicture, tableChoice } from "../../state/store.js";
 import { ShownPicture } from "../../state/story/shown-picture.js";
-import { runLink } from "../../state/what-happened/shown.js";
+import { runLink, toldUntil } from "../../state/what-happened/shown.js";
 import { shared, Panel } from "../panel.js";
 import { shownCue, shownMarks } from "../stage/pointing.js";
 import { exportStyles } from "./export-styles.js";
@@ -107,7 +107,7 @@ export class ImageExport extends Panel {
 
   /** @returns {WhatHappened | null} as the page's tab tells it; null until it is known */
   #whatHappened() {
-    const key = `${runLink(this.state)} ${liveOf(this.state).tick}`;
+    const key = `${runLink(this.state)} ${toldUntil(this.state)}`;
     if (key !== this.#told.key) {
       this.#told = { key, result: null };
       void this.#ask(this.#told);

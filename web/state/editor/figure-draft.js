@@ -17,6 +17,7 @@ import { builtInMarkdown, callParser, parseStory } from "../../sim/stories.js";
 import { lacksCards } from "../../sim/violation-cards.js";
 import { linkOf } from "../branches.js";
 import { branchOf } from "../store.js";
+import { toldUntil } from "../what-happened/shown.js";
 import { drawPoster } from "./draw-poster.js";
 import { currentEpoch } from "./epoch.js";
 import { loadEdits, newEdits, saveEdits } from "./figure-edits.js";
@@ -92,7 +93,7 @@ export class FigureDraft {
     const copyAt = (/** @type {number} */ tick) => copies.open(link, tick, isWanted);
     // Steps are at fixed ticks, which hold only for this epoch.
     const settings = `epoch=${await currentEpoch()}&${await callParser("story_settings", branch.cluster)}`;
-    const position = { shown, live: branch.live.tick, groups, group, isGroupChosen: Boolean(state.run.group) };
+    const position = { shown, live: toldUntil(state), groups, group, isGroupChosen: Boolean(state.run.group) };
     const question = this.edits.subject || "run";
     const recording = await recordFigure({ link, settings, copyAt, question, kept, ...position }, isWanted);
     if (!recording) return;

@@ -18,7 +18,7 @@ import { recordSamples } from "./record.js";
  * @property {string} settings its keys, as a story has them
  * @property {CopyAt} copyAt
  * @property {number} shown the playhead's tick
- * @property {number} live the last tick that has been played
+ * @property {number} live the last tick that has been played, or that the sender's account covers
  * @property {Frame["groups"]} groups
  * @property {string} group the shown one
  * @property {boolean} isGroupChosen whether the author has selected it

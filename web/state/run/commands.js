@@ -3,6 +3,7 @@
  * Only a running command gets the `Controls`, which change the run directly.
  */
 
+import { toldUntilIn } from "../../pure/share/told-range.js";
 import { act, actOrAdvance } from "../story/moves.js";
 import { Arrivals } from "../what-happened/arrivals.js";
 import { Watch } from "../what-happened/watch.js";
@@ -149,7 +150,7 @@ export class Commands {
           if (!(await controls.runs.show(text, loaded, { ...how, isGiven }, screen))) return false;
           // The page's first run may be a shared one, also if a reload has kept its branch.
           const isNew = frame === null || branches.every(({ id }) => id !== controls.store.state.run.branch);
-          this.#arrivals.opened(!how.isOwn && isNew);
+          this.#arrivals.opened(!how.isOwn && isNew, loaded.kind === "run" ? (how.toldUntil ?? toldUntilIn(text)) : 0);
           if (retryMs === 0) await afterwards?.(controls);
           return true;
         });

@@ -23,6 +23,7 @@ import { loadRun } from "./load.js";
  * @property {boolean} isCalm stay paused
  * @property {boolean} [reusesBranch] return to the branch with this run if there is one, as Back and Forward should
  * @property {boolean} [isOwn] the visitor made this run, so it does not open as a shared one
+ * @property {number} [toldUntil] the end of the sender's account, if the text is only the fragment of its URL
  * @property {() => void} [onShown] chooses the screen, as part of the same navigation. Without it, a given run is shown
  * @typedef {Source & Display} OpenOptions
  */

@@ -25,6 +25,7 @@ import { Slice } from "./slice.js";
  *   controls
  * @property {string | null} sharedLink the run that came in a URL, without its position. Only this run is told beyond
  *   what has been played
+ * @property {number} sharedUntil the tick up to which its sender's account went, if that URL says so; else 0
  * @property {object | null} givenCard identifies the card that this URL has opened
  * @property {Answer | null} answer for the subject on screen. After a change of the run, it stays until the next one
  * @property {{ steps: NarratedStep[], index: number, link: string } | null} watch the step that Watch plays or rests at
@@ -34,7 +35,7 @@ import { Slice } from "./slice.js";
 export class WhatHappenedSlice extends Slice {
   /** @param {() => void} onChange */
   constructor(onChange) {
-    super({ isOpen: false, sharedLink: null, givenCard: null, answer: null, watch: null }, onChange);
+    super({ isOpen: false, sharedLink: null, sharedUntil: 0, givenCard: null, answer: null, watch: null }, onChange);
   }
 
   /** @param {boolean} isOpen */

@@ -1,8 +1,8 @@
 /** Decides whether a run that has been opened is a shared one, which opens with What happened. */
 
 import { valueIn } from "../../pure/link.js";
-import { branchOf, openCard } from "../store.js";
-import { runLink } from "./shown.js";
+import { branchOf, liveOf, openCard } from "../store.js";
+import { isShared, runLink, toldUntil } from "./shown.js";
 
 /** @import { Frame } from "../../pure/types.js" */
 /** @import { State, Store } from "../store.js" */
@@ -16,13 +16,30 @@ function hasRandomFaults({ faults, had_random_faults: hadSome }) {
   return hadSome || faults.profile !== "none" || rates.some(([, rate]) => Number(rate) > 0);
 }
 
-/** A plain seed has nothing to tell, and a story tells itself. @param {Readonly<State>} state */
-function hasSomethingToTell(state) {
+/**
+ * A plain seed has nothing to tell, and a story tells itself.
+ * @param {Readonly<State>} state
+ * @param {boolean} isVouchedFor whether a sender has said that there is something
+ */
+function hasSomethingToTell(state, isVouchedFor) {
   const branch = branchOf(state);
   const { frame } = state.run;
   if (!branch || !frame || branch.telling) return false;
   const hasActions = branch.acts.length > 0 || ["do", "story"].some((key) => valueIn(branch.cluster, key) !== null);
-  return hasActions || hasRandomFaults(frame) || frame.violations.length > 0 || state.senderNote !== "";
+  // The frame has only the violations before the playhead.
+  const hasViolation = frame.violations.length > 0 || branch.marks.some(({ kind }) => kind === "violation");
+  return isVouchedFor || hasActions || hasRandomFaults(frame) || hasViolation;
+}
+
+/**
+ * @param {Readonly<State>} state
+ * @param {number} start the tick at which a URL of the shown run opens
+ * @param {string} note that URL's
+ * @returns {number} the tick up to which it must have the run told; 0 if `start` says enough
+ */
+export function untilToShare(state, start, note) {
+  const until = toldUntil(state);
+  return until > start && hasSomethingToTell(state, note !== "" || isShared(state)) ? until : 0;
 }
 
 /** An object that changes when a card is opened, even the same one again. @param {Readonly<State>} state */
@@ -38,20 +55,26 @@ export const isCardGiven = (state) => state.whatHappened.isOpen && state.whatHap
 
 export class Arrivals {
   #store;
-  /** The shared runs so far, since Back may return to one. @type {Set<string>} */
-  #links = new Set();
+  /** The shared runs so far, with the ends of their accounts, since Back may return to one. @type {Map<string, number>} */
+  #links = new Map();
 
   /** @param {Store} store */
   constructor(store) {
     this.#store = store;
   }
 
-  /** @param {boolean} isNew false if the visitor has returned to a run, which may be their own */
-  opened(isNew) {
+  /**
+   * @param {boolean} isNew false if the visitor has returned to a run, which may be their own
+   * @param {number} until the end of the sender's account; 0 if the URL has none
+   */
+  opened(isNew, until) {
     const { state, whatHappened } = this.#store;
     const link = runLink(state);
-    const isShared = (isNew || this.#links.has(link)) && hasSomethingToTell(state);
-    if (isShared) this.#links.add(link);
-    whatHappened.set({ sharedLink: isShared ? link : null, isOpen: isShared, givenCard: null });
+    const sharedUntil = until || (isNew ? 0 : (this.#links.get(link) ?? 0));
+    // Somebody else may have played the visitor's own run further.
+    const isReceived = isNew || this.#links.has(link) || until > liveOf(state).tick;
+    const isOpen = isReceived && hasSomethingToTell(state, sharedUntil > 0 || state.senderNote !== "");
+    if (isOpen) this.#links.set(link, sharedUntil);
+    whatHappened.set({ sharedLink: isOpen ? link : null, sharedUntil, isOpen, givenCard: null });
   }
 }

@@ -8,7 +8,7 @@ import { inSlices } from "../../sim/replay.js";
 import { whatHappenedIn } from "../../sim/what-happened.js";
 import { messageOf } from "../errors.js";
 import { liveOf } from "../store.js";
-import { isShared, runLink } from "./shown.js";
+import { isShared, runLink, toldUntil } from "./shown.js";
 
 /** @import { WhatHappened } from "../../pure/types.js" */
 /** @import { Answer, Subject } from "../slices/what-happened.js" */
@@ -106,7 +106,7 @@ export class Narrator {
     const subject = this.#subject;
     const { frame, isOpening, earlier } = state.run;
     if (!subject || !frame || isOpening || earlier) return null;
-    const [link, until] = [runLink(state), liveOf(state).tick];
+    const [link, until] = [runLink(state), toldUntil(state)];
     return { link, looksAhead: isShared(state), subject, choice: this.#choice, until };
   }
 

@@ -2,7 +2,7 @@
 
 import { actsOf, actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { linkOf } from "../branches.js";
-import { branchOf } from "../store.js";
+import { branchOf, liveOf } from "../store.js";
 
 /** @import { Answer } from "../slices/what-happened.js" */
 /** @import { State } from "../store.js" */
@@ -23,6 +23,12 @@ export function runLink(state) {
 
 /** @param {Readonly<State>} state @returns {boolean} whether the shown run came in a URL, and is unchanged */
 export const isShared = (state) => state.whatHappened.sharedLink === runLink(state);
+
+/** @param {Readonly<State>} state @returns {number} the end of the sender's account of the shown run; 0 if unknown */
+export const sharedUntil = (state) => (isShared(state) ? state.whatHappened.sharedUntil : 0);
+
+/** @param {Readonly<State>} state @returns {number} the tick up to which the shown run is told, wherever the playhead is */
+export const toldUntil = (state) => Math.max(liveOf(state).tick, sharedUntil(state));
 
 /**
  * An action changes nothing before its tick, so an answer outlasts those that come after what it covers.
