@@ -391,9 +391,9 @@ impl Playground {
         to_js(&engine::explain::account::account(&self.sim))
     }
 
-    /// Acknowledged and lost writes, recent latency, and the latest outages.
-    pub fn impact(&self) -> Result<JsValue, JsError> {
-        to_js(&engine::explain::impact::impact(&self.sim))
+    /// Acknowledged and lost writes, and the latest latency.
+    pub fn client_totals(&self) -> Result<JsValue, JsError> {
+        to_js(&engine::explain::strip::client_totals(&self.sim))
     }
 
     /// What the run strip draws between two ticks, at a resolution of `columns`.

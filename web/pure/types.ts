@@ -119,7 +119,7 @@ export type Playground = {
   is_tick_open(): boolean;
   account(): Engine.AccountLine[];
   copies(op: number): Engine.OpCopies[];
-  impact(): Engine.Impact;
+  client_totals(): Engine.ClientTotals;
   strip(from: number, until: number, columns: number): Engine.Strip;
   outage_card(from: number, results: Uint32Array): Engine.OutageCard | null;
   what_happened_refusal(): string | undefined;

@@ -530,8 +530,8 @@ export class Sim {
     return this.#call(() => this.#handle.copies(op));
   }
 
-  impact() {
-    return this.#call(() => this.#handle.impact());
+  client_totals() {
+    return this.#call(() => this.#handle.client_totals());
   }
 
   /** @param {number} from @param {number} until @param {number} columns */

@@ -69,9 +69,9 @@ export class Now {
     return this.#query((sim) => sim.account());
   }
 
-  /** @returns {import("../pure/types.js").Impact | null} null while seeking */
-  impact() {
-    return this.#query((sim) => sim.impact());
+  /** @returns {import("../pure/types.js").ClientTotals | null} null while seeking */
+  clientTotals() {
+    return this.#query((sim) => sim.client_totals());
   }
 
   /** @param {number} from @param {number} until @param {number} columns @returns {import("../pure/types.js").Strip | null} null while seeking */

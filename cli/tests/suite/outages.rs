@@ -31,7 +31,7 @@ fn the_summary_draws_a_lane_for_the_clients_and_each_replica() {
 #[test]
 fn the_named_cause_comes_with_a_run_that_has_no_outage() {
     let worst = &replayed(FAILOVER)["worst_outage"];
-    assert_eq!(worst["facts"][0]["text"], "R0 (primary) crashed");
+    assert_eq!(worst["facts"][0]["text"], "R0, the primary, crashed");
     let [cause] = &worst["causes"].as_array().unwrap()[..] else {
         panic!("{worst}");
     };
@@ -45,7 +45,7 @@ fn the_named_cause_comes_with_a_run_that_has_no_outage() {
 fn no_other_random_crash_replaces_the_one_that_is_left_out() {
     let flags = "--seed 211 --ticks 4000 --crash-prob 0.02 --restart-prob 0.08 --crash-primary --prove quick";
     let reason = report_value(&stdout(&run_cli(flags)), "reason");
-    assert!(reason.contains("R0 (primary) crashed"), "{reason}");
+    assert!(reason.contains("R0, the primary, crashed"), "{reason}");
     assert!(reason.contains("Cause: R0 crashed."), "{reason}");
 }
 

@@ -42,9 +42,6 @@ pub struct LogRow {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(test, ts(optional))]
     moment: Option<MomentKind>,
-    /// Whether a primary assigned an op to a request.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    is_prepare: bool,
     /// Whether a replica entered a configuration. Such a row has a view and an op, like the start of a view.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_entry: bool,
@@ -76,7 +73,6 @@ fn typed_rows(sim: &Simulation, rows: Vec<Row>) -> Vec<LogRow> {
         Some(LogRow {
             routine: is_routine(&event),
             moment: MomentKind::of(&event),
-            is_prepare: matches!(note, Some(ProtocolEvent::Prepared { .. })),
             is_entry: matches!(note, Some(ProtocolEvent::ConfigurationEntered { .. })),
             message: sim.message_name(&row),
             row,
@@ -159,24 +155,23 @@ pub struct ActionFacts {
     group: String,
     /// The client that sends a request to that group.
     client: Option<vsr::ids::ClientId>,
-    is_write: bool,
     /// False for an action that only checks or ends the script.
     has_effect: bool,
 }
 
 impl From<Action> for ActionFacts {
     fn from(Action { verb, group }: Action) -> Self {
-        let (client, is_write) = match verb {
-            Verb::Write(client, _) | Verb::Enqueue(client) | Verb::Send(client, _) => {
-                (Some(client), true)
-            }
-            Verb::Read(client, _) | Verb::ReadBack(client) => (Some(client), false),
-            _ => (None, false),
+        let client = match verb {
+            Verb::Write(client, _)
+            | Verb::Enqueue(client)
+            | Verb::Send(client, _)
+            | Verb::Read(client, _)
+            | Verb::ReadBack(client) => Some(client),
+            _ => None,
         };
         Self {
             group: group.unwrap_or(GroupName::Partition(0)).to_string(),
             client,
-            is_write,
             has_effect: verb.effect() != Effect::Asserts && verb != Verb::EndStory,
         }
     }

@@ -29,7 +29,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<super::story::StoryDocument<'_>>();
     types.visit::<super::ActionFacts>();
     types.visit::<crate::explain::account::AccountLine>();
-    types.visit::<crate::explain::impact::Impact>();
+    types.visit::<crate::explain::strip::ClientTotals>();
     types.visit::<crate::explain::proof::cause::OutageCard>();
     types.visit::<crate::explain::lanes::Sequence>();
     types.visit::<crate::explain::strip::Strip>();

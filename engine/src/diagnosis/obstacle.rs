@@ -1,8 +1,7 @@
-//! The diagnosis without its sentences, cheap enough to sample throughout a replay.
+//! Whether a group can commit or has settled, without the sentences of its diagnosis.
 
-use vsr::ids::{ClientId, GroupId, ReplicaId, View};
+use vsr::ids::GroupId;
 use vsr::io::Status;
-use vsr::kind::MessageKind;
 
 use super::blocker::{Blocker, Kind};
 use super::members::{Members, connections};
@@ -11,68 +10,21 @@ use crate::sim::Simulator;
 /// A primary that has committed nothing for this long could not serve a new request either.
 const BACKLOG_TICKS: u64 = 30;
 
-/// What a group or one of its clients is waiting for.
+/// Why no primary of a group has a quorum.
 #[derive(Clone, Copy)]
 pub(crate) struct Obstacle {
     pub(crate) blocker: Blocker,
-    /// The view that is serving, or else the newest, and its primary.
-    pub(crate) view: View,
-    pub(crate) primary: ReplicaId,
-    pub(crate) has_view_started: bool,
-    /// Whether that primary has a quorum.
-    pub(crate) is_serving: bool,
-    /// Whether a link between running members blocks messages of replication or of a view change.
-    pub(crate) is_link_blocked: bool,
 }
 
 impl Obstacle {
     /// `None` while a primary has a quorum.
     pub(crate) fn of(simulator: &Simulator, group: GroupId) -> Option<Self> {
-        Self::of_client(simulator, group, None, false)
-    }
-
-    /// With a client that is waiting, there always is one. The reply to a committed request waits for no other op.
-    pub(crate) fn of_client(
-        simulator: &Simulator,
-        group: GroupId,
-        client: Option<ClientId>,
-        is_committed: bool,
-    ) -> Option<Self> {
-        if !simulator.group_ids().contains(&group) {
-            return None;
-        }
-        let (members, progress) = (
-            Members::new(simulator, group),
-            simulator.record().progress(group),
-        );
-        let serving = members.serving_primary();
-        let is_serving = serving.is_some();
-        let (blocker, view) = match serving {
-            None => (members.group_blocker().0, members.newest_view),
-            Some(primary) => {
-                let it = members.evidence(primary.view());
-                let connection =
-                    connections(simulator, group).find(|it| Some(it.client()) == client);
-                let is_stalled =
-                    !is_committed && progress.committed_at.0 + BACKLOG_TICKS < simulator.tick().0;
-                let blocker = connection.map(|it| members.client_blocker(&primary, it, is_stalled));
-                // A client opens its connection to a group with its first request.
-                (
-                    blocker.or(client.map(|_| it.is(Kind::RequestInFlight)))?,
-                    primary.view(),
-                )
-            }
-        };
-        let started = progress
-            .started
-            .map_or(simulator.current_settings().first_view(), |it| it.view);
-        Some(Self {
-            blocker,
-            view,
-            primary: members.primary_of(view),
-            has_view_started: view <= started,
-            is_serving,
-            is_link_blocked: members.has_blocked_link(),
+        let members = simulator
+            .group_ids()
+            .contains(&group)
+            .then(|| Members::new(simulator, group))?;
+        members.serving_primary().is_none().then(|| Self {
+            blocker: members.group_blocker().0,
         })
     }
 
@@ -83,22 +35,6 @@ impl Obstacle {
             self.blocker.kind,
             SnapshotLost | OpLost | TooFewToCommit | TooFewToElect | TooFewTrusted
         )
-    }
-}
-
-impl Members<'_> {
-    fn has_blocked_link(&self) -> bool {
-        use MessageKind::{Commit, DoViewChange, Prepare, PrepareOk, StartView, StartViewChange};
-        let kinds = [
-            Prepare,
-            PrepareOk,
-            Commit,
-            StartViewChange,
-            DoViewChange,
-            StartView,
-        ];
-        let is_blocked = |from, to| kinds.iter().any(|&kind| !self.reaches(from, to, kind));
-        (self.running.iter()).any(|from| self.running.iter().any(|to| is_blocked(from, to)))
     }
 }
 

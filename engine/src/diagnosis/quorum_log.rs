@@ -13,6 +13,8 @@ use crate::sim::network::BRIEF_CLOG_TICKS;
 /// waited longer.
 const SETTLING_TICKS: u64 = 20;
 
+const POLL_TICKS: u64 = 5;
+
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct QuorumLoss {
     pub(crate) group: GroupId,
@@ -25,6 +27,7 @@ pub(crate) struct QuorumLog {
     /// Oldest first.
     losses: Vec<QuorumLoss>,
     events_seen: u64,
+    is_polled: bool,
     is_stopped: bool,
     /// The last change of the faults, and the [`unimpaired_machines`] since then.
     unimpaired: Option<(Tick, ReplicaSet)>,
@@ -45,7 +48,12 @@ impl QuorumLog {
         self.is_stopped = true;
     }
 
-    /// Call it after each tick. It ignores those without events, so skipping idle ticks makes no difference.
+    /// Also diagnoses ticks without events, in which a clog can end. The replay must then skip no tick.
+    pub(crate) fn poll(&mut self) {
+        self.is_polled = true;
+    }
+
+    /// Call it after each tick. Unless it is polled, it ignores those without events, so skipping idle ticks makes no difference.
     #[inline]
     pub(crate) fn observe(&mut self, simulator: &Simulator) {
         let faults = simulator.fault_log();
@@ -54,7 +62,8 @@ impl QuorumLog {
             return;
         }
         let events = simulator.record().recorder().next_number();
-        if std::mem::replace(&mut self.events_seen, events) < events {
+        let is_due = self.is_polled && simulator.tick().0.is_multiple_of(POLL_TICKS);
+        if std::mem::replace(&mut self.events_seen, events) < events || is_due {
             if self.unimpaired.is_none_or(|it| it.0 != faults.changed_at) {
                 self.unimpaired = Some((faults.changed_at, unimpaired_machines(simulator)));
             }
@@ -152,12 +161,13 @@ fn has_healthy_quorum(simulator: &Simulator, group: GroupId, unimpaired: Replica
 /// The diagnosis counts on a link shortly before its clog ends, but the quorum is not connected until then.
 fn is_clog_ending(simulator: &Simulator) -> bool {
     let now = simulator.tick().0;
-    let mut ends = simulator
-        .fault_log()
-        .incidents
-        .iter()
-        .filter_map(|it| it.until);
-    ends.any(|end| now < end.0 && end.0 <= now + BRIEF_CLOG_TICKS)
+    let is_inner = |it: &(Process, Process)| it.0.replica().and(it.1.replica()).is_some();
+    let mut incidents = simulator.fault_log().incidents.iter();
+    incidents.any(|it| {
+        it.until
+            .is_some_and(|end| now < end.0 && end.0 <= now + BRIEF_CLOG_TICKS)
+            && it.targets.iter().any(is_inner)
+    })
 }
 
 #[cfg(test)]

@@ -265,13 +265,13 @@ mod tests {
     fn the_longest_wait_has_a_reason_while_clients_are_served() {
         let expected = [
             ("outages", "waited"),
-            ("reason", "R0 had no room for the request in its WAL"),
+            ("reason", "R0 had no room for C0’s request in its WAL"),
             ("fault", "R0 slow disk"),
         ];
         assert_says("clients=4&load=1&act=300.slow.0.100", 3_000, &expected);
         let evicted = [("reason", "lost its session")];
         assert_says("clients=8&sessions=1&load=1", 2_000, &evicted);
-        let failover = [("reason", "Tick 300: R0 (primary) crashed. ")];
+        let failover = [("reason", "Tick 300: R0, the primary, crashed. ")];
         assert_says("load=1&act=300.crash.0_1500.restart.0", 2_000, &failover);
     }
 

@@ -5,7 +5,6 @@ pub mod account;
 #[cfg(test)]
 mod diagnosis_tests;
 mod footprint;
-pub mod impact;
 mod index;
 pub mod lanes;
 pub mod lookahead;

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 use vsr::collections::sort_by_key;
+use vsr::events::protocol::ProtocolEvent;
 use vsr::ids::{Process, Tick};
 
 use super::account::place;
@@ -10,7 +11,6 @@ use crate::diagnosis::diagnose;
 use crate::diagnosis::faults::{FaultSpan, names, report};
 use crate::process_set::ProcessSet;
 use crate::run::Simulation;
-use crate::trace::course::{Course, Step};
 use crate::trace::outage::Wait;
 
 /// A longer list is cut short, and says how much it left out.
@@ -133,17 +133,22 @@ pub(crate) fn shortened(mut texts: Vec<String>) -> Vec<String> {
 /// Tells one of [`Simulation::outages`].
 #[must_use]
 pub fn explain_outage(sim: &Simulation, wait: Wait) -> Outage {
-    let parts = parts(&wait, &sim.record().courses.of(&wait));
+    let parts = parts(sim, &wait);
     let text = facts_text(&facts(sim, &wait, wait.from..wait.until(), &[]));
     Outage { wait, parts, text }
 }
 
-fn parts(wait: &Wait, course: &Course) -> Vec<(&'static str, u32)> {
+fn parts(sim: &Simulation, wait: &Wait) -> Vec<(&'static str, u32)> {
     let (mut entered, mut started) = (None, None);
-    for &(tick, step) in &course.steps {
-        match step {
-            Step::Entered(..) => (entered, started) = (entered.or(Some(tick)), None),
-            Step::Started(..) => (entered, started) = (entered.or(Some(tick)), Some(tick)),
+    for event in sim.record().facts.notable(wait) {
+        let tick = event.tick;
+        match event.decision().map(|it| it.1) {
+            Some(ProtocolEvent::ViewEntered { .. }) => {
+                (entered, started) = (entered.or(Some(tick)), None)
+            }
+            Some(ProtocolEvent::ViewStarted { .. }) => {
+                (entered, started) = (entered.or(Some(tick)), Some(tick))
+            }
             _ => {}
         }
     }

@@ -143,7 +143,32 @@ impl StripFault {
     }
 }
 
-pub(super) fn lost_ops(sim: &Simulation) -> u64 {
+/// What an embed's `status` message reports of the clients.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+pub struct ClientTotals {
+    writes: u64,
+    /// Null after a violation, which reports its own loss.
+    lost_ops: Option<u64>,
+    /// The ticks that the latest reply took.
+    latency: Option<u64>,
+}
+
+#[must_use]
+pub fn client_totals(sim: &Simulation) -> ClientTotals {
+    let record = sim.record();
+    ClientTotals {
+        writes: record.activity.writes,
+        lost_ops: record
+            .oracles
+            .violations()
+            .is_empty()
+            .then(|| lost_ops(sim)),
+        latency: record.recorder().series().latest(),
+    }
+}
+
+fn lost_ops(sim: &Simulation) -> u64 {
     sim.simulator().losses().iter().map(|it| it.1.count).sum()
 }
 

@@ -26,9 +26,6 @@ pub(crate) struct DiskStatus {
     pub(crate) slow_factor: u32,
     /// The disk has no space for new data.
     pub(crate) full: bool,
-    /// The next fsync will fail, which stops the replica's process.
-    pub(crate) fails_sync: bool,
-    pub(crate) fails_read: bool,
     /// The tick at which the supervisor restarts a replica that stopped itself.
     pub(crate) starts_again: Option<Tick>,
     /// The number of I/O operations in flight.
@@ -163,8 +160,6 @@ pub(crate) fn disk_status(simulator: &Simulator, replica: ReplicaId) -> DiskStat
         tears: disk.tears_on_crash(),
         slow_factor: disk.slow_factor(),
         full: disk.is_full(),
-        fails_sync: disk.fails_sync(),
-        fails_read: disk.fails_read(),
         starts_again: simulator.nodes()[usize::from(replica.0)].starts_again,
         pending: disk.pending(),
         unsynced: disk.unsynced(),

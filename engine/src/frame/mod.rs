@@ -83,7 +83,6 @@ pub struct Frame {
     pub(crate) step: u32,
     pub(crate) hash: Checksum,
     pub(crate) schedule_hash: Checksum,
-    pub(crate) virtual_micros: u64,
     pub(crate) seed: String,
     pub(crate) replica_count: u8,
     pub(crate) client_count: u8,
@@ -118,7 +117,6 @@ pub struct Frame {
     pub(crate) cache_faults: Vec<CacheFaults>,
     /// The regions that have a replica or client, or none if all are in one.
     pub(crate) regions: Vec<RegionFrame>,
-    pub(crate) retries_to_all: bool,
     pub(crate) membership: MembershipFrame,
     /// The quorum sizes that the selected group's replicas use, which disabled rules can shrink.
     pub(crate) effective_quorums: Quorums,
@@ -240,7 +238,6 @@ pub fn frame(sim: &Simulation) -> Frame {
         step: cursor.step,
         hash: Checksum(sim.hash()),
         schedule_hash: Checksum(sim.schedule_hash()),
-        virtual_micros: simulator.world().clock.now_micros(),
         seed: values.seed.to_string(),
         replica_count: count,
         client_count: values.cluster.clients,
@@ -295,7 +292,6 @@ pub fn frame(sim: &Simulation) -> Frame {
         payloads: payloads::payloads(simulator, selected),
         truncated: tables::truncated_entries(sim),
         regions: settings::region_frames(sim.run()),
-        retries_to_all: values.workload.retries_to_all,
         membership: membership::membership_frame(simulator, selected),
         effective_quorums: simulator.effective_quorums(selected),
         suspensions: sim.suspensions(),

@@ -6,7 +6,7 @@ use vsr::io::Durability;
 
 use crate::regions::Region;
 use crate::scenario::network::NetworkOptions;
-use crate::scenario::{ClockFaults, DiskFaults, Plane, Profile, Run};
+use crate::scenario::{Plane, Profile, Run};
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
@@ -14,10 +14,6 @@ pub(crate) struct FaultsView {
     pub(crate) profile: Profile,
     #[serde(flatten)]
     pub(crate) network: NetworkOptions,
-    #[serde(flatten)]
-    pub(crate) disk: DiskFaults,
-    #[serde(flatten)]
-    pub(crate) clock: ClockFaults,
     pub(crate) crash_per_million: u32,
     pub(crate) restart_per_million: u32,
     pub(crate) crash_primary: bool,
@@ -27,9 +23,7 @@ pub(crate) struct FaultsView {
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub(crate) struct WorkloadView {
     pub(crate) load_per_million: u32,
-    pub(crate) retry_ticks: u32,
     pub(crate) plane: Plane,
-    pub(crate) ack_quorum_ratio_per_million: u32,
     pub(crate) durability: Durability,
     pub(crate) shell: bool,
     pub(crate) retention: u32,
@@ -77,8 +71,6 @@ impl FaultsView {
         Self {
             profile: faults.profile,
             network: faults.network,
-            disk: faults.disk,
-            clock: faults.clock,
             crash_per_million: faults.crash_per_million,
             restart_per_million: faults.restart_per_million,
             crash_primary: faults.crash_primary,
@@ -91,9 +83,7 @@ impl WorkloadView {
         let workload = &values.workload;
         Self {
             load_per_million: workload.load_per_million,
-            retry_ticks: workload.retry_ticks,
             plane: workload.plane,
-            ack_quorum_ratio_per_million: workload.ack_quorum_ratio_per_million,
             durability: workload.durability,
             shell: workload.shell,
             retention: workload.retention,

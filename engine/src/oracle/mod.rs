@@ -918,7 +918,8 @@ fn is_idle_event(event: &EventKind) -> bool {
             matches!(
                 note,
                 ProtocolEvent::TimerFired {
-                    timer: Timer::Heartbeat
+                    timer: Timer::Heartbeat,
+                    ..
                 }
             )
         }

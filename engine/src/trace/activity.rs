@@ -133,6 +133,7 @@ impl Activity {
     #[inline]
     pub(crate) fn observe(&mut self, event: &Event) {
         self.timeouts.observe(event);
+        self.timeouts.thin(event.tick);
         match &event.kind {
             EventKind::Ended {
                 fate: PacketOutcome::Lost,

@@ -85,6 +85,14 @@ impl Event {
         self.kind.group().is_none_or(|it| it == group)
     }
 
+    /// The decision, and the replica that made it.
+    pub(crate) fn decision(&self) -> Option<(ReplicaId, &ProtocolEvent)> {
+        match &self.kind {
+            EventKind::Noted { replica, note, .. } => Some((*replica, note)),
+            _ => None,
+        }
+    }
+
     /// The decision, if this replica made it in this group.
     pub(crate) fn decision_of(&self, by: ReplicaId, within: GroupId) -> Option<&ProtocolEvent> {
         match &self.kind {

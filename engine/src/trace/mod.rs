@@ -3,9 +3,9 @@
 pub(crate) mod activity;
 mod class;
 mod cluster_sizes;
-pub(crate) mod course;
 mod event;
 mod export;
+pub(crate) mod facts;
 mod milestones;
 pub(crate) mod moment;
 pub(crate) mod outage;
@@ -14,7 +14,6 @@ pub mod schedule;
 mod series;
 mod text;
 pub(crate) mod timeouts;
-pub(crate) mod votes;
 
 pub use class::{EventClass, class_of};
 pub(crate) use class::{is_major, is_routine};
@@ -38,7 +37,7 @@ pub use text::Row;
 #[cfg(feature = "encoding")]
 pub(crate) use text::describe;
 pub(crate) use text::labels::group as group_label;
-pub(crate) use text::reasons::{drop_reason, leave_cause, leave_cause_in};
+pub(crate) use text::reasons::leave_cause_in;
 pub use text::rules::rule_summary;
 pub use text::script::describe_story_action as story_step;
 pub(crate) use text::script::{

@@ -37,6 +37,8 @@ pub struct Wait {
     /// The time until the reply, or so far.
     pub ticks: u64,
     pub(crate) is_answered: bool,
+    #[serde(skip)]
+    pub(crate) first_to: ReplicaId,
     /// Whether the client only asked for a session.
     #[serde(skip)]
     pub(crate) is_registration: bool,
@@ -115,19 +117,20 @@ impl OutageTracker {
     /// Returns the wait that the event ends, whether or not it was an outage.
     #[inline]
     pub(crate) fn observe(&mut self, event: &Event) -> Option<Wait> {
-        let (client, group, request, is_reply) = match &event.kind {
+        let (client, group, request, to) = match &event.kind {
             &EventKind::Requested {
                 client,
                 group,
                 request,
+                to,
                 ..
-            } => (client, group, request, false),
+            } => (client, group, request, Some(to)),
             EventKind::Replied {
                 client,
                 group,
                 reply,
                 ..
-            } => (*client, *group, reply.request, true),
+            } => (*client, *group, reply.request, None),
             EventKind::SessionLost { .. }
             | EventKind::Noted {
                 note: ProtocolEvent::SessionEvicted { .. } | ProtocolEvent::ViewStarted { .. },
@@ -138,7 +141,7 @@ impl OutageTracker {
             }
             _ => return None,
         };
-        self.update((client, group), request.0 == 0, is_reply, event.tick)
+        self.update((client, group), request.0 == 0, to, event.tick)
     }
 
     #[inline(never)]
@@ -178,9 +181,10 @@ impl OutageTracker {
         &mut self,
         (client, group): (ClientId, GroupId),
         is_registration: bool,
-        is_reply: bool,
+        sent_to: Option<ReplicaId>,
         now: Tick,
     ) -> Option<Wait> {
+        let is_reply = sent_to.is_none();
         let mut open = self.open.iter();
         let mut index = open.position(|it| (it.client, it.group) == (client, group));
         let was_idle = |it: &Wait| {
@@ -197,6 +201,7 @@ impl OutageTracker {
                 from: now,
                 ticks: 0,
                 is_answered: false,
+                first_to: sent_to.unwrap_or_default(),
                 is_registration,
                 view: None,
                 evictions: (0, None),
@@ -237,6 +242,15 @@ impl OutageTracker {
     /// Forgets the waits for deleted groups, which clients give up.
     pub(crate) fn retain_groups(&mut self, groups: &[GroupId]) {
         self.open.retain(|it| groups.contains(&it.group));
+    }
+
+    pub(crate) fn outages_and_open_waits(&self, now: Tick) -> Vec<Wait> {
+        // An open wait may go on after a new session has answered it.
+        let open = self.open.iter().map(|&it| Wait {
+            ticks: now.0 - it.from.0,
+            ..it
+        });
+        self.ended.iter().copied().chain(open).collect()
     }
 
     pub(crate) fn ended_count(&self) -> usize {

@@ -294,7 +294,22 @@ impl Recorder {
     }
 
     pub(crate) fn row(&self, index: usize, replica_count: u8) -> Row {
-        let event = &self.events[index];
+        self.row_among(&self.events, index, replica_count)
+    }
+
+    /// An event that is no longer retained is described without its neighbours.
+    pub(crate) fn row_of(&self, event: &Event, replica_count: u8) -> Row {
+        match self
+            .events
+            .binary_search_by_key(&event.number, |it| it.number)
+        {
+            Ok(index) => self.row(index, replica_count),
+            Err(_) => self.row_among(&VecDeque::from([event.clone()]), 0, replica_count),
+        }
+    }
+
+    fn row_among(&self, events: &VecDeque<Event>, index: usize, replica_count: u8) -> Row {
+        let event = &events[index];
         let (sizes, number) = (&self.cluster_sizes, event.number);
         let (own_count, view) = match event.kind {
             EventKind::Noted { replica, group, .. } => (
@@ -306,7 +321,7 @@ impl Recorder {
         let first = self.deployment.first_view(replica_count);
         let context = Context {
             replica_count: own_count.unwrap_or(replica_count),
-            events: &self.events,
+            events,
             place: index,
         };
         describe(

@@ -1,12 +1,14 @@
 //! The timeouts that have expired in a run. They are kept for longer than events, because they explain its outages.
 
+use vsr::collections::VecMap;
 use vsr::events::protocol::{LeaveCause, ProtocolEvent};
 use vsr::ids::{ClientId, GroupId, Process, ReplicaId, Tick, View};
+use vsr::io::Timer;
 
 use super::activity::is_forgettable;
 use super::event::{Event, EventKind};
 
-/// Old, brief timeouts are forgotten at every multiple of this length.
+/// Old, brief timeouts are forgotten once there are this many more than the last thinning kept.
 const THINNING_INTERVAL: usize = 1_024;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -17,6 +19,12 @@ pub(crate) enum TimeoutKind {
     Commit(View),
     /// A backup saw this client retry.
     Unserved(View, ClientId),
+    /// A recovering replica's probes for the current view.
+    Probes,
+    /// The primary's backoff before it resends its Prepares.
+    Prepare,
+    /// For the next part of a snapshot.
+    Snapshot,
     /// A client's, for the reply from this replica.
     Retry(ReplicaId),
 }
@@ -42,7 +50,7 @@ pub(crate) struct Timeout {
     pub(crate) from: Tick,
     /// When it expired, or will.
     pub(crate) due: Tick,
-    /// The vote or retry that it caused. `None` while it runs.
+    /// The vote, resend or retry that it caused. `None` while it runs.
     pub(crate) event: Option<u64>,
 }
 
@@ -52,22 +60,23 @@ pub(crate) struct Timeouts {
     pub(crate) expired: Vec<Timeout>,
     /// When each client last sent the request that it waits for, and where to.
     sends: Vec<((ClientId, GroupId), Tick, ReplicaId)>,
+    /// When each replica sent the first of its latest probes.
+    probes: VecMap<(ReplicaId, GroupId), Tick>,
+    kept: usize,
 }
 
 impl Timeouts {
     #[inline]
-    pub(super) fn observe(&mut self, event: &Event) {
+    pub(crate) fn observe(&mut self, event: &Event) {
         match event.kind {
             EventKind::Noted {
                 replica,
                 group,
-                note: ProtocolEvent::LeaveVoted { view, cause },
-            } => {
-                if let Some((kind, ticks)) = TimeoutKind::of_vote(view, cause) {
-                    let from = Tick(event.tick.0.saturating_sub(ticks.into()));
-                    self.add(event, (replica.into(), group), kind, from);
-                }
-            }
+                note:
+                    ref note @ (ProtocolEvent::LeaveVoted { .. }
+                    | ProtocolEvent::TimerFired { .. }
+                    | ProtocolEvent::Probed { .. }),
+            } => self.on_decision(event, (replica, group), note),
             EventKind::Requested {
                 client,
                 group,
@@ -90,6 +99,49 @@ impl Timeouts {
             }
             EventKind::Replied { client, group, .. } => _ = self.take_send(client, group),
             _ => {}
+        }
+    }
+
+    fn on_decision(&mut self, event: &Event, owner: (ReplicaId, GroupId), note: &ProtocolEvent) {
+        let since =
+            |(kind, ticks): (_, u32)| (kind, Tick(event.tick.0.saturating_sub(ticks.into())));
+        let expired = match *note {
+            ProtocolEvent::LeaveVoted {
+                cause: LeaveCause::ProbesUnanswered { attempts: 1.. },
+                ..
+            } => self
+                .probes
+                .remove(&owner)
+                .map(|from| (TimeoutKind::Probes, from)),
+            ProtocolEvent::LeaveVoted { view, cause } => {
+                TimeoutKind::of_vote(view, cause).map(since)
+            }
+            ProtocolEvent::TimerFired {
+                timer: Timer::PrepareResend,
+                ticks,
+            } => Some(since((TimeoutKind::Prepare, ticks))),
+            ProtocolEvent::TimerFired {
+                timer: Timer::StateRetry,
+                ticks,
+            } => Some(since((TimeoutKind::Snapshot, ticks))),
+            ProtocolEvent::Probed { attempts: 0, .. } => {
+                self.probes.insert(owner, event.tick);
+                None
+            }
+            _ => None,
+        };
+        if let Some((kind, from)) = expired {
+            self.add(event, (owner.0.into(), owner.1), kind, from);
+        }
+    }
+
+    /// Forgets those that are too old and too brief to be drawn, unless that was done a short while ago.
+    #[inline]
+    pub(super) fn thin(&mut self, now: Tick) {
+        if self.expired.len() >= self.kept + THINNING_INTERVAL {
+            self.expired
+                .retain(|it| !is_forgettable(it.from, it.due, now));
+            self.kept = self.expired.len();
         }
     }
 
@@ -118,9 +170,5 @@ impl Timeouts {
             due: event.tick,
             event: Some(event.number),
         });
-        if self.expired.len().is_multiple_of(THINNING_INTERVAL) {
-            self.expired
-                .retain(|timeout| !is_forgettable(timeout.from, timeout.due, event.tick));
-        }
     }
 }

@@ -241,16 +241,16 @@ impl Replica {
 
     fn on_timer(&mut self, timer: Timer, ticks: u32, ctx: &mut Context<'_>) {
         match timer {
-            Timer::Heartbeat => self.on_heartbeat_due(ctx),
+            Timer::Heartbeat => self.on_heartbeat_due(ticks, ctx),
             Timer::HeartbeatWait => self.on_heartbeat_timeout(ticks, ctx),
             Timer::ViewChangeWait => self.on_view_change_timeout(ticks, ctx),
             Timer::StartViewChangeResend => self.send_start_view_change(ctx),
             Timer::DoViewChangeResend => self.on_do_view_change_resend_due(ctx),
-            Timer::PrepareResend => self.on_prepare_resend_due(ctx),
+            Timer::PrepareResend => self.on_prepare_resend_due(ticks, ctx),
             Timer::Abdicate => self.on_abdicate_due(ticks, ctx),
             Timer::Probe => self.on_probe_due(ctx),
             Timer::RepairRetry => self.on_repair_retry_due(ctx),
-            Timer::StateRetry => self.on_state_retry_due(ctx),
+            Timer::StateRetry => self.on_state_retry_due(ticks, ctx),
             Timer::Ping => self.send_pings(ctx),
         }
     }

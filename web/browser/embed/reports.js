@@ -47,10 +47,10 @@ export function reportStatus({ store, now }, isDrawing) {
       if (shown.tick !== tick) timer = setTimeout(send, STATUS_MS);
       return;
     }
-    const impact = now.impact();
+    const totals = now.clientTotals();
     // The engine cannot be read during a seek, whose arrival changes the store.
-    if (!impact && !trap) return;
-    const clients = { acknowledged: impact?.writes ?? null, lost: impact?.lost_ops ?? null, latency: impact?.latency ? impact.latency * TICK_MS : null };
+    if (!totals && !trap) return;
+    const clients = { acknowledged: totals?.writes ?? null, lost: totals?.lost_ops ?? null, latency: totals?.latency ? totals.latency * TICK_MS : null };
     known = current;
     tick = shown.tick;
     sentAt = performance.now();

@@ -58,7 +58,7 @@ async function assertRuleStandsAlone({ bug, rule }) {
 function assertHarmless(sim) {
   const { violations, lost_ops, data } = sim.frame();
   assert.deepEqual([violations, lost_ops, data.read?.missed ?? []], [[], 0, []]);
-  assert.equal(sim.impact().lost, "0 lost");
+  assert.equal(sim.client_totals().lost_ops, 0);
   assertTotals(sim, true);
 }
 

@@ -1,23 +1,25 @@
 //! Keeps every fault of a run, with the events that began and ended it.
 
+use std::borrow::Borrow;
+
 use vsr::ReplicaSet;
 use vsr::events::host::HostEvent;
 use vsr::events::protocol::ProtocolEvent;
-use vsr::ids::{Process, ReplicaId, Tick};
+use vsr::ids::{ReplicaId, Tick};
 
 use crate::explain::footprint::packet_fate;
 use crate::explain::words::Words;
 use crate::explain::words::faults::beginning_words;
 use crate::run::Simulation;
 use crate::scenario::fault::{FaultKind, Impact};
-use crate::scenario::{Action, Effect, PacketName};
+use crate::scenario::{Effect, PacketName, Verb};
 use crate::sim::faults::incidents::Incident;
 use crate::sim::faults::spans::{Fault, Target};
-use crate::trace::{Actor, Event, EventKind, labels};
+use crate::trace::{Actor, Event, EventKind, SourcedAction, labels};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Change {
-    Action(Action),
+    Action(SourcedAction),
     Stop(ReplicaId),
     Start(ReplicaId),
     FailedFsync(ReplicaId),
@@ -56,7 +58,7 @@ impl FaultHistory {
         self.incidents.extend(new);
         for event in events {
             let what = match event.kind {
-                EventKind::Acted(ref act) => Change::Action(act.action),
+                EventKind::Acted(ref act) => Change::Action(**act),
                 EventKind::Crashed { replica, .. } | EventKind::Stopped { replica, .. } => {
                     Change::Stop(replica)
                 }
@@ -112,7 +114,7 @@ impl FaultHistory {
     /// The numbers of the events that began a fault.
     pub(crate) fn beginning(&self, incident: &Incident) -> Vec<u64> {
         self.events_at(incident.from, &|change| match change {
-            Change::Action(action) => incident.origins.iter().any(|it| it.action == action),
+            Change::Action(act) => incident.origins.iter().any(|it| it.action == act.action),
             Change::Stop(id) => {
                 incident.origins.is_empty() && replicas(&incident.targets).contains(id)
             }
@@ -126,60 +128,44 @@ impl FaultHistory {
         incident.origins.is_empty() && !self.events_at(incident.from, &is_its_own).is_empty()
     }
 
-    /// When a fault ended on some of its targets, up to `now`. A crash that replaces a kill or a pause ends nothing.
+    /// When a fault ended on some of its targets, up to `now`.
     pub(crate) fn endings(&self, incident: &Incident, now: Tick) -> Vec<Ending> {
-        let Some(fault) = incident
-            .fault
-            .filter(|it| it.kind.impact() != Impact::Armed)
-        else {
-            return Vec::new();
-        };
-        let mut endings: Vec<Ending> = Vec::new();
-        for &target in &incident.targets {
-            let healed = incident
-                .healed
-                .iter()
-                .find(|it| it.0 == target)
-                .map(|it| it.1);
-            let Some(tick) = healed.or(incident.until).filter(|&it| it <= now) else {
-                continue;
-            };
-            let later = &self.incidents[incident.id as usize + 1..];
-            let mut later = later[later.partition_point(|it| it.from < tick)..]
-                .iter()
-                .take_while(|it| it.from == tick);
-            let replaces_it = |it: &Incident| {
-                let is_alike = |new: Fault| match is_down(new.kind) {
-                    true => {
-                        new != fault && (is_down(fault.kind) || fault.kind == FaultKind::Paused)
-                    }
-                    false => new.kind == fault.kind && new != fault,
-                };
-                it.targets.contains(&target) && it.fault.is_some_and(is_alike)
-            };
-            if later.any(replaces_it) {
-                continue;
-            }
-            match endings.iter_mut().find(|it| it.tick == tick) {
-                Some(ending) => ending.targets.push(target),
-                None => endings.push(Ending {
-                    tick,
-                    targets: vec![target],
-                    events: self.events_at(tick, &|change| match change {
-                        Change::Action(action) => matches!(action.verb.effect(), Effect::Ends(_)),
-                        Change::Start(id) => {
-                            is_down(fault.kind) && target.0 == Process::Replica(id)
-                        }
-                        Change::Stop(_) | Change::FailedFsync(_) => false,
-                    }),
-                }),
-            }
-        }
-        endings
+        ends_of(incident, &self.incidents[incident.id as usize + 1..], now)
+    }
+
+    /// The numbers of the events that ended a fault.
+    pub(crate) fn events_of(&self, incident: &Incident, ending: &Ending) -> Vec<u64> {
+        let is_down = incident.fault.is_some_and(|it| is_down(it.kind));
+        self.events_at(ending.tick, &|change| match change {
+            Change::Action(act) => matches!(act.action.verb.effect(), Effect::Ends(_)),
+            Change::Start(id) => is_down && replicas(&ending.targets).contains(id),
+            Change::Stop(_) | Change::FailedFsync(_) => false,
+        })
+    }
+
+    /// Whether an action healed the network in this tick, and left no link with a fault.
+    pub(crate) fn is_network_healed(&self, tick: Tick) -> bool {
+        self.has_action(tick, |it| it.action.verb == Verb::Heal) && !self.has_link_fault(tick)
+    }
+
+    /// Whether the quiesce phase acted in this tick.
+    pub(crate) fn is_quiesced(&self, tick: Tick) -> bool {
+        self.has_action(tick, |it| {
+            it.by == Actor::Settle || it.action.verb == Verb::Settle
+        })
+    }
+
+    fn has_action(&self, tick: Tick, is_wanted: fn(SourcedAction) -> bool) -> bool {
+        !self
+            .events_at(
+                tick,
+                &|it| matches!(it, Change::Action(act) if is_wanted(act)),
+            )
+            .is_empty()
     }
 
     /// Whether any link had a fault at the end of a tick, other than a frequent one.
-    pub(crate) fn has_link_fault(&self, tick: Tick) -> bool {
+    fn has_link_fault(&self, tick: Tick) -> bool {
         let mut begun = self.incidents.iter().take_while(|it| it.from <= tick);
         begun.any(|it| {
             it.fault.is_some_and(|it| it.kind.is_on_link()) && it.until.is_none_or(|end| end > tick)
@@ -198,7 +184,47 @@ fn progress(incident: &Incident) -> (Option<Tick>, usize, usize) {
 pub(crate) struct Ending {
     pub(crate) tick: Tick,
     pub(crate) targets: Vec<Target>,
-    pub(crate) events: Vec<u64>,
+}
+
+/// When a fault ended on some of its targets, up to `now`. A crash that replaces a kill or a pause ends nothing.
+/// `later` are the faults that began after it, in order.
+pub(crate) fn ends_of(
+    incident: &Incident,
+    later: &[impl Borrow<Incident>],
+    now: Tick,
+) -> Vec<Ending> {
+    let Some(fault) = incident
+        .fault
+        .filter(|it| it.kind.impact() != Impact::Armed)
+    else {
+        return Vec::new();
+    };
+    let is_alike = |new: Fault| match is_down(new.kind) {
+        true => new != fault && (is_down(fault.kind) || fault.kind == FaultKind::Paused),
+        false => new.kind == fault.kind && new != fault,
+    };
+    let mut endings: Vec<Ending> = Vec::new();
+    for &target in &incident.targets {
+        let Some(tick) = incident.end_on(target).filter(|&it| it <= now) else {
+            continue;
+        };
+        let first = later.partition_point(|it| it.borrow().from < tick);
+        let mut begun = later[first..]
+            .iter()
+            .map(Borrow::borrow)
+            .take_while(|it| it.from == tick);
+        if begun.any(|it| it.targets.contains(&target) && it.fault.is_some_and(is_alike)) {
+            continue;
+        }
+        match endings.iter_mut().find(|it| it.tick == tick) {
+            Some(ending) => ending.targets.push(target),
+            None => endings.push(Ending {
+                tick,
+                targets: vec![target],
+            }),
+        }
+    }
+    endings
 }
 
 pub(crate) fn is_scripted(incident: &Incident) -> bool {

@@ -5,7 +5,6 @@ use vsr::ids::{GroupId, Op, Tick};
 
 use super::requests::{Purpose, Request, Requests};
 use super::survey::ViewStart;
-use crate::explain::select::happened::subject::Question;
 use crate::explain::select::history::subject_op;
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
@@ -155,12 +154,11 @@ impl Harms {
         }
     }
 
-    /// Whether the invariant that is asked about has been violated, or for another question, any.
-    pub(crate) fn answers(&self, question: Question) -> bool {
-        self.violations.iter().any(|it| match question {
-            Question::Violation(invariant) => it.invariant() == Some(invariant),
-            _ => true,
-        })
+    /// Whether this invariant has been violated, or without one, any.
+    pub(crate) fn has_violation(&self, invariant: Option<Invariant>) -> bool {
+        self.violations
+            .iter()
+            .any(|it| invariant.is_none() || it.invariant() == invariant)
     }
 
     /// The permitted loss to tell: that of a typed write, or else the first.

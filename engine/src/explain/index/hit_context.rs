@@ -7,7 +7,7 @@ use vsr::events::protocol::ProtocolEvent;
 use vsr::ids::{Op, Process, ReplicaId, Tick};
 use vsr::message::Frame;
 
-use crate::explain::select::happened::candidate::MOMENT_TICKS;
+use super::MOMENT_TICKS;
 use crate::run::Simulation;
 use crate::scenario::duration::time_text;
 use crate::trace::{Event, EventKind, PacketOutcome, labels};
@@ -96,7 +96,8 @@ impl HitContexts {
     }
 }
 
-/// The replica's next decision or message after a hit, apart from a merge's verdicts on other ops.
+/// The replica's next decision or message after a hit, apart from a merge's verdicts on other ops, and on an op
+/// with several versions, which they do not tell apart.
 fn outcome(sim: &Simulation, hit: &Event, id: ReplicaId, ops: &[Op]) -> Option<(u64, String)> {
     let record = sim.record();
     let later = record.recorder().events_from(hit.number + 1);
@@ -114,7 +115,7 @@ fn outcome(sim: &Simulation, hit: &Event, id: ReplicaId, ops: &[Op]) -> Option<(
             EventKind::Noted {
                 note: ProtocolEvent::OpDecided { op, .. },
                 ..
-            } if !ops.is_empty() && !ops.contains(op) => return None,
+            } if !ops.is_empty() && ops.iter().filter(|&it| it == op).count() != 1 => return None,
             // The subject's commit has a sentence of its own.
             EventKind::Noted {
                 note: ProtocolEvent::CommitAdvanced { commit_max },

@@ -8,7 +8,7 @@ use vsr::events::protocol::ProtocolEvent;
 use vsr::ids::{GroupId, ReplicaId, Tick};
 use vsr::mutation::Mutation;
 
-use crate::explain::select::history::{Departure, HistoryLine, sentence};
+use crate::explain::select::history::{Departure, HistoryLine};
 
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
@@ -84,7 +84,7 @@ impl Hit {
             .as_ref()
             .filter(|_| !self.is_about_op && self.event.concerns(group))
         {
-            lines.push(HistoryLine::new(outcome, sentence(sim, outcome)));
+            lines.push(HistoryLine::of(sim, outcome));
         }
         lines
     }

@@ -7,7 +7,7 @@ use crate::diagnosis::quorum_log::QuorumLoss;
 use crate::run::Simulation;
 use crate::scenario::fault::Impact;
 use crate::sim::faults::incidents::Incident;
-use crate::trace::course::Step;
+use crate::trace::facts::view_sought;
 use crate::trace::outage::Wait;
 
 pub(crate) struct QuorumLosses {
@@ -20,12 +20,19 @@ pub(crate) struct QuorumLosses {
 
 impl QuorumLosses {
     pub(crate) fn of(sim: &Simulation, wait: &Wait) -> Self {
-        let (course, count) = (sim.record().courses.of(wait), sim.run().cluster.replicas);
-        let mut members = course.view.unwrap_or(sim.run().first_view()).members(count);
-        for (_, step) in course.steps {
-            if let Step::Started(_, view) = step {
-                members = members.union(view.members(count));
-            }
+        let (record, count) = (sim.record(), sim.run().cluster.replicas);
+        let mut members = record
+            .facts
+            .view_before(wait)
+            .unwrap_or(sim.run().first_view())
+            .members(count);
+        for view in record
+            .facts
+            .notable(wait)
+            .into_iter()
+            .filter_map(view_sought)
+        {
+            members = members.union(view.members(count));
         }
         if !wait.is_answered && sim.groups().contains(&wait.group) {
             members = members.union(sim.members_in(wait.group));

@@ -10,6 +10,7 @@ use crate::diagnosis::connections;
 use crate::run::Simulation;
 use crate::trace::labels::messages_read;
 use crate::trace::{Event, EventKind};
+use crate::workload::Action;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Purpose {
@@ -54,6 +55,11 @@ impl Purpose {
     }
 }
 
+fn classify(body: &[u8], group: GroupId) -> (Purpose, Option<Action>) {
+    let operation = (group == vsr::ids::GROUP_METADATA).then(|| Action::from_body(body));
+    (Purpose::of(body, group), operation.flatten())
+}
+
 /// When an event happened, and its number.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Stamp {
@@ -75,7 +81,7 @@ impl Stamp {
 pub(crate) struct Sending {
     pub(crate) at: Stamp,
     pub(crate) to: ReplicaId,
-    session: Op,
+    pub(crate) session: Op,
     number: RequestNumber,
 }
 
@@ -101,6 +107,8 @@ pub(crate) struct Request {
     pub(crate) client: ClientId,
     pub(crate) group: GroupId,
     pub(crate) purpose: Purpose,
+    /// What it asks of the metadata group.
+    pub(crate) operation: Option<Action>,
     /// The action that submitted it, or else its first attempt.
     pub(crate) began: Stamp,
     pub(crate) scripted: Option<Box<Scripted>>,
@@ -268,7 +276,7 @@ impl Requests {
     fn begin(
         &mut self,
         (client, group): (ClientId, GroupId),
-        purpose: Purpose,
+        (purpose, operation): (Purpose, Option<Action>),
         began: Stamp,
     ) -> usize {
         self.open.push(self.all.len());
@@ -276,6 +284,7 @@ impl Requests {
             client,
             group,
             purpose,
+            operation,
             began,
             scripted: None,
             sent: None,
@@ -291,7 +300,7 @@ impl Requests {
         for tracked in record.tracker.requests().iter().filter(|it| it.id >= first) {
             self.next_scripted = tracked.id + 1;
             if tracked.local_replica.is_none() {
-                let purpose = Purpose::of(&tracked.body, tracked.group);
+                let purpose = classify(&tracked.body, tracked.group);
                 let index = self.begin((tracked.client, tracked.group), purpose, at);
                 self.all[index].scripted = Some(Box::new(Scripted {
                     id: tracked.id,
@@ -332,9 +341,9 @@ impl Requests {
         let index = queued.unwrap_or_else(|| {
             let connection = connections(sim.simulator(), group).find(|it| it.client() == client);
             let purpose = match connection.and_then(|it| it.pending_body()) {
-                _ if sending.number.0 == 0 => Purpose::Registration,
-                Some(body) => Purpose::of(body, group),
-                None => Purpose::Other,
+                _ if sending.number.0 == 0 => (Purpose::Registration, None),
+                Some(body) => classify(body, group),
+                None => (Purpose::Other, None),
             };
             self.begin((client, group), purpose, sending.at)
         });

@@ -70,7 +70,7 @@ impl Survey {
     pub(crate) fn new(run: &Run) -> Self {
         let recorder = Recorder::new(Recording::ActionsOnly, 0).with_filter(is_surveyed);
         let mut sim = Simulation::new(run.clone(), recorder).expect("the run was validated");
-        sim.quorum_log.stop();
+        sim.quorum_log.poll();
         Self {
             groups: sim.groups().to_vec(),
             deleted: Vec::new(),

@@ -94,6 +94,7 @@ fn rank(event: &EventKind) -> Option<(u8, Topic)> {
             _,
             E::TimerFired {
                 timer: Timer::PrepareResend,
+                ..
             },
         ) => (4, Topic::Commit),
         (Recovery, _) => (4, Topic::Repair),
@@ -205,9 +206,11 @@ fn wording(sim: &Simulation, note: &ProtocolEvent, moment: &Moment) -> Option<(S
         E::State(SnapshotEvent::TransferFinished { .. }) => "installs the snapshot".into(),
         E::TimerFired {
             timer: Timer::Heartbeat,
+            ..
         } => "sends a heartbeat".into(),
         E::TimerFired {
             timer: Timer::PrepareResend,
+            ..
         } => return Some(("too few acks".into(), "resends".into())),
         E::Mutated { mutation } => format!("skips rule {}", mutation.name()),
         _ => return None,

@@ -153,3 +153,27 @@ fn equal_messages_to_a_paused_replica_have_their_own_responses() {
     };
     assert!(response("2to0.5") < response("2to0.4"));
 }
+
+#[test]
+fn a_primarys_backoff_and_a_restarted_replicas_probes_are_timeouts() {
+    let backoff = lanes("load=0.2&act=200.cut.0-12_600.heal", 800, 900);
+    let waits = waits_of(&backoff, "0");
+    assert!(
+        waits
+            .iter()
+            .any(|it| it.contains("-875 waiting") && it.ends_with("its next resend")),
+        "{waits:?}"
+    );
+    let probes = lanes(
+        "act=200.crash.0_200.crash.1_200.crash.2_300.restart.0",
+        700,
+        900,
+    );
+    let waits = waits_of(&probes, "0");
+    assert!(
+        waits
+            .iter()
+            .any(|it| it.ends_with("waiting 5 s for an answer to its probes")),
+        "{waits:?}"
+    );
+}

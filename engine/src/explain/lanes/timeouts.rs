@@ -1,17 +1,23 @@
 //! Words the timeouts that have expired, and those that are running out.
 
-use vsr::ids::{ReplicaId, Tick};
-use vsr::io::Timer;
+use vsr::ids::Tick;
 
 use super::Topic;
 use super::waits::{LaneWait, WaitKind, Wording};
+use crate::explain::index::timeouts::running_timeouts;
 use crate::run::Simulation;
 use crate::trace::timeouts::{Timeout, TimeoutKind};
 
 /// The selected group's timeouts whose first and last tick are wanted.
 pub(crate) fn timeouts(sim: &Simulation, is_wanted: &dyn Fn(Tick, Tick) -> bool) -> Vec<LaneWait> {
     let (record, mut waits) = (sim.record(), Vec::new());
-    for timeout in record.activity.timeouts.expired.iter().chain(&running(sim)) {
+    for timeout in record
+        .activity
+        .timeouts
+        .expired
+        .iter()
+        .chain(&running_timeouts(sim, sim.selected_group()))
+    {
         if timeout.group == sim.selected_group()
             && is_wanted(timeout.from, timeout.due.min(sim.now()))
         {
@@ -19,40 +25,6 @@ pub(crate) fn timeouts(sim: &Simulation, is_wanted: &dyn Fn(Tick, Tick) -> bool)
         }
     }
     waits
-}
-
-/// These timers run all the time, so each counts only once it has outlasted two heartbeats.
-fn running(sim: &Simulation) -> Vec<Timeout> {
-    let (simulator, group, now) = (sim.simulator(), sim.selected_group(), sim.now().0);
-    let mut timeouts = Vec::new();
-    for id in (0..sim.run().cluster.replicas).map(ReplicaId) {
-        let is_paused = simulator.nodes()[usize::from(id.0)].paused;
-        let Some(state) = simulator.group(id, group).filter(|_| !is_paused) else {
-            continue;
-        };
-        let replica = &state.borrow().replica;
-        for (timer, left, length) in replica.timers().iter(now) {
-            let kind = match timer {
-                Timer::HeartbeatWait => TimeoutKind::Heartbeat(replica.view()),
-                Timer::ViewChangeWait => TimeoutKind::ViewChange(replica.view()),
-                Timer::Abdicate => TimeoutKind::Commit(replica.view()),
-                _ => continue,
-            };
-            let elapsed = u64::from(length).saturating_sub(left);
-            if elapsed > 2 * u64::from(replica.knobs().heartbeat_ticks) {
-                let (from, due) = (Tick(now.saturating_sub(elapsed)), Tick(now + left));
-                timeouts.push(Timeout {
-                    owner: id.into(),
-                    group,
-                    kind,
-                    from,
-                    due,
-                    event: None,
-                });
-            }
-        }
-    }
-    timeouts
 }
 
 fn describe(sim: &Simulation, timeout: &Timeout) -> LaneWait {
@@ -84,6 +56,24 @@ fn describe(sim: &Simulation, timeout: &Timeout) -> LaneWait {
             "unserved client timeout",
             "A backup votes against a primary that serves nobody while a client keeps retrying.",
         ),
+        TimeoutKind::Probes => (
+            None,
+            "an answer to its probes".into(),
+            "probe timeout",
+            "A restarted replica votes for a view change only after several probes have gone unanswered.",
+        ),
+        TimeoutKind::Prepare => (
+            None,
+            "its next resend".into(),
+            "Prepare backoff",
+            "A primary that lacks acks resends its Prepares, and waits longer each time.",
+        ),
+        TimeoutKind::Snapshot => (
+            None,
+            "a part of a snapshot".into(),
+            "snapshot timeout",
+            "It then asked again.",
+        ),
         TimeoutKind::Retry(replica) => (
             None,
             format!("a reply from R{replica}"),
@@ -91,10 +81,10 @@ fn describe(sim: &Simulation, timeout: &Timeout) -> LaneWait {
             "It then resent the request.",
         ),
     };
-    let topic = if view.is_some() {
-        Topic::ViewChange
-    } else {
-        Topic::Commit
+    let topic = match timeout.kind {
+        TimeoutKind::Prepare | TimeoutKind::Retry(_) => Topic::Commit,
+        TimeoutKind::Probes | TimeoutKind::Snapshot => Topic::Repair,
+        _ => Topic::ViewChange,
     };
     let span = (timeout.from, timeout.event.map(|_| timeout.due));
     let wording = Wording {

@@ -12,7 +12,7 @@
 
 use serde::Serialize;
 use vsr::collections::sort_by_key;
-use vsr::events::reason::EnterCause;
+use vsr::events::protocol::{EnterCause, ProtocolEvent};
 use vsr::ids::{GroupId, Tick};
 
 use super::removal::{PACKET_LOSS, RATES, Removal, Suspect, joint_label, whole_script};
@@ -28,8 +28,8 @@ use crate::scenario::duration::duration_text;
 use crate::scenario::duration::time_text;
 use crate::scenario::fault::Impact;
 use crate::sim::faults::incidents::Incident;
-use crate::trace::course::Step;
 use crate::trace::labels::capitalised;
+use crate::trace::{EventKind, PacketOutcome};
 
 /// How many faults of the outage's time are tried, and how many earlier ones.
 const CURRENT_MAX: usize = 10;
@@ -340,16 +340,26 @@ impl<'a> Search<'a> {
                 || cause.contains(&Suspect::Incident(it));
             it != incident && is_on_card && past_label(it) == label
         });
-        let steps = self.sim.record().courses.of(&self.outage.worst).steps;
-        let stepped_down = steps.iter().find_map(|&(tick, step)| match step {
-            Step::Entered(at, _, EnterCause::StepDown, _) if tick >= incident.from => {
-                let mut verbs = incident.origins.iter().map(|it| it.action.verb);
-                verbs
-                    .any(|it| it == Verb::StepDown(at))
-                    .then(|| format!("R{at} stepped down"))
-            }
-            _ => None,
-        });
+        let record = self.sim.record();
+        let stepped_down = record
+            .facts
+            .notable(&self.outage.worst)
+            .into_iter()
+            .find_map(|event| match event.decision()? {
+                (
+                    at,
+                    ProtocolEvent::ViewEntered {
+                        cause: EnterCause::StepDown,
+                        ..
+                    },
+                ) if event.tick >= incident.from => {
+                    let mut verbs = incident.origins.iter().map(|it| it.action.verb);
+                    verbs
+                        .any(|it| it == Verb::StepDown(at))
+                        .then(|| format!("R{at} stepped down"))
+                }
+                _ => None,
+            });
         let name = stepped_down.unwrap_or(label);
         match has_twin {
             true => format!("{name} at {}", time_text(incident.from)),
@@ -373,13 +383,8 @@ impl<'a> Search<'a> {
         let (start, mut shortest) = (start_of(suspects), self.outage.worst.ticks);
         for (index, suspect) in suspects.iter().enumerate() {
             // With other timing, random loss hits other packets. The client's lost packet is the evidence instead.
-            let is_evident = matches!(suspect, Suspect::Rate(PACKET_LOSS, _))
-                && self
-                    .sim
-                    .record()
-                    .courses
-                    .of(&self.outage.worst)
-                    .has_random_loss();
+            let is_evident =
+                matches!(suspect, Suspect::Rate(PACKET_LOSS, _)) && self.has_lost_client_packet();
             if !is_evident
                 && let Some(ticks) = self.replay(&all_but(suspects, index), start, salt)?
             {
@@ -391,6 +396,20 @@ impl<'a> Search<'a> {
         }
         let left = self.replay(suspects, start, salt)?;
         Ok(left.is_some_and(|ticks| 2 * u64::from(ticks) <= shortest))
+    }
+
+    fn has_lost_client_packet(&self) -> bool {
+        let record = self.sim.record();
+        let mut facts = record.facts.notable(&self.outage.worst).into_iter();
+        facts.any(|it| {
+            matches!(
+                it.kind,
+                EventKind::Ended {
+                    fate: PacketOutcome::Lost,
+                    ..
+                }
+            )
+        })
     }
 
     /// The ticks of outage that a replay has left, if it is much shorter. A positive `salt` reseeds it after tick `start`.

@@ -76,11 +76,11 @@ fn an_earlier_fault_that_changes_nothing_is_no_cause_and_does_not_open_the_facts
                 .ends_with("Replayed without it, C0 has no outage here.")
         );
         let steps = [
-            "R0 (primary) crashed",
+            "R0, the primary, crashed",
             "voted",
             "change to view 1",
             "R1 became primary",
-            "got a reply",
+            "got its reply",
         ];
         assert_in_order(&card, &steps);
     }
@@ -115,10 +115,10 @@ fn a_fault_that_has_long_ended_can_be_the_cause() {
     assert_in_order(
         card,
         &[
-            "R0 crashed",
+            "R0, the primary, crashed",
             "R0 restarted",
             "sent a request to R0",
-            "after 2 attempts",
+            "(attempt 2)",
         ],
     );
 }
@@ -169,11 +169,11 @@ fn the_facts_name_what_ended_or_prolonged_a_wait() {
         ),
         (
             "replicas=5&load=1&act=100.crash.0_150.cut.1-0234",
-            &["R1 (next primary) cut", "view 1", "R2 became"],
+            &["R1 was cut off", "view 1", "R2 became"],
         ),
         (
             "replicas=5&load=1&act=100.crash.0_100.filter.1toc0.Reply_700.crash.1",
-            &["R1 became primary", "R1 (primary) crashed"],
+            &["R1 became primary", "R1, the primary, crashed"],
         ),
         (
             "load=1&act=100.step-down.0_115.crash.1",
@@ -181,11 +181,11 @@ fn the_facts_name_what_ended_or_prolonged_a_wait() {
         ),
         (
             "load=1&act=100.crash.2_1500.restart.2_1500.crash.1_1500.delay.0to2.50",
-            &["R2 began to fetch a snapshot"],
+            &["began to fetch a snapshot"],
         ),
         (
             "replicas=2&members=0&load=1&do=200.members.01_when-sealed.fill.1",
-            &["prepared the handover"],
+            &["the handover to R0 and R1"],
         ),
     ] {
         assert_in_order(&cards(url, 3_000)[0], expected);
@@ -337,7 +337,7 @@ fn the_facts_tell_who_cost_the_quorum_and_when_it_returned() {
     assert_in_order(
         card,
         &[
-            "R0 (primary) crashed",
+            "R0, the primary, crashed",
             "R1 crashed",
             "R2 crashed",
             "quorum was lost",
@@ -369,10 +369,10 @@ fn the_facts_tell_what_the_client_went_through_and_why_a_replica_voted() {
     assert_in_order(
         &lossy,
         &[
-            "did not reach R0: random packet loss",
-            "R1 dropped C0’s request",
-            "R2 dropped C0’s request",
-            "last retried, at R0",
+            "did not reach R0 (random packet loss)",
+            "R1 was not serving as primary, and dropped C0’s request",
+            "R2 was not serving",
+            "again, to R0",
         ],
     );
     assert_eq!(causes(&lossy), ["random packet loss"]);
@@ -384,7 +384,7 @@ fn the_facts_tell_what_the_client_went_through_and_why_a_replica_voted() {
     assert!(unanswered.contains("reply did not reach"), "{unanswered}");
     assert_in_order(
         &cards("load=1&act=100.mute.0-c0", 400)[0],
-        &["R0’s reply did not reach C0: the link is cut"],
+        &["R0’s reply did not reach C0 (the link was cut)"],
     );
     assert_in_order(
         &cards("load=1&act=100.crash.0", 700)[0],
@@ -536,14 +536,14 @@ fn an_outage_does_not_open_with_a_view_change_that_was_over() {
         );
         assert_eq!(
             (card.facts[0].tick, &*card.facts[0].text),
-            (Tick(3_000), "C0–R1 cut")
+            (Tick(3_000), "C0 was cut off from R1")
         );
     }
     let later = facts_of(
         &format!("{FREE_PLAY}&act=100.load.0_200.step-down.0_3000.crash.1_3010.send.c0.hi"),
         3_500,
     );
-    assert_eq!(later.facts[0].text, "R1 (primary) crashed");
+    assert_eq!(later.facts[0].text, "R1, the primary, crashed");
     let unfinished = facts_of(
         &format!(
             "{FREE_PLAY}&act=100.load.0_200.crash.0_200.hang.1_900.send.c0.hi_1300.hang.1.off"
@@ -553,7 +553,7 @@ fn an_outage_does_not_open_with_a_view_change_that_was_over() {
     assert_in_order(
         &unfinished,
         &[
-            "R0 (primary) crashed",
+            "R0, the primary, crashed",
             "began the change to view 1",
             "C0 sent",
         ],
@@ -565,8 +565,11 @@ fn an_outage_lists_every_fault_that_began_or_ended_in_it() {
     let cuts = "200.cut.0-12_400.heal_420.cut.0-12_620.heal_640.cut.0-12_840.heal";
     let card = cards(&format!("{FREE_PLAY}&act={cuts}"), 2_000).remove(0);
     assert_eq!(
-        ticks_of(&card, "cut from R1, R2"),
-        [200, 400, 420, 620, 640, 840]
+        [
+            ticks_of(&card, "cut off from R1 and R2"),
+            ticks_of(&card, "could reach R1 and R2 again")
+        ],
+        [[200, 420, 640], [400, 620, 840]]
     );
     assert!(!card.causes.is_empty());
     for cause in &card.causes {
@@ -578,19 +581,27 @@ fn an_outage_lists_every_fault_that_began_or_ended_in_it() {
     for (url, expected) in [
         (
             "regions=abb&act=300.fail-region.b_900.fail-region.b.off",
-            &["Region B down", "R1 restarted", "R2 restarted"][..],
+            &["Region B failed", "R1 and R2 restarted"][..],
         ),
         (
             "act=300.cut.0-12_400.join.0-1_400.crash.1_500.join.0-2",
-            &["Healed: R0–R1 cut", "R1 crashed", "Healed: R0–R2 cut"],
+            &[
+                "R0 could reach R1 again",
+                "R1 crashed",
+                "R0 could reach R2 again",
+            ],
         ),
         (
             "replicas=5&act=50.slow.4.2_300.crash.0_400.slow.4.1_410.crash.3_420.wipe.3",
-            &["Ended: R4 slow", "R3 crashed", "R3's disk was wiped"],
+            &[
+                "R4’s disk was no longer slow",
+                "R3 crashed",
+                "R3’s disk was wiped",
+            ],
         ),
         (
             "act=300.crash.0_400.restart.0_400.crash.0",
-            &["R0 (primary) crashed", "R0 restarted", "R0 crashed"],
+            &["R0, the primary, crashed", "R0 restarted", "R0 crashed"],
         ),
     ] {
         assert_in_order(&facts_of(&format!("load=0.2&{url}"), 1_000), expected);
@@ -612,7 +623,7 @@ fn a_very_long_list_of_facts_says_what_it_leaves_out() {
     assert!(card.facts.len() < 80);
     assert_in_order(
         &card,
-        &["R0 (primary) crashed", "are not listed", "R2 resumed"],
+        &["R0, the primary, crashed", "are not listed", "R2 resumed"],
     );
 }
 
@@ -653,7 +664,7 @@ fn the_facts_have_the_vote_that_a_view_change_waited_for() {
         &card,
         &[
             "R1 voted",
-            "R0 voted for a view change, after R1: no reply to 5 probes",
+            "R0 voted for a view change: no reply to 5 probes",
             "began the change to view 1",
         ],
     );
@@ -671,8 +682,8 @@ fn a_redirect_explains_the_attempts_and_a_cause_is_what_happened() {
         &[
             "R0 was asked to step down",
             "R0 stepped down",
-            "R0 redirected C0 to R1",
-            "attempts",
+            "R0 sent C0 a redirect to R1",
+            "(attempt ",
         ],
     );
     assert_eq!(causes(&card), ["R0 stepped down", "R1 crashed"]);
@@ -754,39 +765,31 @@ fn voters(card: &OutageCard) -> Vec<&str> {
 }
 
 #[test]
-fn one_fact_names_the_quorum_that_voted_for_a_view_change() {
+fn votes_of_a_moment_share_a_fact_and_an_early_vote_has_its_own() {
     for (replicas, quorum) in [(3, 2), (4, 3), (5, 3), (9, 7)] {
         let card = facts_of(&format!("replicas={replicas}&act=200.crash.0"), 900);
-        assert_eq!(voters(&card).len(), quorum, "{}", card.text());
+        assert!(voters(&card).len() >= quorum, "{}", card.text());
         assert_eq!(ticks_of(&card, "voted").len(), 1, "{}", card.text());
     }
-    for (faults, expected) in [
-        // R4 votes long before the others, and its vote arrives.
-        ("100.cut.0-4_900.crash.0_900.pause.3", ["R1", "R2", "R4"]),
-        // Its vote never arrives.
-        ("100.cut.0123-4_900.crash.0", ["R1", "R2", "R3"]),
-        // Its vote arrived, but has expired.
-        ("100.cut.0-4_800.crash.4_900.crash.0", ["R1", "R2", "R3"]),
-    ] {
-        let card = facts_of(&format!("replicas=5&load=1&act={faults}"), 1_600);
-        assert_eq!(voters(&card), expected, "{}", card.text());
-    }
+    // R4 votes long before the others, and its vote arrives.
+    let card = facts_of(
+        "replicas=5&load=1&act=100.cut.0-4_900.crash.0_900.pause.3",
+        1_600,
+    );
+    assert_eq!(voters(&card), ["R1", "R2", "R4"], "{}", card.text());
+    assert!(ticks_of(&card, "R4 voted")[0] < 900, "{}", card.text());
 }
 
 #[test]
 fn a_replica_has_the_role_that_it_had_when_its_fault_began() {
     let card = facts_of("replicas=4&act=200.hang.2_200.hang.3_300.cut.c0-0", 4_500);
-    assert_in_order(&card, &["R2 disk hung", "began the change to view 2"]);
+    assert_in_order(&card, &["R2’s disk hung", "began the change to view 2"]);
     let card = facts_of(
         "replicas=5&load=1&act=100.crash.0_100.crash.1_100.hang.2",
         2_500,
     );
     assert_in_order(
         &card,
-        &[
-            "R0 (primary) crashed",
-            "R1 (next primary) crashed",
-            "R2 disk hung",
-        ],
+        &["R0, the primary, crashed", "R1 crashed", "R2’s disk hung"],
     );
 }

@@ -4,6 +4,7 @@
 pub mod cause;
 #[cfg(test)]
 mod cause_tests;
+pub(crate) mod divergence;
 pub(crate) mod last_chance;
 pub mod removal;
 pub mod trial;

@@ -7,12 +7,13 @@ use vsr::kind::MessageKind;
 use super::Words;
 use crate::diagnosis::faults::{Extent, link_extents, names};
 use crate::explain::footprint::past_label;
-use crate::explain::index::faults::{Ending, is_down, replicas};
+use crate::explain::index::faults::{is_down, replicas};
+use crate::scenario::Verb;
 use crate::scenario::duration::duration_text;
 use crate::scenario::fault::{FaultKind, Impact};
 use crate::scenario::words::join_with_and;
 use crate::sim::faults::incidents::Incident;
-use crate::sim::faults::spans::{Fault, Target};
+use crate::sim::faults::spans::{Fault, Span, Target};
 use crate::trace::group_label;
 
 /// A longer list of message types, or of all other replicas, is not spelled out.
@@ -63,35 +64,35 @@ pub(crate) fn beginning_words(incident: &Incident, count: u8) -> Words {
         }
         FaultKind::HungDisk => Words::about_part(who, DISK, "hung"),
         FaultKind::FullDisk => Words::about_part(who, DISK, "filled up"),
-        FaultKind::ClockSkew => Words::about_part(who, CLOCK, "{was} skewed"),
+        FaultKind::ClockSkew => Words::about_part(
+            who,
+            CLOCK,
+            &format!("{{was}} skewed{}", skew_amount(incident)),
+        ),
         kind if kind.is_on_disk() => Words::about_part(who, DISK, &format!("{{was}} {state}")),
         _ => Words::about(who, &format!("{{was}} {state}")),
     }
 }
 
-/// `is_network_whole` says that it was the last fault of any link.
-pub(crate) fn ending_words(incident: &Incident, ending: &Ending, is_network_whole: bool) -> Words {
-    let who = replicas(&ending.targets);
+/// For a fault that ended on these targets.
+pub(crate) fn ending_words(incident: &Incident, targets: &[Target]) -> Words {
+    let who = replicas(targets);
     let Some(kind) = incident.fault.map(|it| it.kind) else {
         return Words::Plain(String::new());
     };
     let state = kind.description().state;
     match kind {
-        _ if is_network_whole => Words::Plain("the network healed".into()),
         _ if kind.is_on_link() => {
-            let healed = extents(incident, &ending.targets)
-                .into_iter()
-                .map(|extent| {
-                    let [from, to] =
-                        [extent.senders, extent.receivers].map(|it| names(it, " and "));
-                    match (kind.impact(), extent.is_two_way) {
-                        (Impact::Disconnects, true) => format!("{from} could reach {to} again"),
-                        (Impact::Disconnects, false) => {
-                            format!("messages from {from} to {to} got through again")
-                        }
-                        _ => format!("{} no longer {state}", links_were(extent)),
+            let healed = extents(incident, targets).into_iter().map(|extent| {
+                let [from, to] = [extent.senders, extent.receivers].map(|it| names(it, " and "));
+                match (kind.impact(), extent.is_two_way) {
+                    (Impact::Disconnects, true) => format!("{from} could reach {to} again"),
+                    (Impact::Disconnects, false) => {
+                        format!("messages from {from} to {to} got through again")
                     }
-                });
+                    _ => format!("{} no longer {state}", links_were(extent)),
+                }
+            });
             Words::Plain(Vec::from_iter(healed).join("; "))
         }
         _ if is_down(kind) => Words::about(who, "restarted"),
@@ -102,6 +103,73 @@ pub(crate) fn ending_words(incident: &Incident, ending: &Ending, is_network_whol
         }
         _ => Words::about(who, &format!("{{was}} no longer {state}")),
     }
+}
+
+/// The states that these faults keep up, as clauses.
+pub(super) fn state_words(mut spans: Vec<Span>) -> Vec<Words> {
+    let state = |span: &Span| {
+        (
+            span.fault.kind.is_on_link(),
+            span.fault.kind.description().state,
+        )
+    };
+    sort_by_key(&mut spans, state);
+    let mut clauses = Vec::new();
+    for alike in spans.chunk_by(|a, b| state(a) == state(b)) {
+        let (kind, state) = (alike[0].fault.kind, state(&alike[0]).1);
+        let who = alike
+            .iter()
+            .filter_map(|it| it.target.0.replica())
+            .collect();
+        let of_links = |extent: Extent| match kind.impact() {
+            Impact::Disconnects => Words::Plain(separation(extent, "could not")),
+            _ => Words::Plain(format!("{} {state}", links_were(extent))),
+        };
+        match kind {
+            _ if kind.is_on_link() => {
+                clauses.extend(link_extents(alike.to_vec()).into_iter().map(of_links))
+            }
+            _ if kind.is_on_disk() => {
+                clauses.push(Words::about_part(who, DISK, &format!("{{was}} {state}")))
+            }
+            _ => clauses.push(Words::about(who, &format!("{{was}} {state}"))),
+        }
+    }
+    clauses
+}
+
+fn separation(extent: Extent, could_not: &str) -> String {
+    let [from, to] = [extent.senders, extent.receivers].map(|it| names(it, " and "));
+    let was = if extent.senders.len() == 1 {
+        "was"
+    } else {
+        "were"
+    };
+    match extent.is_two_way {
+        true => format!("{from} {was} cut off from {to}"),
+        false => format!("{from} {could_not} send to {to}"),
+    }
+}
+
+/// Such as ` to 8 h behind, drifting by 20 ppm`.
+fn skew_amount(incident: &Incident) -> String {
+    let Some(Verb::Skew(_, skew)) = incident.origins.first().map(|it| it.action.verb) else {
+        return String::new();
+    };
+    let millis = skew.offset_ms.unsigned_abs();
+    let units = [(3_600_000, "h"), (60_000, "min"), (1_000, "s")];
+    let (size, unit) = units
+        .into_iter()
+        .find(|it| millis.is_multiple_of(it.0))
+        .unwrap_or((1, "ms"));
+    let side = if skew.offset_ms < 0 {
+        "behind"
+    } else {
+        "ahead"
+    };
+    let offset = (millis > 0).then(|| format!(" to {} {unit} {side}", millis / size));
+    let drift = (skew.drift_ppm != 0).then(|| format!(", with a drift of {} ppm", skew.drift_ppm));
+    offset.into_iter().chain(drift).collect()
 }
 
 fn extents(incident: &Incident, targets: &[Target]) -> Vec<Extent> {
@@ -181,9 +249,8 @@ fn clog_ticks(incident: &Incident, fault: Fault) -> u64 {
 }
 
 /// How long a fault lasted, as a clause that follows its beginning.
-pub(crate) fn duration_clause(kind: FaultKind, ticks: u64, is_longest: bool) -> Option<String> {
-    let limit = if is_longest { "up to " } else { "" };
-    let time = format!("{limit}{}", duration_text(ticks));
+pub(crate) fn duration_clause(kind: FaultKind, ticks: u64) -> Option<String> {
+    let time = duration_text(ticks);
     match kind {
         // A clog's own words have its length.
         FaultKind::Clog => None,
@@ -195,11 +262,6 @@ pub(crate) fn duration_clause(kind: FaultKind, ticks: u64, is_longest: bool) -> 
 
 fn link_fault(incident: &Incident, fault: Fault, extent: Extent) -> String {
     let [from, to] = [extent.senders, extent.receivers].map(|it| names(it, " and "));
-    let was = if extent.senders.len() == 1 {
-        "was"
-    } else {
-        "were"
-    };
     let back = if extent.is_two_way { ", and back" } else { "" };
     let selected = |fate: &str| {
         let place = fault
@@ -244,7 +306,6 @@ fn link_fault(incident: &Incident, fault: Fault, extent: Extent) -> String {
         kind if kind.impact() != Impact::Disconnects => {
             format!("{links} {}", kind.description().state)
         }
-        _ if extent.is_two_way => format!("{from} {was} cut off from {to}"),
-        _ => format!("{from} could no longer send to {to}"),
+        _ => separation(extent, "could no longer"),
     }
 }

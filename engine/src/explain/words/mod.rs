@@ -1,6 +1,9 @@
-//! Sentences that several replicas can share.
+//! One wording for each kind of fact, in sentences that several replicas can share.
 
+pub(crate) mod entries;
+pub(crate) mod events;
 pub(crate) mod faults;
+pub(crate) mod waits;
 
 use vsr::ReplicaSet;
 use vsr::ids::ReplicaId;
@@ -16,15 +19,20 @@ pub(crate) enum Words {
 }
 
 impl Words {
-    /// `verb` follows the replicas' names. `{was}` and `{its copy}` agree with their number.
+    /// `verb` follows the replicas' names. `{was}`, `{its}` and `{its copy}` agree with their number.
     pub(crate) fn about(replicas: ReplicaSet, verb: &str) -> Self {
-        let forms = [("was", "its copy"), ("were", "their copies")];
+        let forms = [
+            ("was", "its", "its copy"),
+            ("were", "their", "their copies"),
+        ];
         Self::About(
             replicas,
-            forms.map(|(was, copy)| {
+            forms.map(|(was, its, copy)| {
                 format!(
                     "{{}} {}",
-                    verb.replace("{was}", was).replace("{its copy}", copy)
+                    verb.replace("{was}", was)
+                        .replace("{its}", its)
+                        .replace("{its copy}", copy)
                 )
             }),
         )
@@ -34,7 +42,7 @@ impl Words {
     pub(crate) fn about_part(replicas: ReplicaSet, (one, many): (&str, &str), verb: &str) -> Self {
         let forms = [
             format!("{{}}’s {one} {}", verb.replace("{was}", "was")),
-            format!("The {many} of {{}} {}", verb.replace("{was}", "were")),
+            format!("the {many} of {{}} {}", verb.replace("{was}", "were")),
         ];
         Self::About(replicas, forms)
     }
@@ -61,10 +69,31 @@ impl Words {
         }
     }
 
+    /// Those that it is about, unless it cannot be shared.
+    pub(crate) fn replicas(&self) -> ReplicaSet {
+        match self {
+            Self::Plain(_) => ReplicaSet::NONE,
+            Self::About(replicas, _) => *replicas,
+        }
+    }
+
+    /// Whether they differ at most in their replicas.
+    pub(crate) fn is_like(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::About(_, ours), Self::About(_, theirs)) => ours == theirs,
+            _ => self == other,
+        }
+    }
+
     /// If the sentence is about `primary` alone, it says so.
     pub(crate) fn text(&self, primary: Option<ReplicaId>) -> String {
+        capitalised(self.clause(primary))
+    }
+
+    /// Like [`Self::text`], for the middle of a sentence.
+    pub(crate) fn clause(&self, primary: Option<ReplicaId>) -> String {
         match self {
-            Self::Plain(text) => capitalised(text.clone()),
+            Self::Plain(text) => text.clone(),
             Self::About(replicas, forms) => {
                 let form = &forms[usize::from(replicas.len() > 1)];
                 let names = match primary.map(ReplicaSet::one) == Some(*replicas)

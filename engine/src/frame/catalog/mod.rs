@@ -83,8 +83,6 @@ struct SettingEntry {
     is_probability: bool,
     /// Whether a value above zero causes random faults.
     is_fault_source: bool,
-    /// Whether it tunes the protocol, rather than faults or the workload.
-    is_protocol: bool,
     /// The current value, as written in a share URL.
     value: String,
     /// Whether the `set` action can change this setting during a run.
@@ -124,7 +122,6 @@ impl SettingEntry {
             summary: setting.summary(),
             is_probability: setting.is_probability(),
             is_fault_source: setting.is_fault_source(),
-            is_protocol: setting.topic() >= Topic::Deployment,
             value: setting.text_for_link(setting.read(values)),
             live: setting.changes_while_running(),
         }

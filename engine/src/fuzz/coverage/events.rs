@@ -58,7 +58,7 @@ decisions! {
 
     "prepare.appended" => E::Appended { .. },
     "prepare.filled-gap" => E::Filled { repair: false, .. },
-    "prepare.resent" => E::TimerFired { timer: Timer::PrepareResend },
+    "prepare.resent" => E::TimerFired { timer: Timer::PrepareResend, .. },
     "wal.synced" => E::Journaled { .. },
     "wal.slot-rewritten" => E::WrittenAgain { .. },
     "superblock.synced" => E::SuperblockDurable { .. },
@@ -70,7 +70,7 @@ decisions! {
     "commit.advanced" => E::CommitAdvanced { .. },
     "commit.executed" => E::Executed { effect: true, .. },
     "commit.executed-as-no-op" => E::Executed { effect: false, .. },
-    "primary.heartbeat" => E::TimerFired { timer: Timer::Heartbeat },
+    "primary.heartbeat" => E::TimerFired { timer: Timer::Heartbeat, .. },
     "primary.abdicated" => E::Abdicated { .. },
     "primary.forfeited" => E::Forfeited { .. },
 
@@ -133,7 +133,7 @@ decisions! {
     "transfer.offered" => E::State(S::TransferServed { count: 0, .. }),
     "transfer.chunks-served" => E::State(S::TransferServed { .. }),
     "transfer.chunk-received" => E::State(S::TransferChunk { .. }),
-    "transfer.retried" => E::TimerFired { timer: Timer::StateRetry },
+    "transfer.retried" => E::TimerFired { timer: Timer::StateRetry, .. },
     "transfer.snapshot-gone" => E::State(S::TransferAbandoned { because: TransferEnd::TargetGone, .. }),
     "transfer.snapshot-invalid" => E::State(S::TransferAbandoned { because: TransferEnd::OtherContent, .. }),
     "transfer.unneeded" => E::State(S::TransferAbandoned { because: TransferEnd::Unneeded, .. }),
@@ -200,6 +200,5 @@ decisions! {
     // These timers emit the event of their effect instead.
     E::TimerFired {
         timer: Timer::HeartbeatWait | Timer::ViewChangeWait | Timer::StartViewChangeResend
-            | Timer::DoViewChangeResend | Timer::Abdicate | Timer::Probe | Timer::RepairRetry | Timer::Ping,
-    },
+            | Timer::DoViewChangeResend | Timer::Abdicate | Timer::Probe | Timer::RepairRetry | Timer::Ping, .. },
 }

@@ -21,11 +21,6 @@ impl<B: Clone> Disk<B> {
     }
 
     #[must_use]
-    pub(crate) fn fails_read(&self) -> bool {
-        self.faults().contains(FaultKind::FailingRead)
-    }
-
-    #[must_use]
     pub(crate) fn is_full(&self) -> bool {
         self.faults().contains(FaultKind::FullDisk)
     }

@@ -89,6 +89,15 @@ impl Incident {
         self.from <= until && self.until.is_none_or(|end| end >= from)
     }
 
+    /// When it ended on one of its targets, or when a clog will.
+    pub(crate) fn end_on(&self, target: Target) -> Option<Tick> {
+        self.healed
+            .iter()
+            .find(|it| it.0 == target)
+            .map(|it| it.1)
+            .or(self.until)
+    }
+
     /// Whether it is on this target, at a tick at which it lasts.
     pub(crate) fn covers(&self, target: Target, tick: Tick) -> bool {
         self.targets.contains(&target)

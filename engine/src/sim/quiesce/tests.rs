@@ -250,6 +250,7 @@ fn short_retry_timeout_does_not_livelock_state_transfer() {
             }
             ProtocolEvent::TimerFired {
                 timer: Timer::StateRetry,
+                ..
             } => timeouts += 1,
             _ => {}
         }

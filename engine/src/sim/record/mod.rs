@@ -28,7 +28,7 @@ use crate::oracle::Oracles;
 use crate::run_hash::RunHash;
 use crate::trace::RejectedAction;
 use crate::trace::activity::Activity;
-use crate::trace::course::Courses;
+use crate::trace::facts::FactLog;
 use crate::trace::outage::{OutageTracker, Wait};
 use crate::trace::{Event, EventKind, PacketOutcome, Recorder};
 use crate::workload::{Auditors, Histories};
@@ -67,7 +67,7 @@ pub struct Record {
     /// `None` in a run that records nothing, so that fuzzing does not pay for it.
     pub(crate) outages: Option<OutageTracker>,
     /// Empty without `outages`, like `activity`.
-    pub(crate) courses: Courses,
+    pub(crate) facts: FactLog,
     pub(crate) activity: Activity,
     /// The first actions of the user or the script that were refused.
     pub(crate) refusals: Vec<(Tick, RejectedAction)>,
@@ -85,7 +85,7 @@ impl Record {
         Self {
             mechanisms: recorder.keeps_everything().then(Mechanisms::default),
             outages: None,
-            courses: Courses::default(),
+            facts: FactLog::default(),
             activity: Activity::default(),
             refusals: Vec::new(),
             recorder,
@@ -264,10 +264,10 @@ impl Record {
             self.tracker.follow(event);
         }
         if let Some(outages) = &mut self.outages {
-            if let Some(wait) = outages.observe(event) {
-                self.courses.end(&wait, outages.is_outage(&wait));
+            outages.observe(event);
+            if self.facts.observe(event) {
+                self.facts.thin(&outages.outages_and_open_waits(event.tick));
             }
-            self.courses.observe(event);
             self.activity.observe(event);
         }
     }
@@ -317,6 +317,5 @@ impl Record {
         }
         self.progress.remove(&group);
         self.transfers.forget_group(group);
-        self.courses.drop_group(group);
     }
 }

@@ -27,12 +27,14 @@ pub(crate) struct TransferSeries {
 }
 
 impl TransferSeries {
+    /// Follows the replica's name.
+    pub(crate) fn verb(&self) -> String {
+        format!("made {} state transfers without catching up", self.finished)
+    }
+
     pub(crate) fn describe(&self) -> String {
-        let verb = if self.is_over { "made" } else { "has made" };
-        format!(
-            "R{} {verb} {} state transfers without catching up.",
-            self.replica, self.finished
-        )
+        let has = if self.is_over { "" } else { " has" };
+        format!("R{}{has} {}.", self.replica, self.verb())
     }
 }
 

@@ -278,7 +278,7 @@ pub(in crate::trace) fn describe(
         ProtocolEvent::TrustRegained { head } => {
             format!("has the full log of a started view up to op {head} and can nack again")
         }
-        ProtocolEvent::TimerFired { timer } => labels::timer(*timer).to_string(),
+        ProtocolEvent::TimerFired { timer, .. } => labels::timer(*timer).to_string(),
         ProtocolEvent::RuleBroken { rule, op } => match op.0 {
             0 => format!("halted on a failed assertion: {rule}"),
             op => format!("halted on a failed assertion at op {op}: {rule}"),

@@ -389,6 +389,7 @@ fn packet_row_includes_link_cause_view_and_op() {
         0,
         ProtocolEvent::TimerFired {
             timer: Timer::Heartbeat,
+            ticks: 0,
         },
     ));
     recorder.push(sent(R0, R1, 57, Message::Commit { commit_max: Op(6) }));

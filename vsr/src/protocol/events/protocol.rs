@@ -195,7 +195,11 @@ pub enum ProtocolEvent {
     /// A session was evicted because the session table was full.
     SessionEvicted { client: ClientId, session: Op },
     /// A timer expired and had an effect.
-    TimerFired { timer: Timer },
+    TimerFired {
+        timer: Timer,
+        /// How long it ran. Zero for a heartbeat that is sent early.
+        ticks: u32,
+    },
     /// An internal assertion failed, which violates I0. The replica halts.
     RuleBroken {
         /// The text of the assertion.

@@ -120,6 +120,6 @@ impl Replica {
 
     /// Tells the backups of the commit at once, so that they need not fetch the snapshot.
     pub(in crate::protocol) fn on_handover_executed(&mut self, ctx: &mut Context<'_>) {
-        self.on_heartbeat_due(ctx);
+        self.on_heartbeat_due(0, ctx);
     }
 }

@@ -307,12 +307,13 @@ impl Replica {
         }
     }
 
-    pub(super) fn on_prepare_resend_due(&mut self, ctx: &mut Context<'_>) {
+    pub(super) fn on_prepare_resend_due(&mut self, ticks: u32, ctx: &mut Context<'_>) {
         if !self.is_normal_primary() || self.phase.acks.is_empty() {
             return;
         }
         ctx.emit(ProtocolEvent::TimerFired {
             timer: Timer::PrepareResend,
+            ticks,
         });
         self.phase.resend_attempts += 1;
         self.start_prepare_resend_timer();
@@ -346,7 +347,7 @@ impl Replica {
         }
     }
 
-    pub(super) fn on_heartbeat_due(&mut self, ctx: &mut Context<'_>) {
+    pub(super) fn on_heartbeat_due(&mut self, ticks: u32, ctx: &mut Context<'_>) {
         if !self.is_normal_primary() {
             return;
         }
@@ -361,6 +362,7 @@ impl Replica {
         }
         ctx.emit(ProtocolEvent::TimerFired {
             timer: Timer::Heartbeat,
+            ticks,
         });
         self.broadcast(
             &Message::Commit {

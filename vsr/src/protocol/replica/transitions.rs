@@ -156,7 +156,7 @@ impl Replica {
         self.timers.stop(Timer::ViewChangeWait);
         self.timers.stop(Timer::StartViewChangeResend);
         self.emit_became_normal(ctx);
-        self.on_heartbeat_due(ctx);
+        self.on_heartbeat_due(0, ctx);
         if !self.phase.acks.is_empty() {
             self.start_prepare_resend_timer();
             self.restart_abdication_timer();

@@ -396,11 +396,12 @@ impl Replica {
         });
     }
 
-    pub(in crate::protocol) fn on_state_retry_due(&mut self, ctx: &mut Context<'_>) {
+    pub(in crate::protocol) fn on_state_retry_due(&mut self, ticks: u32, ctx: &mut Context<'_>) {
         self.pause_transfer();
         if self.awaits_snapshot() || self.is_joining() {
             ctx.emit(ProtocolEvent::TimerFired {
                 timer: Timer::StateRetry,
+                ticks,
             });
             self.transfer.timeouts = self.transfer.timeouts.saturating_add(1);
         }

@@ -1,5 +1,7 @@
 //! A sentence that could be told, and how it is ranked against the others.
 
+use std::ops::Range;
+
 use vsr::collections::sort_by_key;
 use vsr::ids::{ReplicaId, Tick};
 
@@ -7,16 +9,18 @@ use super::cells::ReplicaHistory;
 use super::follow::SubjectReplay;
 use super::subject::{FollowedEntry, Subject};
 use super::types::SentenceKind;
+use crate::explain::index::MOMENT_TICKS;
 use crate::explain::index::requests::Stamp;
 use crate::explain::index::survey::{Survey, ViewStart};
+use crate::explain::index::waits::{Part, Spans};
 use crate::explain::words::Words;
 use crate::sim::roles::Role;
 
-/// Events that come within this many ticks share a step.
-pub(crate) const MOMENT_TICKS: u64 = 15;
-
 /// What happens this often is told once, with a count.
 const REPEATS_MIN: usize = 3;
+
+/// If it happens at most this often, its other times may have the steps that are left.
+const REPEATS_LISTED_MAX: usize = 5;
 
 /// From the least important to the most.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -131,6 +135,11 @@ pub(super) fn count_repeats(candidates: Vec<Candidate>) -> Vec<Candidate> {
             });
         } else if times < REPEATS_MIN || candidate.rank > Rank::Scripted {
             kept.push(candidate.clone());
+        } else if times <= REPEATS_LISTED_MAX {
+            kept.push(Candidate {
+                rank: candidate.rank.min(Rank::Useful),
+                ..candidate.clone()
+            });
         }
     }
     kept
@@ -141,6 +150,9 @@ pub(super) struct Findings<'a> {
     pub(super) survey: &'a Survey,
     pub(super) subject: &'a Subject,
     pub(super) follow: &'a SubjectReplay,
+    pub(super) spans: Spans<'a>,
+    /// What the time was spent on, in order.
+    pub(super) parts: Vec<Part>,
     /// The last tick that a step other than the closing one can have.
     pub(super) horizon: Tick,
     /// Whether it was to look ahead, and stopped before the last action.
@@ -150,6 +162,10 @@ pub(super) struct Findings<'a> {
 impl Findings<'_> {
     pub(super) fn histories(&self) -> impl Iterator<Item = (ReplicaId, &ReplicaHistory)> {
         (0..).map(ReplicaId).zip(&self.follow.histories)
+    }
+
+    pub(super) fn told_ticks(&self) -> Range<Tick> {
+        super::told_from(self.survey, self.subject)..self.horizon
     }
 
     pub(super) fn replica_count(&self) -> u8 {

@@ -1,6 +1,6 @@
 //! Each replica's role and copy of the subject, over time.
 
-use vsr::ids::{GroupId, Process, ReplicaId, Tick, View};
+use vsr::ids::{Checksum, GroupId, Process, ReplicaId, Tick, View};
 use vsr::{Replica, ReplicaSet};
 
 use super::subject::FollowedEntry;
@@ -31,6 +31,12 @@ pub(super) struct Followed {
 }
 
 impl Followed {
+    pub(super) fn position(&self, checksum: Checksum) -> Option<usize> {
+        self.entries
+            .iter()
+            .position(|it| it.entry.checksum == checksum)
+    }
+
     /// `before` is the replica's state in the previous tick, if that is known.
     pub(super) fn read(
         &self,
@@ -64,7 +70,21 @@ impl Followed {
             is_cut_off,
             is_behind: role != Role::Spare
                 && progress.lag(replica.complete_through(), sim.now()) > 0,
-            held: self.find(sim, &|index| self.in_replica(replica, index)),
+            held: self
+                .find(sim, &|index| self.in_replica(replica, index))
+                .or_else(|| {
+                    // A log that has jumped ahead for a state transfer has no header of a copy that is still on disk.
+                    let is_skipped = |&(index, _): &Held| {
+                        let op = self.entries[index].entry.op;
+                        replica.commit_min() < op
+                            && op <= replica.log().head()
+                            && replica.log().header(op).is_none()
+                    };
+                    before
+                        .and_then(|it| it.held)
+                        .filter(is_skipped)
+                        .and_then(|_| self.on_machine(sim, id, before))
+                }),
         }
     }
 
@@ -152,10 +172,12 @@ impl Followed {
                 is_typed,
                 name,
                 label,
+                ..
             } = &self.entries[index];
+            let op = self.entries[index].op_name();
             text += &match holding {
-                Holding::Stored => format!(", stores {name} as op {}", entry.op),
-                Holding::Committed => format!(", has committed {name} as op {}", entry.op),
+                Holding::Stored => format!(", stores {name} as {op}"),
+                Holding::Committed => format!(", has committed {name} as {op}"),
                 Holding::Lost => format!(", no longer has {name}"),
             };
             CellEntry {
@@ -220,6 +242,17 @@ fn role_text(
 pub(super) struct ReplicaHistory(pub(super) Vec<(Tick, ReplicaState)>);
 
 impl ReplicaHistory {
+    /// Changes what the replica holds in the middle of a tick, if that is this entry.
+    pub(super) fn replace_held(&mut self, tick: Tick, entry: usize, held: Option<Held>) {
+        if let Some(&(_, state)) = self
+            .0
+            .last()
+            .filter(|it| it.1.held != held && it.1.held.is_some_and(|it| it.0 == entry))
+        {
+            self.0.push((tick, ReplicaState { held, ..state }));
+        }
+    }
+
     /// Before the first state, this is the first.
     pub(super) fn at(&self, tick: Tick) -> ReplicaState {
         self.0[self.0.partition_point(|it| it.0 <= tick).saturating_sub(1)].1

@@ -4,16 +4,19 @@ use vsr::ReplicaSet;
 use vsr::collections::sort_by_key;
 use vsr::ids::{Process, Tick};
 
-use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
-use super::types::{SentenceKind, WaitPartKind};
-use super::waits::LONG_TICKS;
+use super::candidate::{Candidate, Findings, Rank};
+use super::types::SentenceKind;
 use crate::diagnosis::membership::inspect_running;
 use crate::diagnosis::{Blocker, Obstacle};
+use crate::explain::index::LONG_TICKS;
+use crate::explain::index::MOMENT_TICKS;
 use crate::explain::index::harms::Harm;
 use crate::explain::index::requests::Request;
+use crate::explain::outage::shared_outages;
 use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
 use crate::scenario::duration::time_text;
+use crate::scenario::fault_sources;
 use crate::scenario::words::join_with_and;
 use crate::trace::labels::process;
 use crate::trace::outage::Wait;
@@ -116,9 +119,9 @@ impl Findings<'_> {
         if survey.faults.incidents.is_empty() || survey.views.iter().any(|it| it.group == group) {
             return None;
         }
-        let mut intervals = self.follow.waits.intervals.iter();
-        let has_served = self.horizon == survey.now()
-            && intervals.all(|it| it.obstacle.is_serving || it.ticks.start.0 <= 1);
+        let has_served = fault_sources(survey.sim.run()).next().is_none()
+            && self.horizon == survey.now()
+            && self.spans.is_unhindered();
         Some(match self.primary_before(self.horizon) {
             _ if survey.sim.record().progress(group).entered.0 > Tick(0) => {
                 "No new view started.".into()
@@ -164,12 +167,21 @@ impl Findings<'_> {
         longest.filter(|it| !self.is_subjects(it))
     }
 
-    /// For a typed write, the reply that ended the run's longest wait, if that is another's.
+    /// For a typed write, the run's longest wait, if that is another client's in the same group.
+    pub(super) fn other_wait(&self) -> Option<Wait> {
+        let own = self
+            .subject
+            .request(self.survey)
+            .filter(|it| it.text().is_some() && self.subject.harm.is_none())?;
+        self.longest_other_outage()
+            .filter(|it| it.client != own.client && it.group == own.group)
+    }
+
+    /// The reply that ended that wait.
     pub(super) fn other_reply(&self) -> Option<Candidate> {
-        let is_typed = self.subject.request(self.survey)?.text().is_some();
-        let wait = self.longest_other_outage().filter(|it| {
-            it.is_answered && it.group == self.subject.group && it.until() <= self.horizon
-        })?;
+        let wait = self
+            .other_wait()
+            .filter(|it| it.is_answered && it.until() <= self.horizon)?;
         let mut own = self
             .survey
             .requests
@@ -182,9 +194,12 @@ impl Findings<'_> {
             wait.client,
             duration_text(wait.ticks)
         );
-        let is_another = self.subject.request(self.survey)?.client != wait.client;
-        (is_typed && is_another && self.subject.harm.is_none())
-            .then(|| Candidate::of_event(SentenceKind::OtherReply, Rank::Decisive, answer.at, text))
+        Some(Candidate::of_event(
+            SentenceKind::OtherReply,
+            Rank::Decisive,
+            answer.at,
+            text,
+        ))
     }
 
     fn other_outages(&self) -> Option<String> {
@@ -193,9 +208,8 @@ impl Findings<'_> {
             return None;
         }
         sort_by_key(&mut outages, |it| it.from);
-        let (mut times, mut ticks, mut end) = (0, 0, Tick(0));
+        let (times, mut ticks, mut end) = (shared_outages(&self.survey.sim).len(), 0, Tick(0));
         for outage in &outages {
-            times += u64::from(times == 0 || outage.from >= end);
             ticks += outage.until().0.saturating_sub(outage.from.max(end).0);
             end = end.max(outage.until());
         }
@@ -212,9 +226,13 @@ impl Findings<'_> {
             }
         });
         let (ticks, run) = (duration_text(ticks), duration_text(self.survey.now().0));
+        let each = match outages.len() {
+            waits if waits > times => format!(", in which clients had {waits} long waits"),
+            _ => String::new(),
+        };
         let total = (times > 1).then(|| {
             format!(
-                "The run had {times} outages: some client was without service for {ticks} of {run}."
+                "The run had {times} outages{each}: some client was without service for {ticks} of {run}."
             )
         });
         total
@@ -268,14 +286,7 @@ impl Findings<'_> {
     fn final_state(&self) -> Option<String> {
         let (sim, group) = (&self.survey.sim, self.subject.group);
         let blocker = self.obstacle().map(|it| it.blocker);
-        let last_wait = self.follow.waits.intervals.last();
-        let has_own_line = last_wait.is_some_and(|it| {
-            it.ticks.end == sim.now()
-                && it.length() > LONG_TICKS
-                && it.client.is_some()
-                && it.kind() == WaitPartKind::NoQuorum
-        });
-        let mut clauses = Vec::from_iter(blocker.filter(|_| !has_own_line).map(|it| it.clause()));
+        let mut clauses = Vec::from_iter(blocker.map(|it| it.clause()));
         let (progress, mut behind, mut blockers) =
             (sim.record().progress(group), ReplicaSet::NONE, Vec::new());
         inspect_running(

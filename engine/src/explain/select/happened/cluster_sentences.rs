@@ -1,20 +1,23 @@
 //! What happened around the subject: changes of view, replicas that caught up, and violations.
 
 use vsr::ReplicaSet;
-use vsr::events::protocol::LeaveCause;
-use vsr::ids::{Tick, View};
+use vsr::ids::{Op, Tick, View};
 
-use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank, count_repeats, merged};
+use super::candidate::{Candidate, Findings, Rank, count_repeats, merged};
 use super::types::SentenceKind;
-use super::waits::LONG_TICKS;
+use crate::explain::index::LONG_TICKS;
+use crate::explain::index::MOMENT_TICKS;
 use crate::explain::index::harms::{Fate, Harm};
 use crate::explain::index::requests::Stamp;
 use crate::explain::index::survey::ViewStart;
+use crate::explain::index::views::Vote;
+use crate::explain::index::waits::{Reason, length};
 use crate::explain::words::Words;
+use crate::explain::words::events;
 use crate::oracle::{Invariant, Violation};
-use crate::scenario::duration::duration_text;
+use crate::scenario::words::join_with_and;
 use crate::sim::roles::Role;
-use crate::trace::leave_cause_in;
+use crate::trace::timeouts::TimeoutKind;
 
 /// The text of a search for a linearization lists a whole history.
 const OBSERVATION_BYTES_MAX: usize = 160;
@@ -35,12 +38,19 @@ impl Findings<'_> {
         let held = self.follow.histories[usize::from(start.primary.0)]
             .at(start.tick)
             .held;
-        let earlier = self
-            .own_entries()
-            .filter(|it| it.entry.at.event < start.event);
+        // Once an entry is acknowledged, another attempt's is no substitute for it.
+        let answer = self
+            .subject
+            .request(self.survey)
+            .and_then(|it| it.answer)
+            .filter(|it| it.at.event < start.event);
+        let earlier = self.own_entries().filter(|it| {
+            it.entry.at.event < start.event
+                && answer.is_none_or(|answer| answer.checksum == it.entry.checksum)
+        });
         let verdicts = earlier.map(|it| start.contains(it.entry.op, it.entry.checksum));
         // A view does not list its older entries. Without a violation, it has all that were committed.
-        let mut commits = self.follow.commits.iter();
+        let mut commits = self.follow.commits();
         let is_committed = self.survey.harms.violations.is_empty()
             && self.survey.harms.loss.is_none()
             && commits.any(|it| !entries[it.entry].is_rival && it.at.event < start.event);
@@ -68,7 +78,7 @@ impl Findings<'_> {
                 _ => Rank::Useful,
             };
             let is_dropped = was_kept != Some(false) && is_kept == Some(false);
-            let was_committed = self.follow.commits.iter().any(|it| it.at.tick < start.tick);
+            let was_committed = self.follow.commits().any(|it| it.at.tick < start.tick);
             was_kept = is_kept.or(was_kept);
             let log = match is_kept {
                 Some(true) => format!(", with {} in its log", self.name()),
@@ -87,16 +97,8 @@ impl Findings<'_> {
             };
             candidates.extend(self.log_choice(view).filter(|_| is_choice_told));
             let serving = self.serving_since(start);
-            let verb = if serving.is_some() {
-                "became primary in"
-            } else {
-                "announced the start of"
-            };
-            let text = format!(
-                "R{} {verb} view {view}{}{log}",
-                start.primary,
-                self.new_members(view)
-            );
+            let verb = events::view_start(view, serving.is_some());
+            let text = format!("R{} {verb}{}{log}", start.primary, self.new_members(view));
             candidates.push(Candidate {
                 last_tick: serving.unwrap_or(start.tick),
                 remark: self.vote_reason(start) + &self.stale_primaries(start.tick),
@@ -116,11 +118,13 @@ impl Findings<'_> {
         else {
             return Vec::new();
         };
-        let votes = || self.follow.votes.iter().filter(|it| it.3.tick <= harmed);
+        let votes = || self.follow.index.votes().filter(|it| it.at.tick <= harmed);
         let is_told = |view| self.views().any(|it| it.view > view && it.tick <= harmed);
-        let Some(&(latest, view, ..)) = votes()
+        let Some(Vote {
+            by: latest, view, ..
+        }) = votes()
             .next_back()
-            .filter(|it| !is_told(it.1) && it.3.tick.0 + LONG_TICKS >= harmed.0)
+            .filter(|it| !is_told(it.view) && it.at.tick.0 + LONG_TICKS >= harmed.0)
         else {
             return Vec::new();
         };
@@ -130,12 +134,19 @@ impl Findings<'_> {
             .histories()
             .map(|it| it.0)
             .filter(|&it| is_about_votes || it == latest);
-        let last = voters.filter_map(|id| votes().rfind(|it| (it.0, it.1) == (id, view)));
-        last.map(|&(by, view, cause, at)| {
-            let reason = leave_cause_in(duration_text, view, cause, self.replica_count());
-            let text = format!("R{by} voted for a view change: {reason}");
-            Candidate::of_event(SentenceKind::Vote, Rank::Relevant, at, text).weighing(u64::MAX)
-        })
+        let last = voters.filter_map(|id| votes().rfind(|it| (it.by, it.view) == (id, view)));
+        last.map(
+            |Vote {
+                 by,
+                 view,
+                 cause,
+                 at,
+             }| {
+                let reason = events::vote_reason(view, cause, self.replica_count());
+                let text = format!("R{by} voted for a view change: {reason}");
+                Candidate::of_event(SentenceKind::Vote, Rank::Relevant, at, text).weighing(u64::MAX)
+            },
+        )
         .collect()
     }
 
@@ -167,32 +178,27 @@ impl Findings<'_> {
 
     /// The reason of the last vote for a view, unless a line between the steps names its timeout.
     fn vote_reason(&self, start: &ViewStart) -> String {
-        use LeaveCause::{PrimarySilent, ProbesUnanswered, ViewChangeTooLong};
-        let mut votes = self
-            .follow
-            .votes
+        let ended = self
+            .spans
+            .turns
+            .0
             .iter()
-            .filter(|it| it.1.next() == start.view && it.3.event < start.event);
-        let mut intervals = self
-            .follow
-            .waits
-            .intervals
-            .iter()
-            .filter(|it| it.length() > LONG_TICKS);
-        let is_usual = votes.clone().any(|it| {
-            matches!(
-                it.2,
-                PrimarySilent { .. } | ViewChangeTooLong { .. } | ProbesUnanswered { .. }
-            )
-        }) && intervals
-            .any(|it| it.ticks.start < start.tick && it.ticks.end.0 + LONG_TICKS >= start.tick.0);
-        votes
-            .next_back()
-            .filter(|_| !is_usual)
-            .map_or(String::new(), |&(by, left, cause, _)| {
-                let reason = leave_cause_in(duration_text, left, cause, self.replica_count());
-                format!(" R{by} had voted for a view change: {reason}.")
-            })
+            .find(|it| it.is_voted_out && it.view.next() == start.view);
+        let Some(vote) = ended.and_then(|it| it.votes.last()) else {
+            return String::new();
+        };
+        let has_line = self.parts.iter().any(|part| {
+            let is_timeout =
+                matches!(part.reason, Reason::Timeout(it) if it.kind != TimeoutKind::Probes);
+            is_timeout
+                && length(&part.ticks) > LONG_TICKS
+                && part.ticks.end.0.abs_diff(vote.at.tick.0) <= LONG_TICKS
+        });
+        let reason = events::vote_reason(vote.view, vote.cause, self.replica_count());
+        match has_line {
+            true => String::new(),
+            false => format!(" R{} had voted for a view change: {reason}.", vote.by),
+        }
     }
 
     /// Those that do not learn of a view within a moment of its start.
@@ -237,6 +243,7 @@ impl Findings<'_> {
                         .is_some_and(|it| it.0 + LONG_TICKS < tick.0)
                     && state.role == Role::Backup
                     && primary.is_some()
+                    && !self.is_in_loop(id, tick)
                     && self
                         .views()
                         .all(|it| it.tick.0.abs_diff(tick.0) > MOMENT_TICKS)
@@ -245,10 +252,10 @@ impl Findings<'_> {
                 {
                     candidates.push(Candidate::new(
                         SentenceKind::CatchUp,
-                        if self.follows_write() {
-                            self.rank(Rank::Background, Rank::Useful)
-                        } else {
+                        if self.survey.has_random_faults() {
                             Rank::Background
+                        } else {
+                            self.rank(Rank::Background, Rank::Useful)
                         },
                         tick,
                         Words::about(ReplicaSet::one(id), "caught up with the primary"),
@@ -272,6 +279,23 @@ impl Findings<'_> {
         halts.map(|it| it.id).collect()
     }
 
+    /// How the subject's entries differ, if several have this op.
+    fn versions_at(&self, op: Option<Op>) -> String {
+        let versions = self
+            .own_entries()
+            .map(|it| it.entry)
+            .filter(|it| Some(it.op) == op);
+        let stored =
+            Vec::from_iter(versions.map(|it| format!("by R{} in view {}", it.primary, it.view)));
+        match stored.len() {
+            0 | 1 => String::new(),
+            _ => format!(
+                " The versions have the same request, and were stored {}.",
+                join_with_and(&stored)
+            ),
+        }
+    }
+
     fn harm_sentence(&self, harm: &Harm) -> Candidate {
         let mut remark = String::new();
         let text = match (harm.invariant(), self.subject.name(self.survey)) {
@@ -290,7 +314,10 @@ impl Findings<'_> {
                         remark = format!(" Op {}, {name}, was lost too.", answer.op);
                         harm.clause.clone()
                     }
-                    _ => observation(harm).to_owned(),
+                    _ => {
+                        remark = self.versions_at(named);
+                        observation(harm).to_owned()
+                    }
                 };
                 format!(
                     "violation of {} ({}): {clause}",
@@ -299,8 +326,17 @@ impl Findings<'_> {
                 )
             }
             (None, name) => {
-                if self.survey.harms.violations.is_empty() {
-                    remark = " Such faults are beyond what the protocol tolerates, so this is no violation.".into();
+                let record = self.survey.sim.record();
+                if record
+                    .oracles
+                    .broken_assumptions()
+                    .iter()
+                    .any(|it| it.0 <= harm.tick)
+                {
+                    remark = " Such faults are beyond what the protocol tolerates.".into();
+                } else if record.auditors.is_replicated(harm.group) {
+                    remark =
+                        " A “replicated” topic acks from memory, so it can lose writes.".into();
                 }
                 name.map_or(
                     format!("acknowledged data was lost: {}", harm.clause),

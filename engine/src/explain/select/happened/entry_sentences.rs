@@ -1,16 +1,18 @@
 //! What became of the subject's log entries, and of their rivals.
 
 use vsr::ReplicaSet;
+use vsr::ids::Tick;
 use vsr::written::RuleName;
 
 use super::candidate::{Candidate, Findings, Rank, merged};
-use super::follow::Commit;
+use super::follow::EntryFact;
 use super::subject::FollowedEntry;
 use super::types::SentenceKind;
-use super::waits::LONG_TICKS;
+use crate::explain::index::LONG_TICKS;
+use crate::explain::index::entries::Did;
 use crate::explain::words::Words;
+use crate::explain::words::entries;
 use crate::sim::roles::Role;
-use crate::trace::labels::count;
 
 impl Findings<'_> {
     pub(super) fn entry_sentences(&self) -> Vec<Candidate> {
@@ -26,7 +28,7 @@ impl Findings<'_> {
         let mut is_first = true;
         for (index, followed) in self.follow.followed.entries.iter().enumerate() {
             let (entry, name) = (followed.entry, &followed.name);
-            let (primary, op) = (entry.primary, entry.op);
+            let primary = entry.primary;
             let sent = self.subject.request(self.survey).and_then(|it| it.sent);
             let answered = self
                 .subject
@@ -51,7 +53,7 @@ impl Findings<'_> {
                     self.rank(Rank::Decisive, Rank::Background),
                     format!("a duplicate of {name}"),
                 ),
-                false if entry.at.tick > self.outcome_at() => {
+                false if !is_first && entry.at.tick > self.outcome_at() => {
                     (Rank::Background, format!("a retry of {name}"))
                 }
                 false if !is_first => (Rank::Decisive, format!("a retry of {name}")),
@@ -64,22 +66,17 @@ impl Findings<'_> {
             let end = next_view
                 .map_or(self.horizon, |it| it.tick)
                 .min(self.horizon);
-            let has_spread = self
-                .follow
-                .copies
-                .iter()
-                .any(|it| it.0 == index && it.2.tick <= end);
+            let copies = Vec::from_iter(self.received().filter(|it| it.entry == index));
+            let has_spread = copies.iter().any(|it| it.at.tick <= end);
             let is_alone = !has_spread
                 && end.0 > entry.at.tick.0 + LONG_TICKS
                 && self.follow.histories.len() > 1;
             let alone = match (is_alone, next_view) {
                 (false, _) => String::new(),
-                (true, None) if self.follow.copies.iter().all(|it| it.0 != index) => {
-                    ", and no backup got it".into()
-                }
+                (true, None) if copies.is_empty() => ", and no backup got it".into(),
                 (true, _) => format!(", and no backup got it in view {}", entry.view),
             };
-            let text = format!("R{primary} stored {what} as op {op}{alone}");
+            let text = entries::stored(primary, &what, &followed.op_name()) + &alone;
             candidates.push(Candidate::of_event(
                 SentenceKind::Prepare,
                 rank,
@@ -89,26 +86,31 @@ impl Findings<'_> {
         }
     }
 
+    fn received(&self) -> impl Iterator<Item = EntryFact<'_>> {
+        self.follow
+            .entry_facts()
+            .into_iter()
+            .filter(|it| matches!(it.fact.did, Did::Received { .. }))
+    }
+
+    fn words_of(&self, it: EntryFact, name: &str) -> Words {
+        let op = self.follow.followed.entries[it.entry].entry.op;
+        entries::fact(&self.follow.sim, op, None, it.fact, name)
+    }
+
     /// The backups that received an entry of the subject before its client had a reply.
     fn copies(&self) -> Vec<Candidate> {
         let entries = &self.follow.followed.entries;
         let answer = self.subject.request(self.survey).and_then(|it| it.answer);
         let end = answer.map_or(self.outcome_at(), |it| it.at.tick);
         let copies = self
-            .follow
-            .copies
-            .iter()
-            .filter(|it| !entries[it.0].is_rival && it.2.tick <= end);
-        let candidates = copies.map(|&(index, by, at)| {
-            let verb = format!("received op {}", entries[index].entry.op);
+            .received()
+            .filter(|it| !entries[it.entry].is_rival && it.at.tick <= end);
+        let candidates = copies.map(|it| {
+            let words = self.words_of(it, &entries[it.entry].op_name());
             Candidate {
-                events: vec![at.event],
-                ..Candidate::new(
-                    SentenceKind::Replicate,
-                    Rank::Background,
-                    at.tick,
-                    Words::about(ReplicaSet::one(by), &verb),
-                )
+                events: vec![it.at.event],
+                ..Candidate::new(SentenceKind::Replicate, Rank::Background, it.at.tick, words)
             }
         });
         merged(candidates.collect())
@@ -117,7 +119,7 @@ impl Findings<'_> {
     fn tell_commits(&self, candidates: &mut Vec<Candidate>) {
         let answer = self.subject.request(self.survey).and_then(|it| it.answer);
         let mut executions = 0;
-        for commit in &self.follow.commits {
+        for commit in self.follow.commits() {
             let FollowedEntry {
                 entry,
                 name,
@@ -127,7 +129,10 @@ impl Findings<'_> {
             executions += u32::from(!is_rival && commit.has_effect);
             let is_answered =
                 answer.is_some_and(|it| it.at.tick.0 <= commit.at.tick.0 + LONG_TICKS);
-            let (by, op) = (commit.by, entry.op);
+            let (by, op) = (
+                commit.by,
+                self.follow.followed.entries[commit.entry].op_name(),
+            );
             // Only a disabled rule lets a backup be the first.
             let is_backup = self.follow.histories[usize::from(by.0)]
                 .at(commit.at.tick)
@@ -136,7 +141,7 @@ impl Findings<'_> {
             let acks = if is_backup || self.replica_count() == 1 {
                 String::new()
             } else {
-                acks_clause(commit)
+                entries::with_acks(by, commit.acks)
             };
             let written = &self.survey.sim.run().written;
             // Of several written rules, the one that made this decision may well be right.
@@ -151,12 +156,12 @@ impl Findings<'_> {
             let (rank, text) = if is_backup && commit.has_effect {
                 (
                     self.rank(Rank::Decisive, Rank::Useful),
-                    format!("R{by}, a backup, executed {name} as op {op}"),
+                    format!("R{by}, a backup, executed {name} as {op}"),
                 )
             } else if *is_rival {
                 (
                     self.rank(Rank::Relevant, Rank::Background),
-                    format!("{committed} {name} as op {op}{acks}"),
+                    format!("{committed} {name} as {op}{acks}"),
                 )
             } else if executions > 2 && commit.has_effect {
                 continue;
@@ -164,7 +169,7 @@ impl Findings<'_> {
                 (
                     Rank::Essential,
                     format!(
-                        "{}R{by} executed {name} a second time, as op {op}",
+                        "{}R{by} executed {name} a second time, as {op}",
                         under(RuleName::NewRequest)
                     ),
                 )
@@ -172,22 +177,16 @@ impl Findings<'_> {
                 (
                     Rank::Useful,
                     format!(
-                        "R{by} committed op {op}, and skipped it as a duplicate or for its ended session"
+                        "R{by} committed {op}, and skipped it as a duplicate or for its ended session"
                     ),
                 )
             } else if by != entry.primary {
-                let is_first = self
-                    .own_entries()
-                    .next()
-                    .is_some_and(|it| it.entry.checksum == entry.checksum);
-                let which = if is_first {
-                    "the first attempt"
-                } else {
-                    "the retry"
-                };
                 (
                     Rank::Decisive,
-                    format!("{committed} op {op}, {which}{acks}"),
+                    format!(
+                        "{committed} op {}, which R{} had stored in view {}{acks}",
+                        entry.op, entry.primary, entry.view
+                    ),
                 )
             } else if is_answered && self.subject.harm.is_none() {
                 (
@@ -196,15 +195,21 @@ impl Findings<'_> {
                     } else {
                         Rank::Background
                     },
-                    format!("{committed} op {op}{acks}"),
+                    format!("{committed} {op}{acks}"),
                 )
             } else {
-                let rank = if is_answered || answer.is_none() {
+                let is_given_up = self
+                    .subject
+                    .request(self.survey)
+                    .is_some_and(|it| it.abandoned.is_some());
+                let rank = if is_given_up && self.follows_write() {
+                    Rank::Decisive
+                } else if is_answered || answer.is_none() {
                     Rank::Useful
                 } else {
                     Rank::Relevant
                 };
-                (rank, format!("{committed} op {op}{acks}"))
+                (rank, format!("{committed} {op}{acks}"))
             };
             candidates.push(Candidate::of_event(
                 SentenceKind::Commit,
@@ -243,87 +248,67 @@ impl Findings<'_> {
         merged(recoveries)
     }
 
+    /// A copy is lost in a truncation, or in a crash or damage after which the disk lacks it.
     fn lost_copies(&self) -> Vec<Candidate> {
-        let (entries, outcome) = (&self.follow.followed.entries, self.outcome_at());
-        let mut losses = Vec::new();
-        for (id, history) in self.histories() {
-            for (tick, before, after) in history.changes() {
-                let lost = before
-                    .held
-                    .map(|it| it.0)
-                    .filter(|&it| !entries[it].is_rival || self.subject.is_compared);
-                let Some(index) = lost.filter(|&it| after.held.is_none_or(|held| held.0 != it))
-                else {
-                    continue;
-                };
-                let truncation = self
-                    .follow
-                    .truncations
-                    .iter()
-                    .find(|it| (it.0, it.1, it.2.tick) == (index, id, tick));
-                let (name, op) = (&entries[index].name, entries[index].entry.op);
-                let of_copy = |verb: &str| {
-                    Words::about(ReplicaSet::one(id), verb).followed_by(&format!(" of {name}"))
-                };
-                let mut incidents = self.survey.faults.incidents.iter();
-                let is_disk_damaged = incidents.any(|it| {
-                    it.fault.is_none() && (entries[index].entry.at.tick..=tick).contains(&it.from)
-                });
-                let words = match (truncation, after.role) {
-                    (Some(_), _) if entries[index].is_rival => {
-                        of_copy("truncated {its copy}").followed_by(&format!(" at op {op}"))
-                    }
-                    (Some(_), _)
-                        if self.own_entries().any(|it| {
-                            it.entry.at.tick <= tick
-                                && it.entry.at.event > entries[index].entry.at.event
-                        }) =>
-                    {
-                        of_copy("truncated {its copy}").followed_by(&format!(
-                            " from view {}, which the retry had replaced",
-                            entries[index].entry.view
-                        ))
-                    }
-                    (Some(_), _) => of_copy("truncated {its copy}"),
-                    (None, _) if entries[index].is_rival => continue,
-                    (None, _) if after.held.is_some_and(|it| !entries[it.0].is_rival) => continue,
-                    (None, Role::Down) if before.role != Role::Down && !is_disk_damaged => {
-                        let is_synced = self
-                            .follow
-                            .fsyncs
-                            .iter()
-                            .any(|it| (it.0, it.1) == (index, id) && it.2 <= tick);
-                        let when = if is_synced {
-                            ", although the fsync had returned"
-                        } else {
-                            ", which was not yet fsynced"
-                        };
-                        of_copy("lost {its copy}").followed_by(when)
-                    }
-                    (None, _) => of_copy("no longer had {its copy}"),
-                };
-                let rank = match tick <= outcome {
-                    true => self.rank(Rank::Relevant, Rank::Scripted),
-                    false if self.subject.is_compared => Rank::Relevant,
-                    false if self.survey.has_random_faults() => continue,
-                    false => Rank::Useful,
-                };
-                let mut candidate = Candidate::new(SentenceKind::CopyLost, rank, tick, words);
-                candidate.events.extend(truncation.map(|it| it.2.event));
-                losses.push(candidate.weighing(tick.0));
-            }
+        let (followed, outcome) = (&self.follow.followed.entries, self.outcome_at());
+        let mut losses: Vec<Candidate> = Vec::new();
+        for it in self.follow.entry_facts() {
+            let (tick, entry) = (it.at.tick, &followed[it.entry]);
+            let history = &self.follow.histories[usize::from(it.by.0)];
+            let holds = |tick| history.at(tick).held.is_some_and(|held| held.0 == it.entry);
+            let words = match it.fact.did {
+                Did::Truncated { had_copy: true } if entry.is_rival => {
+                    self.subject.is_compared.then(|| {
+                        self.words_of(it, &format!("{} at op {}", entry.name, entry.entry.op))
+                    })
+                }
+                Did::Truncated { had_copy: true } => {
+                    Some(self.words_of(it, &self.truncated_name(it)))
+                }
+                _ if entry.is_rival
+                    || !holds(Tick(tick.0.saturating_sub(1)))
+                    || history.at(tick).held.is_some() =>
+                {
+                    None
+                }
+                _ => entries::lost_copy(it.fact, &entry.name),
+            };
+            let rank = match tick <= outcome {
+                true => self.rank(Rank::Relevant, Rank::Scripted),
+                false if self.subject.is_compared => Rank::Relevant,
+                false if self.survey.has_random_faults() => continue,
+                false => Rank::Useful,
+            };
+            let Some(words) = words else {
+                continue;
+            };
+            // Of a crash and a wipe in one tick, the later one left the disk without it.
+            losses.pop_if(|last| {
+                last.tick == tick
+                    && last.words.replicas() == words.replicas()
+                    && !matches!(it.fact.did, Did::Truncated { .. })
+            });
+            losses.push(
+                Candidate {
+                    events: vec![it.at.event],
+                    ..Candidate::new(SentenceKind::CopyLost, rank, tick, words)
+                }
+                .weighing(tick.0),
+            );
         }
         merged(losses)
     }
-}
 
-fn acks_clause(commit: &Commit) -> String {
-    let senders: Option<ReplicaSet> = commit.acks.iter().copied().collect();
-    match senders {
-        None => format!(", counting {}", count(commit.acks.len() as u64, "ack")),
-        Some(senders) if senders.is_empty() => String::new(),
-        Some(senders) if senders == ReplicaSet::one(commit.by) => ", with only its own ack".into(),
-        Some(senders) if senders.len() == 1 => format!(", with only the ack of {senders}"),
-        Some(senders) => format!(", with acks from {senders}"),
+    /// Says which of the subject's entries it was, if there were several by then.
+    fn truncated_name(&self, it: EntryFact) -> String {
+        let FollowedEntry { entry, name, .. } = &self.follow.followed.entries[it.entry];
+        match self
+            .own_entries()
+            .filter(|own| own.entry.at.event < it.at.event)
+            .count()
+        {
+            1 => name.clone(),
+            _ => format!("{name} from view {}, at op {}", entry.view, entry.op),
+        }
     }
 }

@@ -4,15 +4,19 @@ use vsr::ReplicaSet;
 use vsr::ids::{Process, Tick};
 
 use super::candidate::{Candidate, Findings, Rank, count_repeats, merged};
-use super::types::{SentenceKind, WaitPartKind};
-use super::waits::LONG_TICKS;
+use super::types::SentenceKind;
 use crate::explain::footprint::Footprint;
+use crate::explain::index::LONG_TICKS;
 use crate::explain::index::faults::is_scripted;
+use crate::explain::index::waits::{Reason, length, overlap};
+use crate::explain::words::Words;
 use crate::explain::words::faults::{duration_clause, ending_words};
-use crate::scenario::fault::Impact;
+use crate::scenario::duration::time_text;
+use crate::scenario::fault::{FaultKind, Impact};
 use crate::scenario::{Effect, Verb};
 use crate::sim::faults::incidents::Incident;
 use crate::sim::roles::Role;
+use crate::trace::timeouts::TimeoutKind;
 
 /// A fault that overlaps an interval of waiting for less is a coincidence.
 const OVERLAP_TICKS_MIN: u64 = 10;
@@ -78,13 +82,20 @@ pub(super) fn fault_sentences(findings: &Findings) -> Vec<Candidate> {
                 _ => continue,
             };
             let is_on_link = incident.fault.is_some_and(|it| it.kind.is_on_link());
-            let words = ending_words(
-                incident,
-                &ending,
-                is_on_link && !history.has_link_fault(ending.tick),
-            );
+            let words = match is_on_link && history.is_network_healed(ending.tick) {
+                true => Words::Plain("the network healed".into()),
+                false => ending_words(incident, &ending.targets),
+            };
+            let (rank, remark) = match history.is_quiesced(ending.tick) {
+                true => (
+                    rank.max(Rank::Scripted),
+                    " The simulator did that in its quiesce phase, which ends a run.",
+                ),
+                false => (rank, ""),
+            };
             endings.push(Candidate {
-                events: ending.events,
+                events: history.events_of(incident, &ending),
+                remark: remark.into(),
                 ended: vec![incident.id],
                 ..Candidate::new(SentenceKind::FaultEnd, rank, ending.tick, words).weighing(weight)
             });
@@ -99,12 +110,38 @@ pub(super) fn fault_sentences(findings: &Findings) -> Vec<Candidate> {
 }
 
 impl Findings<'_> {
-    /// How long the faults that a candidate begins lasted, if they have ended and no chosen candidate says so.
-    pub(super) fn duration_of(
-        &self,
-        candidate: &Candidate,
-        chosen: &[Candidate],
-    ) -> Option<String> {
+    /// Follows the words of a candidate that begins faults. It has a full stop, and the ends that no step tells.
+    pub(super) fn untold_ends(&self, candidate: &Candidate, chosen: &[Candidate]) -> String {
+        if let Some(duration) = self.duration_of(candidate, chosen) {
+            return duration + ".";
+        }
+        let (history, mut text) = (&self.survey.faults, ".".to_owned());
+        let incidents = candidate
+            .faults
+            .iter()
+            .map(|&id| &history.incidents[id as usize]);
+        // A clog's own words have its length.
+        for incident in incidents.filter(|it| {
+            it.fault
+                .is_some_and(|it| it.kind != FaultKind::Clog || it.amount == u64::MAX)
+        }) {
+            for end in history.endings(incident, self.survey.now()) {
+                if !chosen.iter().any(|it| {
+                    it.ended.contains(&incident.id) && (it.tick..=it.last_tick).contains(&end.tick)
+                }) {
+                    text += &format!(
+                        " {} at {}.",
+                        ending_words(incident, &end.targets).text(None),
+                        time_text(end.tick)
+                    );
+                }
+            }
+        }
+        text
+    }
+
+    /// How long the faults that a candidate begins lasted, if they ended together and no chosen candidate says so.
+    fn duration_of(&self, candidate: &Candidate, chosen: &[Candidate]) -> Option<String> {
         let history = &self.survey.faults;
         let (mut lengths, mut kind) = (Vec::new(), None);
         for incident in candidate
@@ -121,8 +158,8 @@ impl Findings<'_> {
             lengths.extend(endings.iter().map(|it| it.tick.0 - incident.from.0));
             kind = incident.fault.map(|it| it.kind);
         }
-        let longest = *lengths.iter().max()?;
-        duration_clause(kind?, longest, lengths.iter().any(|&it| it < longest))
+        let first = *lengths.first()?;
+        duration_clause(kind?, first).filter(|_| lengths.iter().all(|&it| it == first))
     }
 }
 
@@ -135,7 +172,7 @@ fn rank(findings: &Findings, incident: &Incident) -> Option<(Rank, u64)> {
         .is_some_and(|it| footprint.takes_out(it));
     let takes_out = footprint.replicas.iter().any(|it| footprint.takes_out(it));
     let severity = u64::from(takes_out) + u64::from(hits_primary);
-    let overlap = waiting_overlap(findings, incident);
+    let shared = waiting_overlap(findings, incident);
     if destroys_copy(findings, incident, footprint.replicas) {
         Some((Rank::Decisive, 0))
     } else if subject.harm.is_some() && leads_up_to_harm(findings, incident) {
@@ -148,16 +185,16 @@ fn rank(findings: &Findings, incident: &Incident) -> Option<(Rank, u64)> {
             Rank::Background
         };
         Some((rank, severity << 32 | incident.from.0))
-    } else if overlap > 0 && subject.harm.is_none() {
+    } else if shared > 0 && subject.harm.is_none() {
         let waited = subject
             .wait(findings.survey)
             .map_or(0, |it| it.0.end.0 - it.0.start.0);
-        let rank = match overlap {
-            _ if overlap * DECISIVE_DIVISOR >= waited => Rank::Decisive,
-            _ if overlap > LONG_TICKS || is_scripted(incident) => Rank::Relevant,
+        let rank = match shared {
+            _ if shared * DECISIVE_DIVISOR >= waited => Rank::Decisive,
+            _ if shared > LONG_TICKS || is_scripted(incident) => Rank::Relevant,
             _ => Rank::Background,
         };
-        Some((rank, overlap))
+        Some((rank, shared))
     } else if is_scripted(incident) && is_long_before_harm(findings, incident) {
         Some((Rank::Background, incident.from.0))
     } else if is_scripted(incident) {
@@ -178,26 +215,49 @@ fn waiting_overlap(findings: &Findings, incident: &Incident) -> u64 {
     if !incident.fault.is_some_and(|it| can_delay(it.kind)) {
         return 0;
     }
-    let (intervals, targets) = (&findings.follow.waits.intervals, &incident.targets);
-    let first = intervals.partition_point(|it| it.ticks.end <= incident.from);
-    let until = incident.until.unwrap_or(Tick(u64::MAX));
-    let overlaps = intervals[first..]
+    let (wait, client) = (
+        findings.wait(),
+        findings.follow.index.client.map(Process::Client),
+    );
+    let active = overlap(&wait, &(incident.from..incident.until.unwrap_or(wait.end)));
+    let is_on = |process| {
+        incident
+            .targets
+            .iter()
+            .any(|it| Some(it.0) == process || Some(it.1) == process)
+    };
+    let is_among_replicas = incident
+        .targets
         .iter()
-        .take_while(|it| it.ticks.start < until)
-        .map(|interval| {
-            let is_on_it = match interval.waits_on() {
-                Some(process) => targets.iter().any(|it| it.0 == process || it.1 == process),
-                None => targets
-                    .iter()
-                    .any(|it| matches!(it, (Process::Replica(_), Process::Replica(_)))),
-            };
-            let is_routine =
-                interval.length() <= LONG_TICKS && interval.kind() == WaitPartKind::Work;
-            match interval.client.is_some() && is_on_it && !is_routine {
-                true => until.min(interval.ticks.end).0 - incident.from.max(interval.ticks.start).0,
-                false => 0,
+        .any(|it| it.0.replica().and(it.1.replica()).is_some());
+    let parts = &findings.parts[findings
+        .parts
+        .partition_point(|it| it.ticks.end <= active.start)..];
+    let parts = parts
+        .iter()
+        .take_while(|it| it.ticks.start < active.end)
+        .filter(|part| match &part.reason {
+            Reason::NoQuorum(hindrances) | Reason::Hindered(_, hindrances) => {
+                hindrances.iter().any(|it| {
+                    it.fault()
+                        .is_some_and(|it| it.incident == Some(incident.id))
+                })
+            }
+            Reason::Timeout(timed)
+                if matches!(timed.kind, TimeoutKind::Heartbeat(_))
+                    || timed.primary_fault.is_some() =>
+            {
+                is_on(Some(timed.primary.into()))
+            }
+            Reason::Timeout(_)
+            | Reason::Uncommitted
+            | Reason::NoRoom { .. }
+            | Reason::ViewChange(_) => is_among_replicas,
+            Reason::Retry { .. } | Reason::SessionLost { .. } | Reason::Attempts { .. } => {
+                is_on(client)
             }
         });
+    let overlaps = parts.map(|it| length(&overlap(&it.ticks, &active)));
     Some(overlaps.sum())
         .filter(|&it| it >= OVERLAP_TICKS_MIN)
         .unwrap_or(0)

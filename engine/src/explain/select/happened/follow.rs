@@ -3,16 +3,16 @@
 use std::ops::Range;
 
 use vsr::ReplicaSet;
-use vsr::events::protocol::{LeaveCause, MergeOutcome, ProtocolEvent, RequestDropped};
-use vsr::ids::{ClientId, Op, Process, ReplicaId, RequestNumber, Tick, View};
+use vsr::events::protocol::{MergeOutcome, ProtocolEvent};
+use vsr::ids::{ReplicaId, Tick};
 use vsr::kind::MessageKind;
-use vsr::message::Rejection;
 use vsr::written::RuleName;
 
-use super::cells::{Followed, ReplicaHistory, ReplicaState};
+use super::cells::{Followed, ReplicaHistory};
 use super::log_choice::LogChoice;
 use super::subject::{FollowedEntry, Subject};
-use super::waits::Waits;
+use crate::explain::index::Index;
+use crate::explain::index::entries::{Acks, Did, OpFact};
 use crate::explain::index::harms::SubjectRef;
 use crate::explain::index::hit_context::HitContexts;
 use crate::explain::index::hits::Hits;
@@ -23,54 +23,35 @@ use crate::trace::moment::checksum_in;
 use crate::trace::{Event, EventKind, PacketOutcome, Recorder, Recording};
 
 /// The first execution of a followed entry.
-pub(super) struct Commit {
+pub(super) struct Commit<'a> {
     pub(super) entry: usize,
     pub(super) at: Stamp,
     pub(super) by: ReplicaId,
-    /// The acks that its primary had counted, with their senders if those are known.
-    pub(super) acks: Vec<Option<ReplicaId>>,
+    pub(super) acks: &'a Acks,
     /// False if it was skipped as a duplicate.
     pub(super) has_effect: bool,
+}
+
+/// A fact of a followed entry.
+#[derive(Clone, Copy)]
+pub(super) struct EntryFact<'a> {
+    /// An index among the followed entries.
+    pub(super) entry: usize,
+    pub(super) by: ReplicaId,
+    pub(super) at: Stamp,
+    pub(super) fact: &'a OpFact,
 }
 
 pub(super) struct SubjectReplay {
     pub(super) sim: Simulation,
     subject: Subject,
-    client: Option<ClientId>,
-    /// The request's wait, as far as the survey knows it.
-    wait: Range<Tick>,
+    pub(super) index: Index,
     pub(super) followed: Followed,
     /// By replica.
     pub(super) histories: Vec<ReplicaHistory>,
-    pub(super) waits: Waits,
-    pub(super) commits: Vec<Commit>,
-    /// When a backup got an entry.
-    pub(super) copies: Vec<(usize, ReplicaId, Stamp)>,
-    /// When a replica finished the fsync of an entry.
-    pub(super) fsyncs: Vec<(usize, ReplicaId, Tick)>,
-    /// The events in which a replica truncated an entry.
-    pub(super) truncations: Vec<(usize, ReplicaId, Stamp)>,
-    /// The packets of the request and of its reply that ended during the wait.
-    pub(super) packets: Vec<(Stamp, MessageKind, ReplicaId, PacketOutcome)>,
-    /// When a replica dropped a request of the client during the wait, as it was not the primary.
-    pub(super) refusals: Vec<(Stamp, ReplicaId, RequestNumber)>,
-    /// When the client sent a request again during the wait, to whom, and which attempt that was.
-    pub(super) retries: Vec<(Stamp, ReplicaId, RequestNumber, u32)>,
-    /// When a replica answered the client from its sessions: with the saved reply of an op, or with a rejection.
-    pub(super) lookups: Vec<(Stamp, ReplicaId, RequestNumber, Result<Op, Rejection>)>,
-    /// When a merge left out an op, and the nacks that it counted.
-    pub(super) nacked: Vec<(Tick, Op, u8)>,
     pub(super) log_choices: Vec<LogChoice>,
-    /// Each vote to leave a view.
-    pub(super) votes: Vec<(ReplicaId, View, LeaveCause, Stamp)>,
     pub(super) hits: Hits,
     pub(super) hit_contexts: HitContexts,
-    /// Whether the client has lost its session in the wait, and so waits for another request.
-    is_given_up: bool,
-    /// Each ack of a followed op: the primary that counted it, and its sender. A disabled rule can miscredit one.
-    acks: Vec<(ReplicaId, Op, Option<ReplicaId>)>,
-    /// The number of the last event in which a disabled rule decided.
-    last_hit: Option<u64>,
 }
 
 impl SubjectReplay {
@@ -93,30 +74,15 @@ impl SubjectReplay {
                 .collect(),
             sim,
             subject: subject.clone(),
-            client: subject.request(survey).map(|it| it.client),
-            wait: Tick(0)..Tick(0),
+            index: Index::new(subject.group, subject.request(survey).map(|it| it.client)),
             followed: Followed {
                 group: subject.group,
                 entries: Vec::new(),
                 executed: Vec::new(),
             },
-            waits: Waits::default(),
-            commits: Vec::new(),
-            copies: Vec::new(),
-            fsyncs: Vec::new(),
-            truncations: Vec::new(),
-            packets: Vec::new(),
-            refusals: Vec::new(),
-            retries: Vec::new(),
-            lookups: Vec::new(),
-            nacked: Vec::new(),
-            last_hit: None,
             log_choices: Vec::new(),
-            votes: Vec::new(),
             hits: Hits::default(),
             hit_contexts: HitContexts::default(),
-            is_given_up: false,
-            acks: Vec::new(),
         };
         this.extend(survey, subject);
         this.read_replicas();
@@ -137,20 +103,26 @@ impl SubjectReplay {
         let passed =
             |all: &[FollowedEntry]| all.iter().filter(|it| it.entry.at.tick <= now).count();
         let (mut wait, is_answered) = subject.wait(survey).unwrap_or((Tick(0)..Tick(0), true));
+        wait.start = subject
+            .awaited_before(survey)
+            .and_then(|it| it.sent)
+            .map_or(wait.start, |it| it.at.tick);
         if !is_answered && wait.end == survey.now() {
             wait.end = Tick(u64::MAX);
         }
         let clipped = |it: &Range<Tick>| it.start.min(now)..it.end.min(now);
         let is_same = identity(subject) == identity(&self.subject)
             && passed(&entries) == passed(&self.followed.entries)
-            && clipped(&wait) == clipped(&self.wait);
-        (self.followed.entries, self.wait) = (entries, wait);
+            && clipped(&wait) == clipped(&self.index.wait);
+        for followed in &entries {
+            self.index.watch(followed.entry.op);
+        }
+        (self.followed.entries, self.index.wait) = (entries, wait);
         is_same
     }
 
     pub(super) fn tick(&mut self) {
         self.sim.tick();
-        let group = self.followed.group;
         if self
             .subject
             .harm
@@ -164,13 +136,49 @@ impl SubjectReplay {
             self.observe(&event);
         }
         self.read_replicas();
-        let client = self.client.filter(|_| self.wait.contains(&self.sim.now()));
-        let is_committed = self
-            .commits
-            .iter()
-            .any(|it| !self.followed.entries[it.entry].is_rival);
-        self.waits
-            .sample(&self.sim, group, client, is_committed && !self.is_given_up);
+    }
+
+    /// The facts of the followed entries, in order.
+    pub(super) fn entry_facts(&self) -> Vec<EntryFact<'_>> {
+        let mut facts = Vec::new();
+        for op in &self.index.ops {
+            facts.extend(op.facts.iter().filter_map(|fact| {
+                let entry = self.followed.position(op.checksum_of(fact)?)?;
+                Some(EntryFact {
+                    entry,
+                    by: fact.by?,
+                    at: Stamp::of(&fact.event),
+                    fact,
+                })
+            }));
+        }
+        vsr::collections::sort_by_key(&mut facts, |it| it.at.event);
+        facts
+    }
+
+    /// In order.
+    pub(super) fn commits(&self) -> impl Iterator<Item = Commit<'_>> {
+        self.entry_facts().into_iter().filter_map(
+            |EntryFact {
+                 entry,
+                 by,
+                 at,
+                 fact,
+             }| match fact.did {
+                Did::Executed {
+                    is_first: true,
+                    has_effect,
+                    ref acks,
+                } => Some(Commit {
+                    entry,
+                    at,
+                    by,
+                    acks,
+                    has_effect,
+                }),
+                _ => None,
+            },
+        )
     }
 
     fn read_replicas(&mut self) {
@@ -184,9 +192,7 @@ impl SubjectReplay {
     }
 
     fn observe(&mut self, event: &Event) {
-        let (at, checksum) = (Stamp::of(event), checksum_in(event));
-        let index =
-            (self.followed.entries.iter()).position(|it| Some(it.entry.checksum) == checksum);
+        let index = checksum_in(event).and_then(|it| self.followed.position(it));
         let violation = self
             .subject
             .harm
@@ -199,41 +205,12 @@ impl SubjectReplay {
             self.hits
                 .observe(event, index.is_some() || self.is_about_op(event));
         }
-        if !event.concerns(self.followed.group) {
-            return;
-        }
-        self.waits.observe(event);
-        match event.kind {
-            EventKind::Noted {
-                replica, ref note, ..
-            } => self.on_decision(at, replica, note, index),
-            EventKind::Requested {
-                client,
-                to,
-                request,
-                attempts: attempts @ 1..,
-                ..
-            } if self.is_waiting(client, at) => {
-                self.retries.push((at, to, request, attempts + 1));
-            }
-            EventKind::SessionLost { client, .. } if self.wait.contains(&event.tick) => {
-                self.is_given_up |= Some(client) == self.client
-            }
-            EventKind::Ended {
-                from,
-                to,
-                kind,
-                fate,
-                ..
-            } if self.wait.contains(&event.tick) => {
-                if let (Process::Client(client), Process::Replica(replica))
-                | (Process::Replica(replica), Process::Client(client)) = (from, to)
-                    && Some(client) == self.client
-                {
-                    self.packets.push((at, kind, replica, fate));
-                }
-            }
-            _ => {}
+        self.index.observe(&self.sim, event);
+        if let Some((by, note)) = event
+            .decision()
+            .filter(|_| event.concerns(self.followed.group))
+        {
+            self.on_decision(Stamp::of(event), by, note, index);
         }
     }
 
@@ -259,10 +236,6 @@ impl SubjectReplay {
             })
     }
 
-    fn is_waiting(&self, client: ClientId, at: Stamp) -> bool {
-        Some(client) == self.client && self.wait.contains(&at.tick)
-    }
-
     fn on_decision(
         &mut self,
         at: Stamp,
@@ -270,72 +243,18 @@ impl SubjectReplay {
         note: &ProtocolEvent,
         index: Option<usize>,
     ) {
+        // The replica may halt in this very tick, and its state is then not read again.
+        let history = &mut self.histories[usize::from(by.0)];
         match (note, index) {
-            (&ProtocolEvent::AckCounted { op, from, .. }, _)
-                if self.followed.entries.iter().any(|it| it.entry.op == op) =>
-            {
-                let is_sender_known = self.last_hit.is_none_or(|it| it + 1 != at.event);
-                self.acks.push((by, op, is_sender_known.then_some(from)));
-            }
-            (ProtocolEvent::ViewEntered { .. } | ProtocolEvent::Booted { .. }, _) => {
-                self.acks.retain(|it| it.0 != by)
-            }
-            (&ProtocolEvent::Executed { effect, .. }, Some(entry)) => {
-                // It may halt in this very tick, and its state is then not read again.
-                if let Some((_, state)) = self.histories[usize::from(by.0)]
-                    .0
-                    .last()
-                    .filter(|it| it.1.held == Some((entry, false)))
-                {
-                    let executed = ReplicaState {
-                        held: Some((entry, true)),
-                        ..*state
-                    };
-                    self.histories[usize::from(by.0)]
-                        .0
-                        .push((at.tick, executed));
+            (ProtocolEvent::Executed { .. }, Some(entry)) => {
+                history.replace_held(at.tick, entry, Some((entry, true)));
+                match self.followed.executed.iter_mut().find(|it| it.0 == entry) {
+                    Some(known) => _ = known.1.insert(by),
+                    None => self.followed.executed.push((entry, ReplicaSet::one(by))),
                 }
-                let executed = &mut self.followed.executed;
-                if let Some(known) = executed.iter_mut().find(|it| it.0 == entry) {
-                    known.1.insert(by);
-                    return;
-                }
-                executed.push((entry, ReplicaSet::one(by)));
-                let op = self.followed.entries[entry].entry.op;
-                self.commits.push(Commit {
-                    entry,
-                    at,
-                    by,
-                    acks: self
-                        .acks
-                        .iter()
-                        .filter(|it| (it.0, it.1) == (by, op))
-                        .map(|it| it.2)
-                        .collect(),
-                    has_effect: effect,
-                });
-            }
-            (ProtocolEvent::Appended { .. } | ProtocolEvent::Filled { .. }, Some(entry)) => {
-                self.copies.push((entry, by, at))
-            }
-            (ProtocolEvent::Journaled { .. }, Some(entry)) => {
-                self.fsyncs.push((entry, by, at.tick))
             }
             (ProtocolEvent::EntryDropped { .. }, Some(entry)) => {
-                self.truncations.push((entry, by, at))
-            }
-            (
-                &ProtocolEvent::RequestDropped {
-                    client,
-                    request,
-                    reason: RequestDropped::NotPrimary { .. },
-                },
-                _,
-            ) if self.is_waiting(client, at) => {
-                self.refusals.push((at, by, request));
-            }
-            (&ProtocolEvent::LeaveVoted { view, cause }, _) => {
-                self.votes.push((by, view, cause, at))
+                history.replace_held(at.tick, entry, None)
             }
             (
                 ProtocolEvent::Merged {
@@ -348,36 +267,6 @@ impl SubjectReplay {
                 self.log_choices
                     .extend(LogChoice::find(&self.sim, self.followed.group, by, at));
             }
-            (
-                &ProtocolEvent::ReplyRepeated {
-                    client,
-                    request,
-                    op,
-                },
-                _,
-            ) if self.is_waiting(client, at) => {
-                self.lookups.push((at, by, request, Ok(op)));
-            }
-            (
-                &ProtocolEvent::RequestRejected {
-                    client,
-                    request,
-                    rejection,
-                },
-                _,
-            ) if Some(client) == self.client => {
-                self.lookups.push((at, by, request, Err(rejection)));
-            }
-            (
-                &ProtocolEvent::OpDecided {
-                    op,
-                    kept: false,
-                    nacks,
-                    ..
-                },
-                _,
-            ) => self.nacked.push((at.tick, op, nacks)),
-            (ProtocolEvent::Mutated { .. }, _) => self.last_hit = Some(at.event),
             _ => {}
         }
     }
@@ -388,7 +277,7 @@ fn is_followed(kind: &EventKind) -> bool {
         EventKind::Sent { .. } => false,
         EventKind::Ended { kind, fate, .. } => {
             matches!(kind, MessageKind::Request | MessageKind::Reply)
-                || *fate != PacketOutcome::Delivered
+                && *fate != PacketOutcome::Delivered
         }
         _ => true,
     }

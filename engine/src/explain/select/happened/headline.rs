@@ -1,13 +1,20 @@
 //! What is said above the steps: the headline, the setup and the caption.
 
+use std::ops::Range;
+
+use crate::explain::index::LONG_TICKS;
 use vsr::ReplicaSet;
 use vsr::ids::{GROUP_METADATA, Tick};
 
 use super::candidate::Findings;
 use super::cells::{ReplicaHistory, ReplicaState};
 use super::types::WaitPartKind;
+use super::wait_lines::kind_of;
+use crate::explain::index::attempts::Step;
+use crate::explain::index::entries::Did;
 use crate::explain::index::harms::{Fate, Harm};
 use crate::explain::index::requests::Request;
+use crate::explain::index::waits::{length, overlap};
 use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
 use crate::scenario::words::join_with_and;
@@ -41,8 +48,7 @@ impl Findings<'_> {
         let entries = &self.follow.followed.entries;
         let executions = self
             .follow
-            .commits
-            .iter()
+            .commits()
             .filter(|it| it.has_effect && !entries[it.entry].is_rival)
             .count();
         match (harm.invariant(), name) {
@@ -61,11 +67,9 @@ impl Findings<'_> {
                 )
             }
             (Some(Invariant::ExactlyOnce), Some(name))
-                if self
-                    .follow
-                    .lookups
-                    .iter()
-                    .any(|it| it.3.is_err() && it.0.tick == harm.tick) =>
+                if self.follow.index.exchanges().any(|it| {
+                    matches!(it.what, Step::LookedUp(Err(_))) && it.event.tick == harm.tick
+                }) =>
             {
                 format!("{name} was wrongly rejected")
             }
@@ -84,11 +88,15 @@ impl Findings<'_> {
             duration_text(ticks.end.0 - ticks.start.0),
         );
         let entries = &self.follow.followed.entries;
-        let was_truncated = self
+        let was_truncated = self.follow.entry_facts().iter().any(|it| {
+            matches!(it.fact.did, Did::Truncated { .. })
+                && !entries[it.entry].is_rival
+                && it.at.tick <= ticks.end
+        });
+        let is_committed = self
             .follow
-            .truncations
-            .iter()
-            .any(|it| !entries[it.0].is_rival && it.2.tick <= ticks.end);
+            .commits()
+            .any(|it| it.has_effect && !entries[it.entry].is_rival);
         let is_retry = request.answer.is_some_and(|answer| {
             let first = entries.iter().find(|it| !it.is_rival);
             first.is_some_and(|it| it.entry.checksum != answer.checksum)
@@ -98,20 +106,24 @@ impl Findings<'_> {
             1 => ", across a view change",
             _ => ", across several view changes",
         };
+        let mainly = self
+            .main_wait()
+            .filter(|_| length(&ticks) > LONG_TICKS)
+            .unwrap_or(during);
         // An outage can outlast the request that began it.
         let is_named = self.follows_write() && request.ended().is_none_or(|it| it == ticks.end);
         match (is_named, is_answered) {
-            (false, true) => format!(
-                "client C{client} waited {waited} for a reply{}",
-                self.main_wait().unwrap_or(during)
-            ),
+            (false, true) => format!("client C{client} waited {waited} for a reply{mainly}"),
             (false, false) => format!("client C{client} has had no reply for {waited}"),
+            (true, false) if request.abandoned.is_some() && is_committed => {
+                format!("{name} got no reply, but was committed")
+            }
             (true, false) if request.abandoned.is_some() => {
                 format!("{name} got no reply, and its outcome is unknown")
             }
             (true, false) => format!(
                 "{name} has had no reply for {waited}{}",
-                self.circumstance(ticks.end)
+                self.circumstance(&ticks)
             ),
             (true, true) if self.survived_view().is_some() => {
                 format!(
@@ -129,24 +141,38 @@ impl Findings<'_> {
                 it.ticks > 2 * (ticks.end.0 - ticks.start.0) && it.until() > ticks.start
             }) {
                 Some(other) => format!(
-                    "{name} was acknowledged after {waited}, but client C{} waited {} for a request of its own",
+                    "{name} was acknowledged after {waited}, but client C{} {} {} for a request of its own",
                     other.client,
+                    if other.is_answered {
+                        "waited"
+                    } else {
+                        "has waited"
+                    },
                     duration_text(other.ticks)
                 ),
-                None if during.is_empty() => format!(
+                None if mainly.is_empty() => format!(
                     "{name} was acknowledged after {waited}{}",
-                    self.circumstance(ticks.end)
+                    self.circumstance(&ticks)
                 ),
-                None => format!("{name} was acknowledged after {waited}{during}"),
+                None => format!("{name} was acknowledged after {waited}{mainly}"),
             },
         }
     }
 
-    /// The replicas that are out of action at a tick, as a clause. It claims no cause.
-    fn circumstance(&self, tick: Tick) -> String {
+    /// The replicas that were out of action for a whole brief wait, or that leave no quorum at the end of a long one.
+    fn circumstance(&self, ticks: &Range<Tick>) -> String {
+        let lacks_quorum = self
+            .parts
+            .iter()
+            .any(|it| it.ticks.end == ticks.end && kind_of(it) == WaitPartKind::NoQuorum);
+        let since = match length(ticks) {
+            _ if lacks_quorum => ticks.end,
+            ..=LONG_TICKS => ticks.start,
+            _ => return String::new(),
+        };
         let those = |is_wanted: fn(ReplicaState) -> bool| -> ReplicaSet {
             self.histories()
-                .filter(|it| is_wanted(it.1.at(tick)))
+                .filter(|it| is_wanted(it.1.at(since)) && is_wanted(it.1.at(ticks.end)))
                 .map(|it| it.0)
                 .collect()
         };
@@ -201,31 +227,25 @@ impl Findings<'_> {
 
     /// What over half of the subject's wait was spent on, unless that is the usual timeout of a view change.
     fn main_wait(&self) -> Option<&'static str> {
-        let own = || {
-            self.follow
-                .waits
-                .intervals
-                .iter()
-                .filter(|it| it.client.is_some())
-        };
-        let total: u64 = own().map(|it| it.length()).sum();
+        let wait = self.wait();
         let clauses = [
             (WaitPartKind::NoQuorum, ", mostly without a quorum"),
             (
                 WaitPartKind::RetryTimeout,
                 ", mostly between its own retries",
             ),
-            (WaitPartKind::BlockedLink, ", mostly behind blocked links"),
+            (WaitPartKind::Session, ", mostly after losing its session"),
         ];
-        let share = |kind| {
-            own()
-                .filter(|it| it.kind() == kind)
-                .map(|it| it.length())
-                .sum::<u64>()
+        let share = |kind| -> u64 {
+            self.parts
+                .iter()
+                .filter(|it| kind_of(it) == kind)
+                .map(|it| length(&overlap(&it.ticks, &wait)))
+                .sum()
         };
         clauses
             .into_iter()
-            .find(|it| 2 * share(it.0) > total)
+            .find(|it| 2 * share(it.0) > length(&wait))
             .map(|it| it.1)
     }
 

@@ -3,8 +3,10 @@
 use std::rc::Rc;
 
 use vsr::ReplicaSet;
-use vsr::ids::{GroupId, ReplicaId, Tick, View};
+use vsr::ids::{GroupId, Op, ReplicaId, Tick, View};
 use vsr::message::DoViewChange;
+use vsr::observed::MergeResult;
+use vsr::view_change::dvc_merge::explain::explain;
 use vsr::view_change::dvc_merge::written_winner;
 use vsr::written::expression::Expression;
 use vsr::written::{RuleName, log_values};
@@ -12,6 +14,7 @@ use vsr::written::{RuleName, log_values};
 use super::candidate::{Candidate, Findings, Rank};
 use super::subject::FollowedEntry;
 use super::types::SentenceKind;
+use crate::explain::index::entries::Did;
 use crate::explain::index::requests::Stamp;
 use crate::run::Simulation;
 use crate::scenario::words::join_with_and;
@@ -24,6 +27,8 @@ pub(super) struct LogChoice {
     at: Stamp,
     has_halted: bool,
     logs: Vec<(ReplicaId, Rc<DoViewChange>)>,
+    /// The `log_view` and head of the log that won.
+    winner: Option<(View, Op)>,
 }
 
 impl LogChoice {
@@ -40,12 +45,33 @@ impl LogChoice {
             .received
             .iter()
             .filter(|it| counted.contains(it.from));
+        let logs = Vec::from_iter(received.map(|it| (it.from, it.dvc.clone())));
+        let senders = Vec::from_iter(logs.iter().map(|it| &*it.1));
+        let winner = match &attempt.result {
+            MergeResult::Merged(merge) => {
+                explain(
+                    merge,
+                    &senders,
+                    &attempt.rules,
+                    attempt.quorums.nack,
+                    None,
+                    &[],
+                )
+                .winner
+            }
+            MergeResult::OwnLog(_) => logs
+                .iter()
+                .find(|it| it.0 == by)
+                .map(|it| (it.1.log_view, it.1.head)),
+            MergeResult::NotTried | MergeResult::Conflict => None,
+        };
         Some(Self {
+            winner,
             view: attempt.view,
             by,
             at,
             has_halted: attempt.has_halted,
-            logs: received.map(|it| (it.from, it.dvc.clone())).collect(),
+            logs,
         })
     }
 }
@@ -65,11 +91,31 @@ impl Findings<'_> {
     }
 
     fn tell_choice(&self, choice: &LogChoice) -> Option<Candidate> {
-        let (kind, text) = match self.survey.sim.run().written.get(RuleName::Log) {
-            Some(rule) => (SentenceKind::Decision, written_choice(rule, choice)?),
+        let written = &self.survey.sim.run().written;
+        let (kind, text) = match written.get(RuleName::Log) {
+            Some(rule) if written.iter().count() == 1 => {
+                (SentenceKind::Decision, written_choice(rule, choice)?)
+            }
+            // Of several written rules, this one may well be right.
+            Some(rule) => (SentenceKind::Merge, written_choice(rule, choice)?),
             None => (SentenceKind::Merge, self.reported_logs(choice)?),
         };
-        Some(Candidate::of_event(kind, Rank::Decisive, choice.at, text).weighing(choice.at.tick.0))
+        let logs = choice
+            .logs
+            .iter()
+            .filter(|it| Some((it.1.log_view, it.1.head)) == choice.winner);
+        let winners: ReplicaSet = logs.map(|it| it.0).collect();
+        let is_news = !written.has(RuleName::Log)
+            && !winners.is_empty()
+            && usize::from(winners.len()) < choice.logs.len();
+        Some(Candidate {
+            remark: if is_news {
+                format!(" The log of {winners} won.")
+            } else {
+                String::new()
+            },
+            ..Candidate::of_event(kind, Rank::Decisive, choice.at, text).weighing(choice.at.tick.0)
+        })
     }
 
     fn reported_logs(&self, choice: &LogChoice) -> Option<String> {
@@ -109,17 +155,25 @@ impl Findings<'_> {
             })
             .map(|it| it.0)
             .collect();
-        let truncation = self
+        let verdicts = self
             .follow
-            .nacked
+            .index
+            .ops
             .iter()
-            .find(|it| (it.0, it.1) == (choice.at.tick, entry.1.entry.op));
+            .filter(|it| it.op == entry.1.entry.op)
+            .flat_map(|it| &it.facts);
+        let truncation = verdicts
+            .filter(|it| it.event.tick == choice.at.tick)
+            .find_map(|it| match it.did {
+                Did::Judged(verdict) if !verdict.is_kept => Some(verdict.nacks),
+                _ => None,
+            });
         let truncation = truncation
             .map(|it| {
                 format!(
                     ". R{} left it out, counting {}",
                     choice.by,
-                    count(it.2.into(), "nack")
+                    count(it.into(), "nack")
                 )
             })
             .unwrap_or_default();
@@ -137,8 +191,7 @@ impl Findings<'_> {
         let entries = self.follow.followed.entries.iter().enumerate();
         let is_committed = |index| {
             self.follow
-                .commits
-                .iter()
+                .commits()
                 .any(|it| it.entry == index && it.at.event < choice.at.event)
         };
         entries

@@ -3,7 +3,7 @@
 //! A first replay surveys the run, and a subject is chosen from it. A second replay follows that subject. Each sentence
 //! that could be told is then a candidate with a rank, and the highest-ranked ones that fit become the steps.
 
-pub(crate) mod candidate;
+mod candidate;
 mod cells;
 mod closing;
 mod cluster_sentences;
@@ -12,21 +12,24 @@ mod entry_sentences;
 mod fault_sentences;
 mod follow;
 mod headline;
+#[cfg(test)]
+mod incident_tests;
 mod log_choice;
 mod request_sentences;
+mod result_sentences;
 mod steps;
-pub(crate) mod subject;
+mod subject;
 #[cfg(test)]
 mod tests;
 mod text;
 mod types;
 mod wait_lines;
-mod waits;
 
 use vsr::ids::{GroupId, Tick};
 
 use crate::error::InputError;
 use crate::explain::index::survey::Survey;
+use crate::explain::index::waits::Spans;
 use crate::run::monitor::Monitor;
 use crate::scenario::Run;
 use candidate::Findings;
@@ -41,6 +44,8 @@ const SLICE_TICKS: u32 = 32;
 
 /// With random faults, the second replay ends this long after the outcome or the last scripted fault.
 const AFTERMATH_TICKS: u64 = 1_200;
+
+const PRELUDE_TICKS: u64 = 3_000;
 
 /// Replays a run in slices to tell [`WhatHappened`]. The run that it describes is never touched.
 pub struct WhatHappenedReplay {
@@ -116,7 +121,7 @@ impl WhatHappenedReplay {
     /// If the question is invalid.
     pub fn ask(&mut self, question: &str, group: GroupId) -> Result<(), InputError> {
         let (question, sim) = (Question::parse(question, group)?, &self.survey.sim);
-        if question.needs_final_checks() && !self.survey.harms.answers(question) {
+        if question.needs_final_checks() && !self.survey.harms.has_violation(question.invariant()) {
             *self = Self {
                 looks_ahead: self.looks_ahead,
                 ..Self::asking(sim.run(), question).monitored(sim.monitor())
@@ -177,7 +182,9 @@ impl WhatHappenedReplay {
         if survey.now() > started {
             return false;
         }
-        if std::mem::take(&mut self.makes_final_checks) && !survey.harms.answers(self.question) {
+        if std::mem::take(&mut self.makes_final_checks)
+            && !survey.harms.has_violation(self.question.invariant())
+        {
             survey.make_final_checks();
         }
         true
@@ -216,7 +223,15 @@ impl WhatHappenedReplay {
     fn tell(&self, horizon: Tick) -> Option<WhatHappened> {
         let (survey, subject, follow) =
             (&self.survey, self.subject.as_ref()?, self.follow.as_ref()?);
-        let findings = Findings {
+        let spans = Spans::new(
+            &follow.index,
+            &follow.sim,
+            survey,
+            told_from(survey, subject)..horizon.min(follow.sim.now()),
+        );
+        let mut findings = Findings {
+            parts: Vec::new(),
+            spans,
             survey,
             subject,
             follow,
@@ -229,10 +244,12 @@ impl WhatHappenedReplay {
                     .iter()
                     .any(|it| it.tick > survey.now()),
         };
+        findings.parts = findings.spans.parts(findings.wait(), findings.other_wait());
         let mut candidates = [
             findings.request_sentences(),
             findings.entry_sentences(),
             findings.cluster_sentences(),
+            findings.result_sentences(),
             fault_sentences::fault_sentences(&findings),
         ]
         .concat();
@@ -268,6 +285,14 @@ impl WhatHappenedReplay {
                     label: it.label(survey),
                 }),
         })
+    }
+}
+
+/// With random faults, what came long before the subject is only counted.
+fn told_from(survey: &Survey, subject: &Subject) -> Tick {
+    match survey.has_random_faults() {
+        true => Tick(subject.began_at(survey).0.saturating_sub(PRELUDE_TICKS)),
+        false => Tick(0),
     }
 }
 

@@ -1,16 +1,20 @@
 //! What the clients sent and got back.
 
-use vsr::ids::Process;
-use vsr::kind::MessageKind;
 use vsr::message::Rejection;
 
-use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
+use super::candidate::{Candidate, Findings, Rank};
 use super::types::SentenceKind;
+use crate::explain::index::MOMENT_TICKS;
+use crate::explain::index::attempts::{Exchange, Step};
 use crate::explain::index::harms::Fate;
 use crate::explain::index::requests::{Purpose, Request, Stamp};
 use crate::explain::words::Words;
+use crate::explain::words::events;
+use crate::scenario::Verb;
 use crate::scenario::duration::duration_text;
-use crate::trace::{PacketOutcome, loss_reason_in};
+use crate::trace::{Event, EventKind};
+use vsr::events::protocol::{ProtocolEvent, RequestDropped};
+use vsr::ids::Tick;
 
 /// With deduplication disabled, every retry becomes an entry.
 const RETRIES_MAX: usize = 2;
@@ -32,7 +36,10 @@ impl Findings<'_> {
         let client = request.client;
         let what = match request.text() {
             Some(_) => request.name(),
-            None => format!("a {}", request.purpose.noun()),
+            None => match request.operation {
+                Some(it) => format!("a request ({})", events::metadata_request(it)),
+                None => format!("a {}", request.purpose.noun()),
+            },
         };
         let mut add = |rank, at, text| {
             candidates.push(Candidate::of_event(SentenceKind::Request, rank, at, text))
@@ -41,7 +48,16 @@ impl Findings<'_> {
             .sent
             .is_none_or(|it| it.at.tick.0 > request.began.tick.0 + MOMENT_TICKS);
         if was_queued {
-            let text = format!("Client C{client} queued {what}, and could not send it yet");
+            let behind = self.subject.awaited_before(self.survey).map(|it| {
+                let name = it
+                    .text()
+                    .map_or(format!("an earlier {}", it.purpose.noun()), |_| it.name());
+                format!(": it was still waiting for the reply to {name}")
+            });
+            let text = format!(
+                "Client C{client} queued {what}, and could not send it yet{}",
+                behind.unwrap_or_default()
+            );
             add(Rank::Essential, request.began, text);
         }
         let Some(sent) = request.sent else {
@@ -56,49 +72,46 @@ impl Findings<'_> {
         add(
             rank,
             sent.at,
-            format!("{who}C{client} sent {what} to R{}", sent.to),
+            format!("{who}{}", events::sent(client, &what, sent.to)),
         );
-        let packets = || {
-            self.follow
-                .packets
-                .iter()
-                .filter(|it| it.0.event > sent.at.event)
-        };
-        let first = packets().find(|it| (it.1, it.2) == (MessageKind::Request, sent.to));
-        let was_stored = |tick| self.own_entries().any(|it| it.entry.at.tick <= tick);
-        if let Some(&(at, _, to, fate)) = first.filter(|it| !was_stored(it.0.tick))
-            && let Some(reason) = bracketed_reason(Process::Replica(to), fate)
-        {
-            add(
-                Rank::Useful,
-                at,
-                format!("The request did not arrive{reason}"),
-            );
-        }
-        let mut refusals = self.follow.refusals.iter();
-        let refusal = refusals.find(|it| it.0.event > sent.at.event && it.2 == request.number());
-        if let Some(&(at, ..)) = refusal.filter(|it| it.1 == sent.to && !was_stored(it.0.tick)) {
-            add(
-                Rank::Useful,
-                at,
-                format!("R{} was not serving as primary, and dropped it", sent.to),
-            );
-        }
-        let lost_reply = packets().find_map(|&(at, kind, from, fate)| {
-            let is_ours = kind == MessageKind::Reply
-                && self.follow.commits.iter().any(|it| it.at.tick <= at.tick);
-            Some((
-                at,
-                from,
-                bracketed_reason(Process::Client(client), fate).filter(|_| is_ours)?,
-            ))
+        let later = self
+            .follow
+            .index
+            .exchanges()
+            .filter(|it| it.event.number > sent.at.event);
+        let ended = request.ended().unwrap_or(self.horizon);
+        let later =
+            later.take_while(|it| it.event.tick <= ended && it.what != Step::Sent { earlier: 0 });
+        let first = later.clone().find(|it| {
+            it.replica == sent.to
+                && !matches!(it.what, Step::Sent { .. } | Step::Arrived | Step::Executed)
         });
-        if let Some((at, from, reason)) = lost_reply {
-            add(
-                Rank::Relevant,
-                at,
-                format!("R{from}’s reply did not reach C{client}{reason}"),
-            );
+        let failure = first.filter(|it| {
+            matches!(
+                it.what,
+                Step::RequestLost(_) | Step::Dropped(RequestDropped::NotPrimary { .. })
+            )
+        });
+        let is_committed = |tick| self.follow.commits().any(|it| it.at.tick <= tick);
+        let lost_reply = later
+            .clone()
+            .find(|it| matches!(it.what, Step::ReplyLost(_)) && is_committed(it.event.tick));
+        let no_room = later.clone().find(|it| match it.what {
+            Step::Dropped(reason) | Step::Queued(reason) => events::full_part(reason).is_some(),
+            _ => false,
+        });
+        for (rank, exchange) in [
+            (Rank::Useful, failure),
+            (Rank::Useful, no_room),
+            (Rank::Relevant, lost_reply),
+        ] {
+            if let Some(it) = exchange {
+                add(
+                    rank,
+                    it.at(),
+                    events::event(&self.follow.sim, it.event).text(None),
+                );
+            }
         }
     }
 
@@ -110,65 +123,70 @@ impl Findings<'_> {
             .map_or(format!("its {}", request.purpose.noun()), |_| {
                 request.name()
             });
-        let is_its =
-            |at: Stamp, number| number == request.number() && request.began.event < at.event;
+        let own = self.follow.index.exchanges().filter(|it| {
+            it.request == Some(request.number()) && request.began.event < it.event.number
+        });
+        let last_retry = |before: Stamp, to| {
+            own.clone().rev().find_map(|it| match it.what {
+                Step::Sent {
+                    earlier: earlier @ 1..,
+                } if it.replica == to && it.event.number < before.event => Some((it.at(), earlier)),
+                _ => None,
+            })
+        };
         // The network can also duplicate a request, which is no retry.
-        let is_of_retry = |at: Stamp, by| {
+        let is_of_retry = |it: &Exchange| {
             let stored = self
                 .own_entries()
                 .map(|it| it.entry.at.event)
-                .filter(|&it| it < at.event)
+                .filter(|&at| at < it.event.number)
                 .max();
-            let mut retries = self
-                .follow
-                .retries
-                .iter()
-                .filter(|it| it.1 == by && is_its(it.0, it.2));
-            retries.any(|it| stored < Some(it.0.event) && it.0.event < at.event)
+            last_retry(it.at(), it.replica).is_some_and(|retry| stored < Some(retry.0.event))
         };
-        let mut lookups = self
-            .follow
-            .lookups
-            .iter()
-            .filter(|it| is_its(it.0, it.2) && it.0.tick <= self.outcome_at());
-        let lookup = lookups.rfind(|it| it.3.is_err() || is_of_retry(it.0, it.1));
+        let lookup = own.clone().rfind(
+            |it| matches!(it.what, Step::LookedUp(result) if result.is_err() || is_of_retry(it)),
+        );
         let mut add = |rank, at, text| {
             candidates.push(Candidate::of_event(SentenceKind::Request, rank, at, text))
         };
         let entries = self.own_entries().map(|it| (it.entry.at, it.entry.primary));
         for (at, by) in entries
             .take(RETRIES_MAX)
-            .chain(lookup.map(|it| (it.0, it.1)))
+            .chain(lookup.map(|it| (it.at(), it.replica)))
         {
-            let retry = self
-                .follow
-                .retries
-                .iter()
-                .rfind(|it| it.1 == by && it.0.event < at.event && is_its(it.0, it.2));
-            if let Some(retry) = retry.filter(|it| it.0.tick.0 + MOMENT_TICKS >= at.tick.0) {
+            if let Some((sent, earlier)) =
+                last_retry(at, by).filter(|it| it.0.tick.0 + MOMENT_TICKS >= at.tick.0)
+            {
                 add(
                     Rank::Useful,
-                    retry.0,
-                    format!(
-                        "C{client} sent {name} again, to R{by} (attempt {})",
-                        retry.3
-                    ),
+                    sent,
+                    events::retry(client, &name, by, earlier),
                 );
             }
         }
-        match lookup {
-            Some(&(at, by, _, Ok(op))) => add(
-                Rank::Relevant,
-                at,
-                format!(
+        let Some(lookup @ Exchange { replica: by, .. }) = lookup else {
+            return;
+        };
+        match lookup.what {
+            // Just after the commit, the client may well take the first reply.
+            Step::LookedUp(Ok(op))
+                if self.follow.commits().all(|it| {
+                    it.at.tick.0 + MOMENT_TICKS < lookup.event.tick.0
+                        || it.at.event > lookup.event.number
+                }) =>
+            {
+                let text = format!(
                     "R{by} answered the retry with its saved reply for op {op}, and executed nothing"
-                ),
-            ),
-            Some(&(at, by, number, Err(Rejection::RequestTooOld))) => add(
-                Rank::Decisive,
-                at,
-                format!("R{by} took it, request #{number}, for an old one, and rejected it"),
-            ),
+                );
+                add(Rank::Relevant, lookup.at(), text);
+            }
+            Step::LookedUp(Err(Rejection::RequestTooOld)) => {
+                let text = format!(
+                    "R{by} took it, request #{}, for an old one, and rejected it",
+                    request.number()
+                );
+                add(Rank::Decisive, lookup.at(), text);
+            }
             _ => {}
         }
     }
@@ -176,7 +194,20 @@ impl Findings<'_> {
     fn tell_ending(&self, request: &Request, candidates: &mut Vec<Candidate>) {
         let (client, name) = (request.client, request.name());
         if let Some((tick, event)) = request.abandoned {
-            let lost = if event.is_some() {
+            let earlier = self.follow.index.between(&(Tick(0)..tick));
+            // A restart ends a session in the same tick, and has a sentence of its own.
+            let is_restart = earlier.iter().rev().take_while(|it| it.tick == tick).any(|it| matches!(&it.kind, EventKind::Acted(act) if act.action.verb == Verb::Respawn(client)));
+            let is_eviction = |it: &&Event| matches!(it.decision(), Some((_, &ProtocolEvent::SessionEvicted { session, .. })) if Some(session) == request.sent.map(|it| it.session));
+            if let Some(eviction) = earlier.iter().find(is_eviction) {
+                let text = events::event(&self.follow.sim, eviction).text(None);
+                candidates.push(Candidate::of_event(
+                    SentenceKind::Result,
+                    Rank::Decisive,
+                    Stamp::of(eviction),
+                    text,
+                ));
+            }
+            let lost = if event.is_some() && !is_restart {
                 " lost its session, and"
             } else {
                 ""
@@ -190,7 +221,7 @@ impl Findings<'_> {
             });
         }
         if let Some(answer) = request.answer {
-            let waited = duration_text(answer.at.tick.0 - self.subject.began_at(self.survey).0);
+            let waited = answer.at.tick.0 - self.subject.began_at(self.survey).0;
             let attempts = match request.attempts {
                 0 | 1 => String::new(),
                 attempts => format!(" and {attempts} attempts"),
@@ -200,7 +231,7 @@ impl Findings<'_> {
                 Purpose::Write => ": the write was acknowledged".into(),
                 _ => String::new(),
             };
-            let text = format!("C{client} got its reply after {waited}{attempts}{what}");
+            let text = format!("{}{attempts}{what}", events::reply(client, waited));
             candidates.push(Candidate::of_event(
                 SentenceKind::Reply,
                 Rank::Essential,
@@ -256,10 +287,24 @@ impl Findings<'_> {
             .filter(|it| it.group == self.subject.group)
         {
             let result = read.result.as_deref().unwrap_or("a reply");
+            let is_missed = |it: &&Request| {
+                let answer = it
+                    .answer
+                    .filter(|_| (it.group, it.purpose) == (read.group, Purpose::Write));
+                answer.is_some_and(|it| it.op > read.executed && it.at.event < read.at.event)
+            };
+            let missed = requests
+                .all
+                .iter()
+                .filter(is_missed)
+                .min_by_key(|it| it.text().is_none());
+            let missed = missed
+                .map(|it| format!(": a stale read, which missed {}", it.name()))
+                .unwrap_or_default();
             add(
                 read.at,
                 format!(
-                    "C{} read from R{} alone, and got {result}",
+                    "C{} read from R{} alone, and got {result}{missed}",
                     read.client, read.replica
                 ),
             );
@@ -296,13 +341,5 @@ impl Findings<'_> {
                 );
             }
         }
-    }
-}
-
-/// `None` if the packet arrived. An action that dropped it has a sentence of its own.
-fn bracketed_reason(to: Process, fate: PacketOutcome) -> Option<String> {
-    match fate {
-        PacketOutcome::Dropped => Some(String::new()),
-        _ => Some(format!(" ({})", loss_reason_in("was", to, fate)?)),
     }
 }

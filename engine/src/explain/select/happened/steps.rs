@@ -5,13 +5,13 @@ use std::cmp::Reverse;
 use vsr::collections::sort_by_key;
 use vsr::ids::Tick;
 
-use super::candidate::{Candidate, Findings, MOMENT_TICKS, Rank};
+use super::candidate::{Candidate, Findings, Rank};
 use super::subject::Question;
 use super::types::{
     FoldedFault, NarratedRequest, NarratedSentence, NarratedStep, ReplicaCell, SentenceKind,
+    WaitPart,
 };
-use super::wait_lines;
-use super::waits::Interval;
+use crate::explain::index::MOMENT_TICKS;
 use crate::explain::index::faults::is_scripted;
 use crate::explain::index::harms::Fate;
 use crate::explain::words::with_curly_apostrophes;
@@ -78,7 +78,6 @@ fn choose_leaving(mut candidates: Vec<Candidate>, closing: usize) -> Vec<Candida
 fn order(candidate: &Candidate) -> (Tick, u8, u64) {
     let phase = match candidate.kind {
         _ if is_fault(candidate) => 0,
-        SentenceKind::CopyLost if candidate.events.is_empty() => 0,
         SentenceKind::Harm => 2,
         _ => 1,
     };
@@ -166,13 +165,13 @@ impl Findings<'_> {
             let primary = self
                 .primary_before(candidate.tick)
                 .filter(|_| candidate.kind == SentenceKind::Fault);
-            let duration = self
-                .duration_of(candidate, chosen)
-                .filter(|_| is_fault(candidate))
-                .unwrap_or_default();
+            let end = match is_fault(candidate) {
+                true => self.untold_ends(candidate, chosen),
+                false => ".".into(),
+            };
             NarratedSentence {
                 text: with_curly_apostrophes(&format!(
-                    "{}{duration}.{}",
+                    "{}{end}{}",
                     candidate.words.text(primary),
                     candidate.remark
                 )),
@@ -209,22 +208,22 @@ impl Findings<'_> {
                 None => told.push((now, vec![sentence])),
             }
         }
-        let waits = wait_lines::merge(&self.follow.waits.intervals);
+        let parts = self.worded_parts();
         let ticks = Vec::from_iter(told.iter().map(|it| it.0));
         let steps = told
             .into_iter()
             .enumerate()
             .map(|(index, (tick, sentences))| {
                 let previous = index.checked_sub(1);
-                let lines = wait_lines::between(
-                    &waits,
+                let lines = self.wait_lines(
+                    &parts,
                     previous.map(|it| moment_end(&ticks[it..])),
                     moment_end(&ticks[index..]),
                 );
                 NarratedStep {
                     tick,
-                    wait_ends: lines.iter().map(|it| it.1.min(tick)).collect(),
-                    waits: lines.into_iter().map(|it| it.0).collect(),
+                    wait_ends: lines.iter().map(|it| it.end.min(tick)).collect(),
+                    waits: lines.into_iter().map(|it| it.text).collect(),
                     text: Vec::from_iter(sentences.iter().map(|it| it.text.as_str())).join(" "),
                     sentences,
                     cells: self.cells(previous.map_or(tick, |it| ticks[it]), tick),
@@ -256,12 +255,11 @@ impl Findings<'_> {
     /// The subject's wait, in parts.
     pub(super) fn request(&self) -> Option<NarratedRequest> {
         let (ticks, is_answered) = self.subject.wait(self.survey)?;
-        let own = self
-            .follow
-            .waits
-            .intervals
-            .iter()
-            .filter(|it| it.client.is_some() && it.length() > 0);
+        let own = self.worded_parts().into_iter().map(|it| WaitPart {
+            from: it.from.max(ticks.start),
+            until: it.until.min(ticks.end),
+            ..it
+        });
         let request = self.subject.request(self.survey)?;
         Some(NarratedRequest {
             question: Question::about(request).text(),
@@ -269,7 +267,7 @@ impl Findings<'_> {
             from: ticks.start,
             until: ticks.end,
             is_answered,
-            parts: own.map(Interval::part).collect(),
+            parts: own.filter(|it| it.from < it.until).collect(),
         })
     }
 

@@ -20,7 +20,7 @@ const LEAD_UP_TICKS: u64 = 1_500;
 
 /// What the reader asks about.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Question {
+pub(super) enum Question {
     Run,
     Violation(Invariant),
     Loss,
@@ -74,6 +74,13 @@ impl Question {
             request.purpose,
             request.began.tick,
         )
+    }
+
+    pub(super) fn invariant(self) -> Option<Invariant> {
+        match self {
+            Self::Violation(invariant) => Some(invariant),
+            _ => None,
+        }
     }
 
     /// Only the checks at the end of a run find some violations of these two invariants.
@@ -159,7 +166,8 @@ impl Subject {
             let waited = |it: &Request| it.ended().unwrap_or(survey.now()).0 - it.began.tick.0;
             let typed = survey.requests.typed.iter().rev();
             typed
-                .max_by_key(|&&it| waited(&requests[it]))
+                // A write that was given up has an unknown outcome.
+                .max_by_key(|&&it| (requests[it].abandoned.is_some(), waited(&requests[it])))
                 .map(|&it| Self::of_request(survey, it))
         };
         (harm.map(Self::of_harm))
@@ -247,6 +255,16 @@ impl Subject {
         }
     }
 
+    /// The request for which its client was still waiting when the subject's was submitted.
+    pub(super) fn awaited_before<'a>(&self, survey: &'a Survey) -> Option<&'a Request> {
+        let own = self.request(survey)?;
+        let earlier = survey.requests.all.iter().rfind(|it| {
+            (it.client, it.group) == (own.client, own.group)
+                && it.sent.is_some_and(|it| it.at.event < own.began.event)
+        });
+        earlier.filter(|it| it.ended().is_none_or(|end| end > own.began.tick))
+    }
+
     /// Such as `“milk”`, `C1’s write` or `op 7`.
     pub(super) fn name(&self, survey: &Survey) -> Option<String> {
         Some(match self.target? {
@@ -308,8 +326,14 @@ impl Subject {
             }
         };
         let told = Vec::from_iter(at_ops.filter(|it| is_own(it.0, it.1) || is_told(it.1)));
+        let is_twin = |entry: &Entry| {
+            told.iter()
+                .filter(|it| (it.1.op, it.1.request) == (entry.op, entry.request))
+                .count()
+                > 1
+        };
         let has_rival = told.iter().any(|it| !is_own(it.0, it.1));
-        let followed = told.into_iter().map(|(index, &entry)| {
+        let followed = told.iter().map(|&(index, &entry)| {
             let (request, is_rival) = (
                 entry.request.map(|it| &requests.all[it]),
                 !is_own(index, &entry),
@@ -340,6 +364,7 @@ impl Subject {
                 is_typed: request.is_some_and(|it| it.text().is_some()),
                 name,
                 label,
+                has_twin: is_twin(&entry),
             }
         });
         followed.collect()
@@ -362,7 +387,19 @@ pub(super) struct FollowedEntry {
     pub(super) entry: Entry,
     pub(super) is_rival: bool,
     pub(super) is_typed: bool,
+    /// Whether another has the same request and op, so that only their views tell them apart.
+    pub(super) has_twin: bool,
     pub(super) name: String,
     /// For a cell.
     pub(super) label: String,
+}
+
+impl FollowedEntry {
+    /// Such as `op 7`, or `op 7 of view 1`.
+    pub(super) fn op_name(&self) -> String {
+        match self.has_twin {
+            true => format!("op {} of view {}", self.entry.op, self.entry.view),
+            false => format!("op {}", self.entry.op),
+        }
+    }
 }

@@ -8,7 +8,7 @@ use crate::scenario::decode;
 use crate::sim::roles::Role;
 use crate::testing::{hashes, simulate};
 
-const FREE_PLAY: &str = "v=1&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
+pub(super) const FREE_PLAY: &str = "v=1&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
 const TRUNCATED: &str = "act=272.cut.0c0-12_623.send.c0.milk_797.heal&at=923";
 
 fn replay(url: &str, question: &str) -> (WhatHappenedReplay, Tick) {
@@ -17,7 +17,7 @@ fn replay(url: &str, question: &str) -> (WhatHappenedReplay, Tick) {
     (replay, run.at.unwrap().tick)
 }
 
-fn ask(url: &str, question: &str) -> WhatHappened {
+pub(super) fn ask(url: &str, question: &str) -> WhatHappened {
     let (replay, until) = replay(url, question);
     replay.looking_ahead().finish(until)
 }
@@ -34,7 +34,7 @@ fn advance_to(replay: &mut WhatHappenedReplay, until: u64) -> WhatHappened {
 }
 
 #[track_caller]
-fn assert_tells(told: &WhatHappened, facts: &[&str]) {
+pub(super) fn assert_tells(told: &WhatHappened, facts: &[&str]) {
     let text = told.to_string();
     let mut rest = text.as_str();
     for fact in facts {
@@ -179,22 +179,22 @@ fn a_rolling_restart_keeps_every_kill_and_both_stuck_replicas() {
 
 #[test]
 fn each_timeout_of_a_wait_is_named() {
-    use WaitPartKind::{BlockedLink, HeartbeatTimeout, PrepareTimeout, RetryTimeout};
+    use WaitPartKind::{Fault, HeartbeatTimeout, PrepareTimeout, RetryTimeout};
     for (url, expected, fact) in [
         (
             "v=1&replicas=5&act=200.crash.0&at=1800",
             [HeartbeatTimeout, RetryTimeout],
-            "one replica every 2 s",
+            "(a timeout of 2 s): it tried R3, R4 and R0",
         ),
         (
             "v=1&load=0.2&act=200.cut.0-12_600.heal&at=1500",
-            [HeartbeatTimeout, PrepareTimeout],
-            "For 2.82 s, R0 lacked acks",
+            [Fault, PrepareTimeout],
+            "For 2.75 s, R0 lacked acks",
         ),
         (
             "v=1&seed=5902&replicas=5&load=0.2&act=147.mute.1234-0_452.heal&at=785",
-            [BlockedLink, PrepareTimeout],
-            "blocked or lost",
+            [Fault, PrepareTimeout],
+            "could not send to R0",
         ),
     ] {
         let told = ask(url, "run");
@@ -221,7 +221,7 @@ fn a_reply_without_a_delivered_retry_comes_from_the_first_attempt() {
         &[
             "crashed",
             "view 1, with “fig”",
-            "R1 committed op 3, the first attempt, with acks from R1 and R2",
+            "R1 committed op 3, which R0 had stored in view 0, with acks from R1 and R2",
             "got its reply",
         ],
     );
@@ -384,7 +384,7 @@ fn slow_disks_are_not_told_as_a_lost_prepare() {
         "v=1&load=0.2&act=100.slow.0.100_100.slow.1.100_100.slow.2.100&at=1500",
         "run",
     );
-    assert_tells(&told, &["100 times slower", "disk was slow"]);
+    assert_tells(&told, &["100 times slower", "R0, R1 and R2 were slow"]);
     assert!(
         told.request
             .unwrap()
@@ -446,7 +446,7 @@ fn looking_ahead_is_bounded() {
 }
 
 /// The timeouts of “Plant a bug”.
-const QUICK: &str = "v=1&delay-mean=2&load=0.04&retry=60&heartbeat=20&heartbeat-wait=45&view-change-wait=60\
+pub(super) const QUICK: &str = "v=1&delay-mean=2&load=0.04&retry=60&heartbeat=20&heartbeat-wait=45&view-change-wait=60\
     &vote-resend=10&vote-expiry=60&prepare-resend=20&abdicate=120&probe=20&repair-retry=20&plane=producer&ordered=yes";
 
 /// What happened with a rule disabled, and to the same request with the rule.
@@ -574,7 +574,7 @@ fn a_duplicate_is_no_retry_and_a_wiped_copy_had_reached_the_disk() {
     );
     assert!(!duplicated.to_string().contains("retry"), "{duplicated}");
     let wiped = ask("v=1&act=150.send.c0.a_300.crash.1_300.wipe.1&at=600", "run");
-    assert_tells(&wiped, &["was wiped", "R1 no longer had its copy of “a”."]);
+    assert_tells(&wiped, &["was wiped", "R1 lost its copy of “a”."]);
 }
 
 #[test]
@@ -597,7 +597,7 @@ fn a_restart_says_why_a_committed_copy_is_only_stored_again() {
             "survived a restart of every replica",
             "restarted",
             "on disk, and had to learn again",
-            "without an answer",
+            "got no answer",
         ],
     );
 }
@@ -655,7 +655,7 @@ fn a_wait_has_one_line_for_each_thing_that_held_it_up() {
     assert_tells(
         &abdicated,
         &[
-            "blocked or lost",
+            "R1 and R2 could not send to R0",
             "abdicated",
             "backoff timer",
             "was acknowledged",

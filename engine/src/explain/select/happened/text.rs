@@ -5,8 +5,8 @@ use std::fmt;
 use super::types::WhatHappened;
 use crate::scenario::duration::time_text;
 
-/// The width of a time, and of the gap after it.
-const TIME_WIDTH: usize = 9;
+/// The width of a range of time, and of the gap after it.
+const TIME_WIDTH: usize = 13;
 const INDENT: usize = TIME_WIDTH + 2;
 
 impl fmt::Display for WhatHappened {
@@ -17,7 +17,20 @@ impl fmt::Display for WhatHappened {
             for wait in &step.waits {
                 write!(f, "\n{:INDENT$}{wait}", "")?;
             }
-            write!(f, "\n{:>TIME_WIDTH$}  {}", time_text(step.tick), step.text)?;
+            let first = step
+                .sentences
+                .first()
+                .map(|it| it.tick)
+                .filter(|&it| it < step.tick);
+            let from = first
+                .map(|it| time_text(it).replace(" s", "–"))
+                .unwrap_or_default();
+            write!(
+                f,
+                "\n{:>TIME_WIDTH$}  {}",
+                from + &time_text(step.tick),
+                step.text
+            )?;
         }
         match &self.folded_label {
             Some(label) => write!(f, "\n{:INDENT$}Not shown: {label}.", ""),

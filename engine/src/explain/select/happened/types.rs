@@ -104,6 +104,8 @@ pub(crate) enum SentenceKind {
     Merge,
     ViewStart,
     CatchUp,
+    /// What an action or a fault led to.
+    Result,
     /// A disabled or written rule decided.
     Decision,
     /// A violation, or the loss of an acknowledged write.
@@ -179,7 +181,7 @@ pub struct NarratedRequest {
     /// The tick of the reply, or else the end of the replay.
     pub(crate) until: Tick,
     pub(crate) is_answered: bool,
-    /// They cover the wait, in order.
+    /// In order. Time of which no span is recorded is in none.
     pub(crate) parts: Vec<WaitPart>,
 }
 
@@ -197,23 +199,32 @@ pub(crate) struct WaitPart {
 #[cfg_attr(test, derive(ts_rs::TS))]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum WaitPartKind {
-    /// The backups waited for a silent primary.
+    /// Backups waited for a silent primary.
     HeartbeatTimeout,
-    /// The replicas waited for a view that did not start.
+    /// Replicas waited for a view that did not start.
     ViewChangeTimeout,
     /// A primary that could not commit had yet to abdicate.
     AbdicationTimeout,
+    /// Backups waited for the primary to serve a client.
+    UnservedTimeout,
+    /// A recovering replica's probes went unanswered.
+    ProbeTimeout,
     /// The primary waited to resend a Prepare.
     PrepareTimeout,
-    /// A replica waited to repeat a probe, or a request for a repair or a snapshot.
-    RecoveryTimeout,
-    /// A primary that the client could reach was serving, and the client waited to retry.
+    /// A primary was serving, and the client's next attempt was the first to reach it.
     RetryTimeout,
     NoQuorum,
-    BlockedLink,
-    /// Messages were in flight, or disks were busy.
-    Work,
-    Unknown,
+    /// Faults held up the primary, its quorum, or its link with the client.
+    Fault,
+    /// The request was queued for lack of room.
+    NoRoom,
+    /// The client had lost its session.
+    Session,
+    ViewChange,
+    /// A primary had the request, and lacked acks.
+    Acks,
+    /// Only the client's attempts are recorded.
+    Attempts,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

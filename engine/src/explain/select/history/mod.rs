@@ -3,7 +3,6 @@
 //! A history comes from a replay of the run, so it reaches further back than the event log, and
 //! the run that it describes is never touched.
 
-mod divergence;
 mod op;
 mod overview;
 mod stalled_request;
@@ -11,22 +10,22 @@ mod stuck_op;
 #[cfg(test)]
 #[cfg(not(target_arch = "wasm32"))]
 mod tests;
-mod view_starts;
 mod violation;
 
 use serde::Serialize;
-use vsr::ReplicaSet;
 use vsr::events::protocol::ProtocolEvent;
 use vsr::ids::{GroupId, Op, Tick};
 use vsr::mutation::Mutation;
 
 use crate::error::InputError;
+use crate::explain::index::Index;
+use crate::explain::words::{events, with_curly_apostrophes};
 use crate::oracle::Invariant;
 use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::Run;
-use crate::trace::{Event, EventKind, MomentKind, Recorder, Recording, Row};
-use op::OpHistory;
+use crate::trace::{Event, EventKind, MomentKind, Recorder, Recording};
+use op::Selection;
 use violation::ViolationReplay;
 pub(crate) use violation::subject_op;
 
@@ -87,12 +86,16 @@ pub struct Departure {
 }
 
 impl HistoryLine {
+    pub(crate) fn of(sim: &Simulation, event: &Event) -> Self {
+        Self::new(event, events::event(sim, event).clause(None))
+    }
+
     pub(crate) fn new(event: &Event, text: String) -> Self {
         Self {
             tick: event.tick,
             step: event.step,
             kind: MomentKind::of(&event.kind),
-            text,
+            text: with_curly_apostrophes(&text),
             events: vec![event.number],
             departure: None,
             is_violation: false,
@@ -104,7 +107,7 @@ impl HistoryLine {
 pub struct HistoryReplay(Subject);
 
 enum Subject {
-    Op(Box<(Replay, OpHistory)>),
+    Op(Box<(Replay, Index)>),
     Violation(Box<ViolationReplay>),
 }
 
@@ -115,9 +118,9 @@ impl HistoryReplay {
     /// If the run is invalid.
     pub fn of_op(run: &Run, group: GroupId, op: Op) -> Result<Self, InputError> {
         run.validate()?;
-        let history = OpHistory::new(run, group, op, false);
+        let index = index_of(group, op);
         let replay = Replay::new(run, Recording::Everything);
-        Ok(Self(Subject::Op(Box::new((replay, history)))))
+        Ok(Self(Subject::Op(Box::new((replay, index)))))
     }
 
     /// Explains the first violation of an invariant. For convergence, an expected stall that ends
@@ -146,12 +149,12 @@ impl HistoryReplay {
     pub fn advance(&mut self, until: Tick) -> Option<History> {
         match &mut self.0 {
             Subject::Op(subject) => {
-                let (replay, history) = &mut **subject;
+                let (replay, index) = &mut **subject;
                 let is_done = replay.advance(until);
                 replay.read(&mut |sim, event| {
-                    history.observe(sim, event);
+                    index.observe(sim, event);
                 });
-                is_done.then(|| history.summary(op::LINES_MAX, ReplicaSet::NONE))
+                is_done.then(|| Selection::PLAIN.of(&replay.sim, &index.ops[0]))
             }
             Subject::Violation(replay) => replay.advance(until),
         }
@@ -185,11 +188,17 @@ pub fn recent_history(sim: &Simulation, op: Op) -> Option<History> {
     if record.recorder().first_kept() > 0 && first_commit?.0 + pipeline >= op.0 {
         return None;
     }
-    let mut history = OpHistory::new(sim.run(), group, op, false);
+    let mut index = index_of(group, op);
     for event in events {
-        history.observe(sim, event);
+        index.observe(sim, event);
     }
-    Some(history.summary(op::LINES_MAX, ReplicaSet::NONE))
+    Some(Selection::PLAIN.of(sim, &index.ops[0]))
+}
+
+fn index_of(group: GroupId, op: Op) -> Index {
+    let mut index = Index::new(group, None);
+    index.watch(op);
+    index
 }
 
 /// A simulation whose events are each read once.
@@ -224,10 +233,4 @@ impl Replay {
         }
         self.unread = record.recorder().next_number();
     }
-}
-
-/// Describes a retained event as the event log does.
-pub(crate) fn sentence(sim: &Simulation, event: &Event) -> String {
-    let rows = sim.event_log(event.number, 1);
-    rows.first().map(Row::sentence).unwrap_or_default()
 }

@@ -4,11 +4,12 @@
 use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 use vsr::ids::View;
 
-use super::{History, HistoryLine, sentence};
+use super::{History, HistoryLine};
+use crate::explain::index::Index;
 use crate::oracle::{Invariant, Violation};
 use crate::run::Simulation;
 use crate::scenario::Verb;
-use crate::trace::{Actor, Event, EventKind, is_major};
+use crate::trace::{Actor, EventKind, is_major};
 
 const LINES_MAX: usize = 9;
 
@@ -54,21 +55,46 @@ pub(super) struct Overview {
 }
 
 impl Overview {
-    pub(super) fn observe(&mut self, sim: &Simulation, event: &Event, violation: &Violation) {
-        let is_elsewhere = event.kind.group().is_some_and(|it| it != violation.group);
-        if is_elsewhere || !self.is_relevant(&event.kind, violation) {
-            return;
+    /// The events that its index must also keep.
+    pub(super) fn events_for(invariant: Invariant) -> fn(&EventKind) -> bool {
+        fn is_wanted(kind: &EventKind) -> bool {
+            use ProtocolEvent::{Booted, LogAdopted, RepairRequested};
+            is_major(kind)
+                || matches!(
+                    kind,
+                    EventKind::Acted(_)
+                        | EventKind::Noted {
+                            note: Booted { .. } | LogAdopted { .. } | RepairRequested { .. },
+                            ..
+                        }
+                )
         }
-        let text = sentence(sim, event);
-        let mut recent = self.lines.iter_mut().rev().take(LINES_MAX / 2);
-        match recent.find(|line| line.text == text) {
-            // A retry shares the line of its first attempt, but each fault gets its own.
-            Some(line) if event.kind.group().is_some() => line.events.push(event.number),
-            _ => {
-                self.lines.push(HistoryLine::new(event, text));
-                self.roles.push(Role::of(&event.kind));
+        match invariant {
+            Invariant::Linearizability => {
+                |it| is_wanted(it) || matches!(it, EventKind::Replied { .. })
+            }
+            _ => is_wanted,
+        }
+    }
+
+    pub(super) fn of(sim: &Simulation, index: &Index, violation: &Violation) -> Self {
+        let mut this = Self::default();
+        for event in &index.events {
+            if !this.is_relevant(&event.kind, violation) {
+                continue;
+            }
+            let new = HistoryLine::of(sim, event);
+            let mut recent = this.lines.iter_mut().rev().take(LINES_MAX / 2);
+            match recent.find(|line| line.text == new.text) {
+                // A retry shares the line of its first attempt, but each fault gets its own.
+                Some(line) if event.kind.group().is_some() => line.events.push(event.number),
+                _ => {
+                    this.lines.push(new);
+                    this.roles.push(Role::of(&event.kind));
+                }
             }
         }
+        this
     }
 
     fn is_relevant(&mut self, kind: &EventKind, violation: &Violation) -> bool {
@@ -95,7 +121,7 @@ impl Overview {
                 self.newest_view = self.newest_view.max(*view);
                 is_new || is_alone
             }
-            ProtocolEvent::PrimaryStalled { .. } | ProtocolEvent::Abdicated { .. } => true,
+            ProtocolEvent::PrimaryStalled { .. } => true,
             ProtocolEvent::LeaveVoted { .. }
             | ProtocolEvent::State(SnapshotEvent::TransferStarted { .. }) => is_involved,
             ProtocolEvent::Booted { .. }

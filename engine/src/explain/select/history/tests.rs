@@ -75,8 +75,8 @@ fn a_permitted_loss_has_the_history_of_its_op() {
     assert_eq!(history.op, Some(Op(3)));
     let steps = [
         "acknowledged as op 3",
-        ">> R1 lost power",
-        "\nR0 lost power",
+        ">> R1 crashed",
+        "\nR0 crashed",
         "dropped op 3",
         "Acknowledged but lost",
     ];
@@ -107,7 +107,7 @@ fn a_handover_is_followed_into_the_next_configuration() {
         400,
     );
     let steps = [
-        "R0 prepared the handover to R0, R1, R3 and R4 as op 2 in view 0",
+        "R0 stored the handover to R0, R1, R3 and R4 as op 2 in view 0",
         "the quorum is 2",
         "entered configuration 2",
         "of configuration 2 from the handover’s checkpoint",
@@ -131,10 +131,10 @@ fn a_committed_op_is_followed_through_a_view_change() {
         &history,
         &[
             "C0 sent its request #2",
-            "R0 prepared C0's request #2 as op 3 in view 0",
+            "R0 stored C0’s request #2 as op 3 in view 0",
             "R0 and R2 fsynced op 3",
             "R0 and R2 acked op 3",
-            "R0 committed op 3 with 2 acks; the quorum is 2",
+            "R0 committed op 3, with acks from R0 and R2; the quorum is 2",
             "C0 got the reply to request #2",
             "R1 started view 1 from the logs of R1 and R2 (a view change needs 2), which kept op 3: 1 copy, and 1 of the 2 nacks",
             "R1 fetched op 3 by repair",
@@ -165,13 +165,13 @@ fn a_replaced_op_tells_its_entries_apart() {
     assert_in_order(
         &follow("v=1&story=a1", 9, 1_700),
         &[
-            "R0 prepared C0's request #2 as op 9 in view 0",
+            "R0 stored C0’s request #2 as op 9 in view 0",
             "R1 started view 1 from the logs of R1 and R2 (a view change needs 2), which dropped op 9",
-            "R1 prepared C3's request #2 as op 9 in view 1",
+            "R1 stored C3’s request #2 as op 9 in view 1",
             "R1 committed op 9 of view 1",
             "R2 started view 2",
             "which kept op 9 of view 1",
-            "R0 truncated op 9 of view 0",
+            "R0 truncated its copy of op 9 of view 0",
         ],
     );
 }
@@ -186,7 +186,7 @@ fn a_history_grows_with_the_run_and_outlasts_the_event_log() {
     assert!(sim.run_until(50_000, |sim| sim.event_count() > EVENTS_KEPT as u64 + 5_000));
     let long = replay.finish(sim.now());
     assert_eq!(long, follow(link, 20, 300));
-    assert_in_order(&long, &["prepared", "committed", "got the reply"]);
+    assert_in_order(&long, &["stored", "committed", "got the reply"]);
 }
 
 #[test]
@@ -218,7 +218,7 @@ fn the_mark_is_on_the_hit_that_mattered() {
             "v=1&mutations=M01&clients=4&load=1&act=200.cut.0-12",
             Invariant::Durability,
             &[
-                "prepared",
+                "stored",
                 ">> R0 skipped rule M01",
                 "R0 committed",
                 "dropped",
@@ -230,7 +230,7 @@ fn the_mark_is_on_the_hit_that_mattered() {
             Invariant::DurableAcks,
             &[
                 ">> R1 skipped rule M17",
-                "R1 lost power without having fsynced",
+                "R1 crashed without having fsynced",
             ],
         ),
         // Later views skip the rule too, and so does an unrelated rule.
@@ -263,7 +263,11 @@ fn the_mark_is_on_the_hit_that_mattered() {
         (
             "v=1&story=m20&mutations=M20",
             Invariant::StablePrimary,
-            &["R1 voted to leave view 0", "heal", ">> R2 skipped rule M20"],
+            &[
+                "R1 voted for a view change",
+                "heal",
+                ">> R2 skipped rule M20",
+            ],
         ),
         // A stall shows the last of many hits.
         (
@@ -318,8 +322,8 @@ fn an_expected_stall_leads_to_the_faults_that_destroyed_its_data() {
             format!("{unseen}_a0.wipe.0_a0.corrupt.1.op3.both_a10.restart.0_a0.restart.1_a0.heal"),
             Some(Op(3)),
             &[
-                "R0 prepared",
-                "wipe R0's disk",
+                "R0 stored",
+                "wipe R0’s disk",
                 ">> story: corrupt",
                 "Op 3 is now unreadable on R1; missing on R0 and R2",
             ][..],
@@ -330,10 +334,10 @@ fn an_expected_stall_leads_to_the_faults_that_destroyed_its_data() {
             ),
             Some(Op(3)),
             &[
-                "R0 prepared",
-                "on R0's disk",
-                "on R1's disk",
-                "on R2's disk",
+                "R0 stored",
+                "on R0’s disk",
+                "on R1’s disk",
+                "on R2’s disk",
                 "unreadable on R0, R1 and R2",
             ],
         ),
@@ -347,7 +351,7 @@ fn an_expected_stall_leads_to_the_faults_that_destroyed_its_data() {
         (
             format!("0.warm.1_{down}_a0.wipe.1_a0.wipe.2"),
             None,
-            &["wipe R1's disk", ">> story: wipe R2's disk"],
+            &["wipe R1’s disk", ">> story: wipe R2’s disk"],
         ),
     ] {
         let history = explain_stall(&format!("v=1&load=0&do={script}"), VerdictKind::Excused);
@@ -368,7 +372,7 @@ fn a_stall_shows_its_stuck_op_instead_of_the_last_timeouts() {
     sim.advance_ticks(10_000);
     sim.quiesce();
     let history = explain(&decode(&sim.link()).unwrap(), Invariant::Convergence);
-    assert_in_order(&history, &["prepared", "skipped rule M67", "is now"]);
+    assert_in_order(&history, &["stored", "skipped rule M67", "is now"]);
     assert!(!text(&history).contains("timed out"), "{}", text(&history));
 }
 
@@ -381,43 +385,34 @@ fn a_view_that_started_before_the_op_was_prepared_is_shown() {
         history.violation.as_ref().unwrap().contains("R1"),
         "{history:?}"
     );
-    assert_in_order(&history, &["R1 started view 1", "R0 prepared", "Violation"]);
+    assert_in_order(&history, &["R1 started view 1", "R0 stored", "Violation"]);
 }
 
 #[test]
 fn a_stalled_request_is_followed_to_the_primary() {
     let describe = |actions: &str| {
         let run = decode(&format!("v=1&load=0&retry=50&do=0.warm.1_{actions}")).unwrap();
-        let (mut replay, mut requests) = (
-            Replay::new(&run, Recording::Everything),
-            stalled_request::Requests::default(),
-        );
+        let mut replay = Replay::new(&run, Recording::Everything);
+        let mut index = Index::new(GROUP_PARTITION_0, Some(ClientId(0)));
         while !replay.advance(Tick(250)) {}
-        replay.read(&mut |sim, event| _ = requests.observe(sim, event, GROUP_PARTITION_0));
-        requests
-            .describe(ClientId(0), (View(0), ReplicaId(0)))
-            .unwrap()
+        replay.read(&mut |sim, event| _ = index.observe(sim, event));
+        stalled_request::describe(&replay.sim, &index, View(0), ReplicaId(0)).unwrap()
     };
     for (actions, parts) in [
         (
             "a20.cut.c0-0_a1.send.c0.hi",
-            &["has not received C0's request #2 in "][..],
+            &["has not received C0’s request #2 in "][..],
         ),
         (
             "a20.pause.0_a1.send.c0.hi",
-            &[
-                "copies of C0's request #2",
-                "no decision",
-                "sent C0 nothing",
-            ],
+            &["copies of C0’s request #2", "no decision"],
         ),
         (
             "a20.mute.0-c0_a1.send.c0.hi",
             &[
-                "copies of C0's request #2",
+                "copies of C0’s request #2",
                 ". At ",
-                "last message to C0",
-                "Reply",
+                "R0’s reply did not reach C0",
             ],
         ),
     ] {
@@ -442,7 +437,7 @@ fn a_violation_of_availability_says_what_became_of_the_named_clients_request() {
     assert_in_order(
         &history,
         &[
-            "R0, the primary of view 0, has not received C0's request",
+            "R0, the primary of view 0, has not received C0’s request",
             "Violation",
         ],
     );
@@ -529,13 +524,13 @@ fn assert_failures_blame(rules: &[&str]) {
 #[test]
 fn a_write_without_an_fsync_is_marked_at_its_own_step() {
     for (verb, stop) in [
-        ("crash.0", "R0 lost power"),
+        ("crash.0", "R0 crashed"),
         ("kill.0_a1.crash.0", "R0 was killed"),
     ] {
         let link = format!("v=1&load=0&mutations=M74&do=0.warm.1_a0.{verb}_a10.restart.0&at=200");
         let history = explain(&decode(&link).unwrap(), Invariant::DurableAcks);
         let steps = [
-            "prepared",
+            "stored",
             ">> R0 skipped rule M74",
             "wrote op 1 without an fsync",
             stop,
@@ -560,13 +555,13 @@ fn each_crash_is_told_at_its_own_tick() {
     let crashes = history
         .lines
         .iter()
-        .filter(|it| it.text.contains("lost power"));
+        .filter(|it| it.text.contains("crashed"));
     assert_eq!(
         Vec::from_iter(crashes.map(|it| (it.tick.0, it.text.as_str()))),
         [
-            (707, "R0 lost power"),
-            (1_202, "R1 lost power"),
-            (1_204, "R2 lost power")
+            (707, "R0 crashed"),
+            (1_202, "R1 crashed"),
+            (1_204, "R2 crashed")
         ]
     );
     assert_eq!(history.lines.last().unwrap().tick, Tick(1_204));

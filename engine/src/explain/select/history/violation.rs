@@ -1,21 +1,20 @@
 //! Explains a violation, an expected stall or a permitted loss in three stages: one replay finds it, a second collects
 //! the history of its op, and further ones find the last chance to avoid it.
 
-use vsr::ReplicaSet;
 use vsr::ids::{Op, Tick};
 
-use super::divergence::Divergence;
-use super::op::{LINES_MAX, OpHistory};
+use super::op::Selection;
 use super::overview::Overview;
-use super::stalled_request::Requests;
-use super::view_starts::ViewStarts;
-use super::{Departure, History, HistoryLine, Replay, sentence, stuck_op};
+use super::{Departure, History, HistoryLine, Replay, stalled_request, stuck_op};
+use crate::explain::index::Index;
 use crate::explain::index::hits::{Hits, is_stall};
+use crate::explain::proof::divergence::Divergence;
 use crate::explain::proof::last_chance::LastChance;
 use crate::oracle::{BrokenAssumption, Invariant, Violation};
 use crate::run::monitor::Monitor;
 use crate::run::{Simulation, VerdictKind};
 use crate::scenario::{Run, Verb};
+use crate::trace::facts::started_view;
 use crate::trace::{Event, EventClass, EventKind, Recording, class_of};
 
 /// A stuck op's history leaves room for the faults around it.
@@ -41,11 +40,8 @@ struct Explanation {
     /// Whether this is an expected stall or a permitted loss, which stand in for a violation of convergence or durability.
     is_expected: bool,
     broken_assumptions: Vec<(Tick, BrokenAssumption)>,
-    op: Option<OpHistory>,
-    overview: Overview,
-    view_starts: ViewStarts,
-    /// Only for a violation of availability.
-    requests: Option<Box<Requests>>,
+    /// It watches the op to follow, if there is one. For a violation of availability, it has the client.
+    index: Index,
     divergence: Option<Divergence>,
     hits: Hits,
     search: LastChance,
@@ -167,15 +163,21 @@ impl Explanation {
 
     fn new(sim: &Simulation, violation: Violation, words: String) -> Self {
         let (invariant, group) = (violation.property, violation.group);
-        let op = subject_op(sim, &violation);
+        // Clients are judged in order, so the first violation names the lowest.
+        let client = sim.record().oracles.stalled_clients(group).first().copied();
+        let mut index = Index::new(
+            group,
+            client.filter(|_| invariant == Invariant::Availability),
+        );
+        index.also_keeps = Overview::events_for(invariant);
+        if let Some(op) = subject_op(sim, &violation) {
+            index.watch(op);
+        }
         Self {
             words,
             is_expected: false,
             broken_assumptions: sim.record().oracles.broken_assumptions().to_vec(),
-            op: op.map(|op| OpHistory::new(sim.run(), group, op, true)),
-            overview: Overview::default(),
-            view_starts: ViewStarts::default(),
-            requests: (invariant == Invariant::Availability).then(Box::default),
+            index,
             divergence: (invariant == Invariant::EqualState).then(|| Divergence::new(group)),
             hits: Hits::default(),
             search: LastChance::default(),
@@ -189,7 +191,7 @@ impl Explanation {
     fn observe(&mut self, sim: &Simulation, event: &Event) {
         // States are compared at the end of the tick.
         if let Some(divergence) = &mut self.divergence {
-            divergence.observe(sim, event);
+            divergence.observe(event);
         }
         if self.end.is_some() {
             return;
@@ -200,12 +202,7 @@ impl Explanation {
             }
             return;
         }
-        let is_about_op = self.op.as_mut().is_some_and(|op| op.observe(sim, event));
-        self.overview.observe(sim, event, &self.violation);
-        self.view_starts.observe(sim, event, self.violation.group);
-        if let Some(requests) = &mut self.requests {
-            requests.observe(sim, event, self.violation.group);
-        }
+        let is_about_op = self.index.observe(sim, event);
         if !self.is_expected {
             self.hits
                 .observe(event, is_about_op && !self.violation.property.is_liveness());
@@ -220,7 +217,7 @@ impl Explanation {
     }
 
     fn check_assumptions(&mut self, sim: &Simulation, event: &Event, is_about_op: bool) {
-        let has_stuck_op = self.op.is_some() && self.violation.property.is_liveness();
+        let has_stuck_op = !self.index.ops.is_empty() && self.violation.property.is_liveness();
         let is_this_event = |fault: BrokenAssumption| match (fault, &event.kind) {
             (BrokenAssumption::Damage(action), EventKind::Acted(act)) => {
                 // Damage to one op does not explain why another is stuck.
@@ -237,7 +234,7 @@ impl Explanation {
         };
         let mut faults = self.broken_assumptions.iter();
         if let Some((_, fault)) = faults.find(|it| it.0 == event.tick && is_this_event(it.1)) {
-            let mut line = HistoryLine::new(event, sentence(sim, event));
+            let mut line = HistoryLine::of(sim, event);
             let text = match fault {
                 BrokenAssumption::Damage(_) => {
                     "The cluster is not designed to survive this much damage.".to_owned()
@@ -269,18 +266,30 @@ impl Explanation {
         let mut history = if is_liveness {
             self.stall_history(sim)
         } else {
-            let of_op = self
-                .op
-                .as_ref()
-                .map(|op| op.summary(LINES_MAX, ReplicaSet::NONE));
+            let of_op = self.index.ops.first().map(|op| {
+                Selection {
+                    has_late_crashes: true,
+                    ..Selection::PLAIN
+                }
+                .of(sim, op)
+            });
             of_op
                 .filter(|history| !history.lines.is_empty())
-                .unwrap_or_else(|| self.overview.summary(violation, departure))
+                .unwrap_or_else(|| {
+                    Overview::of(sim, &self.index, violation).summary(violation, departure)
+                })
         };
-        let difference = self.divergence.as_ref().and_then(|it| it.find(sim));
-        added.extend(difference.iter().filter_map(|it| it.restore.clone()));
+        let difference = self
+            .divergence
+            .as_ref()
+            .and_then(|it| it.find(sim, &self.index));
+        added.extend(
+            difference
+                .iter()
+                .filter_map(|it| Some(HistoryLine::of(sim, it.restore.as_ref()?))),
+        );
         if !is_liveness {
-            added.extend(self.view_starts.lines(sim, violation.replicas));
+            added.extend(self.view_starts().map(|it| HistoryLine::of(sim, it)));
         }
         let end = self.end.as_ref();
         let (tick, step) = (violation.tick, end.map_or(0, |end| end.step));
@@ -288,7 +297,7 @@ impl Explanation {
         if let Some(event) =
             trigger.filter(|it| end.is_some() && (it.tick, it.step) == (tick, step))
         {
-            added.push(HistoryLine::new(event, sentence(sim, event)));
+            added.push(HistoryLine::of(sim, event));
         }
         for line in added {
             insert(&mut history.lines, line);
@@ -336,28 +345,53 @@ impl Explanation {
 
     /// What the primary did with the request of the client that the violation names.
     fn stalled_request(&self, sim: &Simulation) -> Option<String> {
-        // Clients are judged in order, so the first violation names the lowest.
-        let client = *sim
-            .record()
-            .oracles
-            .stalled_clients(self.violation.group)
-            .first()?;
-        self.requests
-            .as_ref()?
-            .describe(client, self.view_starts.newest(sim))
+        let view = self
+            .index
+            .events
+            .iter()
+            .filter_map(started_view)
+            .max()
+            .unwrap_or(sim.run().first_view());
+        stalled_request::describe(
+            sim,
+            &self.index,
+            view,
+            view.primary(sim.run().cluster.replicas),
+        )
+    }
+
+    /// The starts of the newest view, and of the last view that each blamed replica started. A violation often blames a
+    /// view that the op's own steps do not mention, such as one that started before a deposed primary prepared the op.
+    fn view_starts(&self) -> impl Iterator<Item = &Event> {
+        let starts = || {
+            self.index
+                .events
+                .iter()
+                .filter(|it| started_view(it).is_some())
+        };
+        let blamed = self.violation.replicas.iter();
+        let own = blamed
+            .filter_map(move |id| starts().rfind(|it| it.decision().is_some_and(|it| it.0 == id)));
+        own.chain(starts().max_by_key(|it| started_view(it)))
     }
 
     /// The history of the stuck op, if there is one, among the faults that began the stall.
     fn stall_history(&self, sim: &Simulation) -> History {
         let is_old = |line: &HistoryLine| line.tick.0 + STUCK_TICKS_MIN <= self.violation.tick.0;
-        let of_op = self.op.as_ref().map(|it| {
+        let overview = Overview::of(sim, &self.index, &self.violation);
+        let of_op = self.index.ops.first().map(|it| {
             let lacking = stuck_op::replicas_lacking(sim, self.violation.group, it.op);
-            it.summary(STUCK_OP_LINES_MAX, lacking)
+            Selection {
+                lines_max: STUCK_OP_LINES_MAX,
+                focus: lacking,
+                has_late_crashes: true,
+            }
+            .of(sim, it)
         });
         let Some(mut history) = of_op.filter(|it| it.lines.first().is_some_and(is_old)) else {
-            return self.overview.stall_summary(&self.violation, false);
+            return overview.stall_summary(&self.violation, false);
         };
-        for line in self.overview.stall_summary(&self.violation, true).lines {
+        for line in overview.stall_summary(&self.violation, true).lines {
             insert(&mut history.lines, line);
         }
         history

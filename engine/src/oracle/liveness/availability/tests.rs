@@ -76,6 +76,7 @@ fn periodic_checks_are_less_frequent_while_idle() {
         group: GROUP,
         note: ProtocolEvent::TimerFired {
             timer: Timer::Heartbeat,
+            ticks: 0,
         },
     };
     assert!(next_look(&mut world, Some(heartbeat)) > CHECK_INTERVAL);

@@ -420,7 +420,7 @@ fn describes_recovery_and_repair_events() {
         broken(7),
         broken(0),
     ];
-    list.extend(timers.map(|timer| ProtocolEvent::TimerFired { timer }));
+    list.extend(timers.map(|timer| ProtocolEvent::TimerFired { timer, ticks: 0 }));
     list.push(ProtocolEvent::Mutated {
         mutation: Mutation::TruncateOnOneNack,
     });

@@ -6,74 +6,56 @@ use std::rc::Rc;
 use vsr::digest::Field;
 use vsr::entry::Prepare;
 use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
-use vsr::ids::{GroupId, Op, REPLICAS_MAX, ReplicaId};
+use vsr::ids::{GroupId, Op, ReplicaId};
 use vsr::sessions::Sessions;
 
-use super::{HistoryLine, sentence};
+use crate::explain::index::Index;
 use crate::run::Simulation;
 use crate::scenario::duration::time_text;
-use crate::trace::{Event, EventKind};
+use crate::trace::Event;
 
-pub(super) struct Divergence {
+pub(crate) struct Divergence {
     group: GroupId,
     /// The entry last executed at each op, from op 1.
     log: Vec<Rc<Prepare>>,
-    /// Each replica's latest boot or state transfer.
-    restores: [Option<HistoryLine>; REPLICAS_MAX as usize],
 }
 
 /// What sets one replica's state apart.
-pub(super) struct Difference {
-    pub(super) text: String,
-    /// The step in which the replica restored its snapshot.
-    pub(super) restore: Option<HistoryLine>,
+pub(crate) struct Difference {
+    pub(crate) text: String,
+    /// The event in which the replica restored its snapshot.
+    pub(crate) restore: Option<Event>,
 }
 
 impl Divergence {
-    pub(super) fn new(group: GroupId) -> Self {
+    pub(crate) fn new(group: GroupId) -> Self {
         Self {
             group,
             log: Vec::new(),
-            restores: Default::default(),
         }
     }
 
-    pub(super) fn observe(&mut self, sim: &Simulation, event: &Event) {
-        let EventKind::Noted {
-            replica,
-            group,
-            note,
-        } = &event.kind
-        else {
-            return;
-        };
-        match note {
-            _ if *group != self.group => {}
-            ProtocolEvent::Executed { prepare, .. } => {
-                let index = usize::try_from(prepare.header.op.previous().0).unwrap_or(usize::MAX);
-                if let Some(entry) = self.log.get_mut(index) {
-                    *entry = Rc::clone(prepare);
-                } else if index == self.log.len() {
-                    self.log.push(Rc::clone(prepare));
-                }
+    pub(crate) fn observe(&mut self, event: &Event) {
+        if let Some((_, ProtocolEvent::Executed { prepare, .. })) =
+            event.decision().filter(|_| event.concerns(self.group))
+        {
+            let index = usize::try_from(prepare.header.op.previous().0).unwrap_or(usize::MAX);
+            if let Some(entry) = self.log.get_mut(index) {
+                *entry = Rc::clone(prepare);
+            } else if index == self.log.len() {
+                self.log.push(Rc::clone(prepare));
             }
-            ProtocolEvent::Booted { .. }
-            | ProtocolEvent::State(SnapshotEvent::TransferFinished { .. }) => {
-                let line = HistoryLine::new(event, sentence(sim, event));
-                self.restores[usize::from(replica.0)] = Some(line);
-            }
-            _ => {}
         }
     }
 
     /// Describes the first running replica whose state differs. Every replica is compared, because
     /// the one that executed an op first can be the one that is wrong.
-    pub(super) fn find(&self, sim: &Simulation) -> Option<Difference> {
+    pub(crate) fn find(&self, sim: &Simulation, index: &Index) -> Option<Difference> {
         let mut replicas = (0..sim.run().cluster.replicas).map(ReplicaId);
-        replicas.find_map(|id| self.compare(sim, id))
+        replicas.find_map(|id| self.compare(sim, index, id))
     }
 
-    fn compare(&self, sim: &Simulation, id: ReplicaId) -> Option<Difference> {
+    fn compare(&self, sim: &Simulation, index: &Index, id: ReplicaId) -> Option<Difference> {
         let running = sim.simulator().group(id, self.group)?;
         let running = running.borrow();
         let (replica, op) = (&running.replica, running.replica.commit_min());
@@ -91,12 +73,21 @@ impl Divergence {
             return None;
         }
         let snapshot = replica.restored_checkpoint();
-        let restore = self.restores[usize::from(id.0)].clone();
-        let restore = restore.filter(|_| snapshot > Op(0));
+        let restore = index.events.iter().rfind(|it| {
+            let note = it.decision_of(id, self.group);
+            matches!(
+                note,
+                Some(
+                    ProtocolEvent::Booted { .. }
+                        | ProtocolEvent::State(SnapshotEvent::TransferFinished { .. })
+                )
+            )
+        });
+        let restore = restore.filter(|_| snapshot > Op(0)).cloned();
         let source = match &restore {
-            Some(line) => format!(
+            Some(event) => format!(
                 "last restored the snapshot of op {snapshot}, at {}",
-                time_text(line.tick)
+                time_text(event.tick)
             ),
             None => "has restored no snapshot".to_owned(),
         };

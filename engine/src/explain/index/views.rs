@@ -1,0 +1,126 @@
+//! A group's votes and view changes.
+
+use vsr::events::protocol::{EnterCause, LeaveCause, ProtocolEvent};
+use vsr::ids::{ReplicaId, Tick, View};
+
+use super::Index;
+use super::requests::Stamp;
+
+/// A replica's vote to leave a view.
+#[derive(Clone, Copy)]
+pub(crate) struct Vote {
+    pub(crate) by: ReplicaId,
+    pub(crate) view: View,
+    pub(crate) cause: LeaveCause,
+    pub(crate) at: Stamp,
+}
+
+/// The time from the first replica's entry into a view until the first entry into a later one.
+pub(crate) struct Turn {
+    pub(crate) view: View,
+    pub(crate) from: Tick,
+    pub(crate) is_started: bool,
+    /// When its primary began to serve.
+    pub(crate) serves_from: Option<Tick>,
+    /// The votes to leave it that were not withdrawn, oldest first.
+    pub(crate) votes: Vec<Vote>,
+    /// Whether those votes ended it.
+    pub(crate) is_voted_out: bool,
+}
+
+impl Turn {
+    fn new(view: View, from: Tick) -> Self {
+        Self {
+            view,
+            from,
+            is_started: false,
+            serves_from: None,
+            votes: Vec::new(),
+            is_voted_out: false,
+        }
+    }
+}
+
+/// In order, and never empty.
+pub(crate) struct Turns(pub(crate) Vec<Turn>);
+
+impl Turns {
+    /// When the turn of a tick ended, if it has.
+    pub(crate) fn end_after(&self, tick: Tick) -> Tick {
+        let next = self.0.get(self.0.partition_point(|it| it.from <= tick));
+        next.map_or(Tick(u64::MAX), |it| it.from)
+    }
+
+    pub(crate) fn at(&self, tick: Tick) -> &Turn {
+        &self.0[self
+            .0
+            .partition_point(|it| it.from <= tick)
+            .saturating_sub(1)]
+    }
+}
+
+impl Index {
+    pub(crate) fn votes(&self) -> impl DoubleEndedIterator<Item = Vote> {
+        self.events
+            .iter()
+            .filter_map(|event| match event.decision()? {
+                (by, &ProtocolEvent::LeaveVoted { view, cause }) => Some(Vote {
+                    by,
+                    view,
+                    cause,
+                    at: Stamp::of(event),
+                }),
+                _ => None,
+            })
+    }
+
+    /// `first` is the view in which the run begins.
+    pub(crate) fn turns(&self, first: View) -> Turns {
+        let mut turns = Vec::new();
+        let mut turn = Turn {
+            is_started: true,
+            serves_from: Some(Tick(0)),
+            ..Turn::new(first, Tick(0))
+        };
+        for event in &self.events {
+            let Some((by, note)) = event.decision() else {
+                continue;
+            };
+            // The first view of a configuration starts without a view change.
+            if let ProtocolEvent::ViewEntered { view, .. } | ProtocolEvent::ViewStarted { view, .. } =
+                *note
+                && view > turn.view
+            {
+                turn.is_voted_out = matches!(
+                    note,
+                    ProtocolEvent::ViewEntered {
+                        cause: EnterCause::Votes { .. },
+                        ..
+                    }
+                );
+                turns.push(std::mem::replace(&mut turn, Turn::new(view, event.tick)));
+            }
+            match *note {
+                ProtocolEvent::LeaveVoted { view, cause } if view == turn.view => {
+                    turn.votes.retain(|it| it.by != by);
+                    turn.votes.push(Vote {
+                        by,
+                        view,
+                        cause,
+                        at: Stamp::of(event),
+                    });
+                }
+                ProtocolEvent::VoteWithdrawn { .. } => turn.votes.retain(|it| it.by != by),
+                ProtocolEvent::ViewStarted { view, .. } if view == turn.view => {
+                    turn.is_started = true
+                }
+                ProtocolEvent::BecameNormal { view, .. } if view == turn.view => {
+                    turn.serves_from.get_or_insert(event.tick);
+                }
+                _ => {}
+            }
+        }
+        turns.push(turn);
+        Turns(turns)
+    }
+}

@@ -1,0 +1,590 @@
+//! Divides a wait among the spans that the timeline draws: timeouts, faults and the client's attempts.
+//!
+//! Spans overlap, so each kind takes only the time that the kinds before it have left. Time without a span stays untold.
+
+use std::ops::Range;
+
+use vsr::ReplicaSet;
+use vsr::events::protocol::{ProtocolEvent, RequestDropped};
+use vsr::ids::{ClientId, Process, ReplicaId, Tick, View};
+use vsr::quorum::Quorums;
+
+use super::Index;
+use super::attempts::Step;
+use super::hindrances::{Hindrance, without_moot};
+use super::survey::Survey;
+use super::timeouts::running_timeouts;
+use super::views::{Turn, Turns};
+use crate::run::Simulation;
+use crate::scenario::fault::FaultKind;
+use crate::trace::EventKind;
+use crate::trace::outage::Wait;
+use crate::trace::timeouts::{Timeout, TimeoutKind};
+
+/// Replicas share a timeout if their timers differ by at most a fifth of its length.
+const SHARED_DIVISOR: u64 = 5;
+
+pub(crate) enum Reason {
+    /// The quorum log has the group without a quorum.
+    NoQuorum(Vec<Hindrance>),
+    Timeout(Timed),
+    Hindered(ClientId, Vec<Hindrance>),
+    /// The client's next attempt was the first to reach this primary, which was already serving.
+    Retry {
+        primary: ReplicaId,
+        timeout_ticks: u64,
+        tried: Vec<ReplicaId>,
+        drops: usize,
+    },
+    NoRoom {
+        primary: ReplicaId,
+        reason: RequestDropped,
+    },
+    SessionLost {
+        evictions: usize,
+    },
+    ViewChange(View),
+    /// An observation: a primary had the request, and it was not committed.
+    Uncommitted,
+    /// An observation. `primary` was serving, and is not among those tried.
+    Attempts {
+        tried: Vec<ReplicaId>,
+        primary: Option<ReplicaId>,
+    },
+}
+
+/// A timeout that one or more replicas waited for.
+#[derive(Clone, Copy)]
+pub(crate) struct Timed {
+    pub(crate) kind: TimeoutKind,
+    pub(crate) owners: ReplicaSet,
+    pub(crate) length_ticks: u64,
+    pub(crate) members: ReplicaSet,
+    pub(crate) primary: ReplicaId,
+    /// The fault that kept that primary from running for all of the time.
+    pub(crate) primary_fault: Option<FaultKind>,
+    pub(crate) is_view_started: bool,
+}
+
+pub(crate) struct Part {
+    pub(crate) ticks: Range<Tick>,
+    pub(crate) reason: Reason,
+}
+
+pub(crate) fn overlap(first: &Range<Tick>, second: &Range<Tick>) -> Range<Tick> {
+    let start = first.start.max(second.start);
+    start..first.end.min(second.end).max(start)
+}
+
+pub(crate) fn length(ticks: &Range<Tick>) -> u64 {
+    ticks.end.0 - ticks.start.0
+}
+
+struct Cover {
+    /// In order. None overlap.
+    parts: Vec<Part>,
+    /// No part reaches across either end of these ticks, so that its reason also holds within them alone.
+    subject: Range<Tick>,
+}
+
+impl Cover {
+    /// Gives each gap within `ticks` its reason, if it has one.
+    fn fill(&mut self, ticks: Range<Tick>, reason: &dyn Fn(&Range<Tick>) -> Option<Reason>) {
+        let mut from = ticks.start;
+        while from < ticks.end {
+            let index = self.parts.partition_point(|it| it.ticks.end <= from);
+            let next = self
+                .parts
+                .get(index)
+                .map_or(ticks.end..ticks.end, |it| it.ticks.clone());
+            if next.start <= from {
+                from = next.end;
+                continue;
+            }
+            let edges = [self.subject.start, self.subject.end]
+                .into_iter()
+                .filter(|&it| it > from);
+            let gap = from..edges.fold(next.start.min(ticks.end), Tick::min);
+            from = gap.end;
+            if let Some(reason) = reason(&gap) {
+                self.parts.insert(index, Part { ticks: gap, reason });
+            }
+        }
+    }
+
+    /// Gives the gaps of each stretch to the hindrances that `select` finds in it.
+    fn hinder(
+        &mut self,
+        client: ClientId,
+        stretches: &[Stretch],
+        select: &dyn Fn(&Stretch) -> Vec<Hindrance>,
+    ) {
+        for stretch in stretches {
+            let found = || Some(select(stretch)).filter(|it| !it.is_empty());
+            self.fill(stretch.ticks.clone(), &|_| {
+                Some(Reason::Hindered(client, found()?))
+            });
+        }
+    }
+}
+
+/// A time in which neither the hindrances nor the view changed.
+struct Stretch<'a> {
+    ticks: Range<Tick>,
+    turn: &'a Turn,
+    active: Vec<&'a Hindrance>,
+}
+
+impl Stretch<'_> {
+    fn those(&self, is_wanted: impl Fn(&Hindrance) -> bool) -> Vec<Hindrance> {
+        self.active
+            .iter()
+            .copied()
+            .filter(|it| is_wanted(it))
+            .cloned()
+            .collect()
+    }
+}
+
+/// The spans of an index within some ticks.
+pub(crate) struct Spans<'a> {
+    index: &'a Index,
+    survey: &'a Survey,
+    /// The replay that the index has observed.
+    sim: &'a Simulation,
+    ticks: Range<Tick>,
+    pub(crate) turns: Turns,
+    hindrances: Vec<Hindrance>,
+}
+
+impl<'a> Spans<'a> {
+    pub(crate) fn new(
+        index: &'a Index,
+        sim: &'a Simulation,
+        survey: &'a Survey,
+        ticks: Range<Tick>,
+    ) -> Self {
+        let (turns, hindrances) = (
+            index.turns(sim.run().first_view()),
+            index.hindrances(survey, &ticks),
+        );
+        Self {
+            index,
+            survey,
+            sim,
+            ticks,
+            turns,
+            hindrances,
+        }
+    }
+
+    /// The parts of the client's wait, and at any time, the losses of the quorum and the timeouts that ended a view.
+    /// Of an `other` client's wait, it adds what held up the whole group.
+    pub(crate) fn parts(&self, subject: Range<Tick>, other: Option<Wait>) -> Vec<Part> {
+        let (mut cover, wait) = (
+            Cover {
+                parts: Vec::new(),
+                subject,
+            },
+            overlap(&self.index.wait, &self.ticks),
+        );
+        let own = self
+            .index
+            .client
+            .map(|client| (client, self.stretches(&wait)));
+        if let Some((client, stretches)) = &own {
+            cover.hinder(*client, stretches, &|it| self.isolating_client(it));
+        }
+        for loss in
+            self.survey
+                .sim
+                .quorum_log
+                .during(self.index.group, self.ticks.start, self.ticks.end)
+        {
+            for it in self.stretches(&(loss.from..loss.until.unwrap_or(self.ticks.end))) {
+                let members = self.members(it.turn);
+                let states = without_moot(it.those(|it| it.is_among(members) && !it.is_slowdown()));
+                cover.fill(it.ticks.clone(), &|_| {
+                    Some(Reason::NoQuorum(states.clone()))
+                });
+            }
+        }
+        for turn in &self.turns.0 {
+            self.cover_end_of(&mut cover, turn);
+        }
+        if let Some((client, stretches)) = &own {
+            self.cover_wait(&mut cover, *client, stretches, &wait);
+        }
+        if let Some(other) = other {
+            let ticks = overlap(&(other.from..other.until()), &self.ticks);
+            cover.hinder(other.client, &self.stretches(&ticks), &|it| {
+                self.holding_up(it, |_| true)
+            });
+            self.cover_resends(&mut cover, &ticks);
+        }
+        cover.parts
+    }
+
+    /// Whether no hindrance ever kept a primary from its quorum.
+    pub(crate) fn is_unhindered(&self) -> bool {
+        self.stretches(&self.ticks)
+            .iter()
+            .all(|it| self.holding_up(it, |_| true).is_empty())
+    }
+
+    fn cover_wait(
+        &self,
+        cover: &mut Cover,
+        client: ClientId,
+        stretches: &[Stretch],
+        wait: &Range<Tick>,
+    ) {
+        let uncommitted = self.index.uncommitted();
+        cover.hinder(client, stretches, &|it| {
+            self.holding_up(it, Hindrance::is_total)
+        });
+        cover.hinder(client, stretches, &|it| {
+            self.on_client_link(it, Hindrance::is_total)
+        });
+        self.cover_retries(cover);
+        cover.hinder(client, stretches, &|it| self.holding_up(it, |_| true));
+        cover.hinder(client, stretches, &|it| self.on_client_link(it, |_| true));
+        for ticks in &uncommitted {
+            self.cover_resends(cover, ticks);
+        }
+        cover.hinder(client, stretches, &|it| {
+            it.those(|own| own.replica() == Some(self.primary(it.turn)))
+        });
+        self.cover_queueing(cover, wait);
+        self.cover_lost_session(cover, wait);
+        for it in stretches {
+            let changing = it.ticks.start
+                ..it.turn
+                    .serves_from
+                    .unwrap_or(it.ticks.end)
+                    .min(it.ticks.end);
+            cover.fill(changing, &|_| Some(Reason::ViewChange(it.turn.view)));
+        }
+        for ticks in &uncommitted {
+            let prepared = self
+                .index
+                .exchanges_in(ticks)
+                .filter(|it| it.what == Step::Prepared);
+            for it in prepared.filter(|it| it.replica == self.primary(self.turns.at(it.event.tick)))
+            {
+                let in_view = it.event.tick..self.turns.end_after(it.event.tick).min(ticks.end);
+                cover.fill(overlap(&in_view, wait), &|_| Some(Reason::Uncommitted));
+            }
+        }
+        cover.fill(wait.clone(), &|gap| self.attempts(gap));
+    }
+
+    fn primary(&self, turn: &Turn) -> ReplicaId {
+        turn.view.primary(self.sim.run().cluster.replicas)
+    }
+
+    fn members(&self, turn: &Turn) -> ReplicaSet {
+        turn.view.members(self.sim.run().cluster.replicas)
+    }
+
+    fn quorums(&self, turn: &Turn) -> Quorums {
+        let run = self.sim.run();
+        run.deployment.quorums_in(turn.view, run.cluster.replicas)
+    }
+
+    fn stretches(&self, ticks: &Range<Tick>) -> Vec<Stretch<'_>> {
+        let ticks = overlap(ticks, &self.ticks);
+        let near = Vec::from_iter(
+            self.hindrances
+                .iter()
+                .filter(|it| !overlap(&it.ticks, &ticks).is_empty()),
+        );
+        let changes = near.iter().flat_map(|it| [it.ticks.start, it.ticks.end]);
+        let changes = changes
+            .chain(self.turns.0.iter().map(|it| it.from))
+            .filter(|it| ticks.contains(it));
+        let mut edges = Vec::from_iter(changes.chain([ticks.start, ticks.end]));
+        edges.sort_unstable();
+        edges.dedup();
+        let stretch = |&[from, until]: &[Tick; 2]| Stretch {
+            ticks: from..until,
+            turn: self.turns.at(from),
+            active: near
+                .iter()
+                .copied()
+                .filter(|it| it.ticks.contains(&from))
+                .collect(),
+        };
+        edges.array_windows().map(stretch).collect()
+    }
+
+    /// The hindrances that leave the primary less than a quorum, or that keep it from serving, with those that then leave
+    /// too few to replace it. Empty otherwise.
+    fn holding_up(&self, stretch: &Stretch, is_counted: fn(&Hindrance) -> bool) -> Vec<Hindrance> {
+        let (primary, members, quorums) = (
+            self.primary(stretch.turn),
+            self.members(stretch.turn),
+            self.quorums(stretch.turn),
+        );
+        let victim = |it: &Hindrance| {
+            it.replica()
+                .or_else(|| it.peer_of(primary.into())?.replica())
+        };
+        let leave_too_few = |all: Vec<Hindrance>, need| {
+            let is_short = members
+                .without(all.iter().filter_map(victim).collect())
+                .len()
+                < need;
+            is_short.then(|| without_moot(all))
+        };
+        let stopping =
+            stretch.those(|it| is_counted(it) && it.replica() == Some(primary) && !it.is_on_disk());
+        if stopping.is_empty() {
+            let counted =
+                stretch.those(|it| is_counted(it) && it.is_among(members) && victim(it).is_some());
+            return leave_too_few(counted, quorums.replication).unwrap_or_default();
+        }
+        let of_replicas = stretch.those(|it| it.is_among(members) && it.replica().is_some());
+        leave_too_few(of_replicas, quorums.view_change).unwrap_or(stopping)
+    }
+
+    fn on_client_link(
+        &self,
+        stretch: &Stretch,
+        is_counted: fn(&Hindrance) -> bool,
+    ) -> Vec<Hindrance> {
+        let (primary, client) = (
+            self.primary(stretch.turn),
+            self.index.client.map(Process::Client),
+        );
+        stretch.those(|it| is_counted(it) && it.peer_of(primary.into()) == client)
+    }
+
+    /// The faults of the client's links, if they block one with every member.
+    fn isolating_client(&self, stretch: &Stretch) -> Vec<Hindrance> {
+        let peer = |it: &Hindrance| it.peer_of(self.index.client?.into())?.replica();
+        let blocking = stretch.those(|it| it.is_total() && peer(it).is_some());
+        let reached = self
+            .members(stretch.turn)
+            .without(blocking.iter().filter_map(peer).collect());
+        if reached.is_empty() {
+            blocking
+        } else {
+            Vec::new()
+        }
+    }
+
+    /// The timeout behind the vote that ended a turn or is about to, and the one after which its primary abdicated.
+    fn cover_end_of(&self, cover: &mut Cover, turn: &Turn) {
+        let expired = &self.index.timeouts.expired;
+        let of_vote = |event| {
+            expired
+                .get(
+                    expired
+                        .binary_search_by_key(&Some(event), |it| it.event)
+                        .ok()?,
+                )
+                .copied()
+        };
+        let mut timers = Vec::from_iter(turn.votes.iter().filter_map(|it| of_vote(it.at.event)));
+        let deciding = if turn.is_voted_out {
+            turn.votes.last().and_then(|it| of_vote(it.at.event))
+        } else if std::ptr::eq(turn, self.turns.at(self.sim.now())) {
+            let is_silence = |it: &Timeout| {
+                matches!(it.kind, TimeoutKind::Heartbeat(view) | TimeoutKind::ViewChange(view) if view == turn.view)
+                    && turn.votes.iter().all(|vote| it.owner != vote.by.into())
+            };
+            let mut running = Vec::from_iter(
+                running_timeouts(self.sim, self.index.group)
+                    .into_iter()
+                    .filter(is_silence),
+            );
+            vsr::collections::sort_by_key(&mut running, |it| it.due);
+            timers.extend(&running);
+            let missing =
+                usize::from(self.quorums(turn).view_change).saturating_sub(turn.votes.len());
+            missing
+                .checked_sub(1)
+                .and_then(|it| running.get(it))
+                .copied()
+        } else {
+            return;
+        };
+        let is_abdication = |it: &&Timeout| {
+            it.kind == TimeoutKind::Commit(turn.view) && it.owner == self.primary(turn).into()
+        };
+        let abdication = timers
+            .iter()
+            .find(is_abdication)
+            .filter(|_| turn.is_voted_out || deciding.is_some());
+        for timeout in deciding.iter().chain(abdication) {
+            // A timer that runs out during a pause fires at its end, so it is not known when it began.
+            let stops = self
+                .hindrances
+                .iter()
+                .filter(|it| it.stopped() == timeout.owner.replica());
+            let from = stops
+                .map(|it| it.ticks.end)
+                .filter(|&it| it <= timeout.due)
+                .fold(timeout.from, Tick::max);
+            cover.fill(overlap(&(from..timeout.due), &self.ticks), &|gap| {
+                Some(self.timed(turn, timeout, &timers, gap))
+            });
+        }
+    }
+
+    fn timed(
+        &self,
+        turn: &Turn,
+        timeout: &Timeout,
+        peers: &[Timeout],
+        ticks: &Range<Tick>,
+    ) -> Reason {
+        let (primary, length_ticks) = (self.primary(turn), length(&(timeout.from..timeout.due)));
+        let is_shared = |it: &&Timeout| {
+            let missed = length(ticks) - length(&overlap(ticks, &(it.from..it.due)));
+            (it.kind, length(&(it.from..it.due))) == (timeout.kind, length_ticks)
+                && SHARED_DIVISOR * missed <= length(ticks)
+        };
+        let stop = self
+            .hindrances
+            .iter()
+            .find(|it| it.stopped() == Some(primary) && overlap(&it.ticks, ticks) == *ticks);
+        Reason::Timeout(Timed {
+            kind: timeout.kind,
+            owners: peers
+                .iter()
+                .filter(is_shared)
+                .chain([timeout])
+                .filter_map(|it| it.owner.replica())
+                .collect(),
+            length_ticks,
+            members: self.members(turn),
+            primary,
+            primary_fault: stop.and_then(Hindrance::fault).map(|it| it.fault.kind),
+            is_view_started: turn.is_started,
+        })
+    }
+
+    /// The replicas that the client tried in these ticks, each once.
+    fn tried(&self, ticks: &Range<Tick>) -> Vec<ReplicaId> {
+        let mut tried = Vec::new();
+        for it in self
+            .index
+            .exchanges_in(ticks)
+            .filter(|it| it.is_sent() && it.event.tick < ticks.end)
+        {
+            if !tried.contains(&it.replica) {
+                tried.push(it.replica);
+            }
+        }
+        tried
+    }
+
+    fn cover_retries(&self, cover: &mut Cover) {
+        for delay in self.index.retry_delays() {
+            let (turn, primary) = (self.turns.at(delay.ticks.end), delay.primary);
+            let Some(serves_from) = turn.serves_from.filter(|_| self.primary(turn) == primary)
+            else {
+                continue;
+            };
+            cover.fill(
+                overlap(&delay.ticks, &(serves_from..self.ticks.end)),
+                &|gap| {
+                    let exchanges = self
+                        .index
+                        .exchanges_in(gap)
+                        .filter(|it| it.replica == primary && it.event.tick < gap.end);
+                    let drops = exchanges
+                        .filter(|it| matches!(it.what, Step::RequestLost(_) | Step::ReplyLost(_)))
+                        .count();
+                    let tried = self
+                        .tried(gap)
+                        .into_iter()
+                        .filter(|&it| it != primary)
+                        .collect();
+                    Some(Reason::Retry {
+                        primary,
+                        timeout_ticks: self.index.longest_retry_timeout(gap),
+                        tried,
+                        drops,
+                    })
+                },
+            );
+        }
+    }
+
+    /// The primary's backoffs that ended in these ticks.
+    fn cover_resends(&self, cover: &mut Cover, ticks: &Range<Tick>) {
+        let (expired, running) = (
+            &self.index.timeouts.expired,
+            running_timeouts(self.sim, self.index.group),
+        );
+        let later = expired[expired.partition_point(|it| it.due <= ticks.start)..].iter();
+        for timeout in later.chain(&running).filter(|it| it.due <= ticks.end) {
+            let turn = self.turns.at(timeout.due);
+            if timeout.kind == TimeoutKind::Prepare && timeout.owner == self.primary(turn).into() {
+                let backoff = overlap(&(timeout.from.max(ticks.start)..timeout.due), &self.ticks);
+                cover.fill(backoff, &|gap| Some(self.timed(turn, timeout, &[], gap)));
+            }
+        }
+    }
+
+    fn cover_queueing(&self, cover: &mut Cover, wait: &Range<Tick>) {
+        let mut queued = None;
+        for it in self.index.exchanges() {
+            match it.what {
+                Step::Queued(
+                    reason @ (RequestDropped::JournalFull { .. }
+                    | RequestDropped::PipelineFull { .. }),
+                ) => _ = queued.get_or_insert((it.event.tick, it.replica, reason)),
+                Step::Prepared => {
+                    if let Some((from, primary, reason)) =
+                        queued.take().filter(|queued| queued.1 == it.replica)
+                    {
+                        cover.fill(
+                            overlap(&(from..it.event.tick.min(self.turns.end_after(from))), wait),
+                            &|_| Some(Reason::NoRoom { primary, reason }),
+                        );
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn cover_lost_session(&self, cover: &mut Cover, wait: &Range<Tick>) {
+        let events = self.index.between(wait);
+        let Some(lost) = events
+            .iter()
+            .find(|it| matches!(it.kind, EventKind::SessionLost { .. }))
+        else {
+            return;
+        };
+        // Every replica evicts a session.
+        let mut sessions = Vec::from_iter(events.iter().filter_map(|it| match *it.decision()?.1 {
+            ProtocolEvent::SessionEvicted { session, .. } => Some(session),
+            _ => None,
+        }));
+        sessions.sort_unstable();
+        sessions.dedup();
+        cover.fill(lost.tick..wait.end, &|_| {
+            Some(Reason::SessionLost {
+                evictions: sessions.len(),
+            })
+        });
+    }
+
+    fn attempts(&self, gap: &Range<Tick>) -> Option<Reason> {
+        let (tried, turn) = (self.tried(gap), self.turns.at(gap.end));
+        let is_serving = turn.serves_from.is_some_and(|it| it <= gap.start);
+        let primary = Some(self.primary(turn)).filter(|it| is_serving && !tried.contains(it));
+        let mut sends = self
+            .index
+            .exchanges_in(gap)
+            .filter(|it| it.event.tick < gap.end);
+        sends
+            .any(|it| matches!(it.what, Step::Sent { earlier: 1.. }))
+            .then_some(Reason::Attempts { tried, primary })
+    }
+}

@@ -1,0 +1,234 @@
+//! Incidents in which a plausible reason is not the recorded one, and actions whose results must be told.
+
+use super::tests::{FREE_PLAY, QUICK, ask, assert_tells};
+use super::types::{Holding, WaitPartKind};
+
+#[track_caller]
+fn assert_account(url: &str, facts: &[&str], falsehoods: &[&str]) {
+    let told = ask(url, "run");
+    assert_tells(&told, facts);
+    for falsehood in falsehoods {
+        assert!(
+            !told.to_string().contains(falsehood),
+            "{falsehood:?} is in:\n{told}"
+        );
+    }
+}
+
+#[test]
+fn two_dead_replicas_cost_two_timeouts_at_any_timing() {
+    for tick in (100..250).step_by(5) {
+        assert_account(
+            &format!("{FREE_PLAY}&replicas=5&act={tick}.crash.0_{tick}.crash.1&at=1500"),
+            &[
+                "a heartbeat from R0",
+                "waited for R1, which was down, to start view 1",
+                "R2 became primary in view 2",
+            ],
+            &["probed", "quorum"],
+        );
+    }
+}
+
+#[test]
+fn a_wait_is_told_by_the_span_that_held_it_up() {
+    for (url, facts, falsehoods) in [
+        (
+            format!("{FREE_PLAY}&act=105.cut.2c0-01_185.crash.0_225.restart.0&at=900"),
+            &["For 5 s, R0 probed", "no reply to 5 probes"][..],
+            &["waited while"][..],
+        ),
+        (
+            "v=1&load=0&clients=2&act=1s.clog.c0to0.5s_1s.send.c0.old_3s.send.c1.new&at=10s".into(),
+            &["For 5 s, C0 waited while the link from C0 to R0 was clogged"],
+            &["waiting to retry", "network healed"],
+        ),
+        (
+            "v=1&clients=3&sessions=2&load=0.05&at=20s".into(),
+            &["R0 evicted C1’s session", "kept losing its session"],
+            &["retries", "waiting to retry"],
+        ),
+        (
+            format!("{FREE_PLAY}&act=100.cut.c1-012_300.crash.0&at=1500"),
+            &["C1 waited while C1 was cut off from R0, R1 and R2"],
+            &["waited for a heartbeat"],
+        ),
+        (
+            "v=1&load=0.2&act=2s.fill.0_2s.fill.1_2s.fill.2&at=60s".into(),
+            &[
+                "no disk space for a checkpoint",
+                "withheld the ack",
+                "the disks of R0, R1 and R2 were full",
+            ],
+            &["backoff"],
+        ),
+    ] {
+        assert_account(&url, facts, falsehoods);
+    }
+}
+
+#[test]
+fn another_requests_backoff_is_no_part_of_a_wait() {
+    let told = ask(
+        "v=1&seed=79&replicas=5&clients=2&faults=heavy&mutations=M56&act=65.send.c0.tea&at=813",
+        "write.0",
+    );
+    let mut parts = told.request.as_ref().unwrap().parts.iter();
+    assert!(
+        parts.all(|it| it.kind != WaitPartKind::PrepareTimeout),
+        "{told}"
+    );
+}
+
+#[test]
+fn a_copy_on_disk_is_not_lost_to_a_state_transfer() {
+    for down in [700, 1_300, 2_900] {
+        let url = format!(
+            "{FREE_PLAY}&act=101.send.c0.milk_215.crash.2_{}.restart.2&at=3500",
+            215 + down
+        );
+        assert_account(
+            &url,
+            &["R2 restarted", "caught up"],
+            &["lost", "no longer had"],
+        );
+        let told = ask(&url, "run");
+        let mut cells = told
+            .steps
+            .iter()
+            .flat_map(|it| &it.cells)
+            .filter_map(|it| it.entry.as_ref());
+        assert!(cells.all(|it| it.holding != Holding::Lost), "{told}");
+    }
+}
+
+#[test]
+fn a_write_that_its_client_gave_up_is_followed_to_its_commit() {
+    assert_account(
+        "v=1&load=0&act=1s.clog.c0to0.5s_1s.send.c0.old_2s.respawn.c0_3s.send.c0.new_15s.read-back.c0&at=16s",
+        &[
+            "“old” got no reply, but was committed",
+            "C0 restarted",
+            "gave the request up",
+            "stored “old”",
+            "committed",
+        ],
+        &["a retry of", "lost its session"],
+    );
+}
+
+#[test]
+fn a_loop_is_told_as_one() {
+    assert_account(
+        "v=1&replicas=7&regions=aaabbcc&load=0.2&act=2s.cut.012-34&at=60s",
+        &["state transfers without catching up"],
+        &["caught up"],
+    );
+    assert_account(
+        "v=1&load=0.5&act=1s.kill.2_20s.restart.2_23s.kill.2_24s.restart.2_27s.kill.2_28s.restart.2_31s.kill.2&at=40s",
+        &[
+            "was killed",
+            "4 times",
+            "23.00 s  R2 was killed",
+            "31.00 s  R2 was killed",
+        ],
+        &["Not shown"],
+    );
+}
+
+#[test]
+fn an_action_is_told_with_its_result() {
+    for (url, result) in [
+        (
+            "v=1&load=0.2&act=2s.crash.2_3s.step-down.0_3s.crash.1_10s.restart.2&at=20s",
+            "R0 did not step down",
+        ),
+        (
+            "v=1&load=0.2&act=3s.step-down.0&at=20s",
+            "R0 stepped down in favour of R1",
+        ),
+        (
+            "v=1&load=0&act=1s.cut.2-01_2s.send.c0.a_3s.read-local.c0.to2&at=5s",
+            "a stale read, which missed “a”",
+        ),
+        (
+            "v=1&load=0&act=1s.write.c0.meta_2s.kill.1_2s.kill.2_3s.write.c0.meta&at=30s",
+            "(create a topic)",
+        ),
+        (
+            "v=1&load=0.2&act=2s.skew.0.m28800000&at=20s",
+            "skewed to 8 h behind",
+        ),
+        (
+            "v=1&clients=3&sessions=2&load=0&act=1s.send.c0.a&at=5s",
+            "the session table was full",
+        ),
+        (
+            "v=1&load=0.2&act=2s.kill.1_2s.kill.2_10s.settle&at=20s",
+            "The simulator did that in its quiesce phase",
+        ),
+        (
+            &format!("{FREE_PLAY}&act=72.crash.0_637.restart.0&at=876"),
+            "R0 caught up",
+        ),
+    ] {
+        assert_tells(&ask(url, "run"), &[result]);
+    }
+}
+
+#[test]
+fn only_a_heal_heals_the_network() {
+    assert_account(
+        &format!("{FREE_PLAY}&act=200.clog.0to1.0_300.clog.0to1.1_305.mute.0-12&at=1500"),
+        &["no longer clogged"],
+        &["network healed"],
+    );
+}
+
+#[test]
+fn a_copy_that_no_fsync_covered_is_not_blamed_on_the_disk() {
+    for rules in [
+        "mutations=M74",
+        "mutations=M17&rule-commit=acks.eq.replicas",
+    ] {
+        let url = format!(
+            "v=1&load=0&retry=100&delay-min=2&delay-mean=2&ordered=yes&own-client=yes&{rules}\
+            &act=100.hang.0_100.hang.1_100.hang.2_110.send.c0.pear_150.crash.2_170.crash.1_190.crash.0&at=400"
+        );
+        assert_account(
+            &url,
+            &["R0 lost its copy", "“pear” was lost"],
+            &["had returned", "tolerates"],
+        );
+    }
+}
+
+#[test]
+fn a_merge_names_the_log_that_won_and_two_versions_of_an_op_differ() {
+    let rivals = QUICK.replace(
+        "load=0.04&retry=60",
+        "clients=4&load=0.01&retry=30&pipeline=2",
+    );
+    assert_account(
+        &format!(
+            "{rivals}&seed=749986&mutations=M06&act=51.crash.0_142.restart.0_482.cut.1-02_578.crash.2_619.join.1-02&at=698"
+        ),
+        &[
+            "The log of R1 won",
+            "R0 truncated its copy",
+            "without C0’s write",
+        ],
+        &["kept op 22"],
+    );
+    assert_account(
+        &format!(
+            "{rivals}&seed=265257&mutations=M65&act=178.crash.0_210.restart.0_593.cut.1-02_686.join.1-02&at=690"
+        ),
+        &[
+            "op 28 of view 1",
+            "op 28 of view 2",
+            "stored by R1 in view 1 and by R2 in view 2",
+        ],
+        &[],
+    );
+}

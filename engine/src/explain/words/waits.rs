@@ -1,0 +1,145 @@
+//! The words for what a part of a wait was spent on.
+
+use vsr::ReplicaSet;
+use vsr::ids::{ClientId, ReplicaId};
+
+use super::events::full_part;
+use super::faults::state_words;
+use super::{Words, with_curly_apostrophes};
+use crate::explain::index::hindrances::{Cause, Hindrance};
+use crate::explain::index::waits::{Reason, Timed};
+use crate::scenario::duration::duration_text;
+use crate::trace::labels::{count, list};
+use crate::trace::timeouts::TimeoutKind;
+
+/// Completes "For 2 s, ".
+pub(crate) fn reason(reason: &Reason, client: ClientId) -> String {
+    with_curly_apostrophes(&match reason {
+        Reason::NoQuorum(hindrances) if hindrances.is_empty() => "there was no quorum".into(),
+        Reason::NoQuorum(hindrances) => format!("there was no quorum: {}", states(hindrances)),
+        Reason::Timeout(timed) => timeout(timed),
+        Reason::Hindered(client, hindrances) => {
+            format!("C{client} waited while {}", states(hindrances))
+        }
+        Reason::Uncommitted => "a primary had the request, and lacked a quorum of acks".into(),
+        Reason::Retry {
+            primary,
+            timeout_ticks,
+            tried,
+            drops,
+        } => {
+            let timeout = duration_text(*timeout_ticks);
+            let mut text = format!(
+                "R{primary} was primary, but C{client} was waiting to retry (a timeout of {timeout})"
+            );
+            if !tried.is_empty() {
+                text += &format!(": it tried {}, and only the primary answers", list(tried));
+            }
+            if *drops > 0 {
+                let mark = if tried.is_empty() { ':' } else { ';' };
+                text += &format!(
+                    "{mark} the network dropped {} between the two",
+                    count(*drops as u64, "packet")
+                );
+            }
+            text
+        }
+        Reason::NoRoom { primary, reason } => {
+            format!(
+                "R{primary} had no room for the request in its {}",
+                full_part(*reason).unwrap_or("log")
+            )
+        }
+        Reason::SessionLost { evictions: 2.. } => {
+            format!("C{client} kept losing its session, because the session table was full")
+        }
+        Reason::SessionLost { .. } => {
+            format!("C{client} had lost its session, and had completed no request in a new one")
+        }
+        Reason::ViewChange(view) => format!("the replicas were changing to view {view}"),
+        Reason::Attempts { tried, primary } => {
+            let meanwhile = primary.map(|it: ReplicaId| format!(", while R{it} was primary"));
+            format!(
+                "C{client} tried {}{}",
+                list(tried),
+                meanwhile.unwrap_or_default()
+            )
+        }
+    })
+}
+
+fn timeout(timed: &Timed) -> String {
+    let Timed {
+        owners, primary, ..
+    } = *timed;
+    let backups = timed.members.without(ReplicaSet::one(primary));
+    let who = match owners == backups && backups.len() > 1 {
+        true => "the backups".to_owned(),
+        false => owners.to_string(),
+    };
+    let what = match timed.kind {
+        TimeoutKind::Heartbeat(_) => format!("waited for a heartbeat from R{primary}"),
+        TimeoutKind::ViewChange(view) if timed.is_view_started || owners.contains(primary) => {
+            format!("waited for the change to view {view} to finish")
+        }
+        TimeoutKind::ViewChange(view) => {
+            let state = timed
+                .primary_fault
+                .map(|it| format!(", which was {},", it.description().state));
+            format!(
+                "waited for R{primary}{} to start view {view}",
+                state.unwrap_or_default()
+            )
+        }
+        TimeoutKind::Commit(_) if owners.contains(primary) => {
+            "could not commit, and waited to abdicate".into()
+        }
+        TimeoutKind::Commit(_) => format!("saw R{primary} commit nothing, and waited to vote"),
+        TimeoutKind::Unserved(_, client) => format!("waited for R{primary} to serve C{client}"),
+        TimeoutKind::Retry(to) => format!("waited for a reply from R{to}"),
+        TimeoutKind::Snapshot => "waited for a snapshot".into(),
+        TimeoutKind::Probes => {
+            return format!("{who} probed for the current view, and got no answer");
+        }
+        TimeoutKind::Prepare => {
+            return format!(
+                "{who} lacked acks, and waited for its backoff timer to resend the Prepare"
+            );
+        }
+    };
+    format!(
+        "{who} {what} (a timeout of {})",
+        duration_text(timed.length_ticks)
+    )
+}
+
+/// Such as `R0 and R1 were down; R2’s disk was slow`.
+fn states(hindrances: &[Hindrance]) -> String {
+    let those = |is_wanted: fn(Cause) -> bool| -> ReplicaSet {
+        hindrances
+            .iter()
+            .filter(|it| is_wanted(it.cause))
+            .filter_map(Hindrance::replica)
+            .collect()
+    };
+    let mut clauses = state_words(
+        hindrances
+            .iter()
+            .filter_map(Hindrance::fault)
+            .copied()
+            .collect(),
+    );
+    for (replicas, state) in [
+        (
+            those(|it| matches!(it, Cause::Recovering)),
+            "{was} recovering",
+        ),
+        (
+            those(|it| matches!(it, Cause::FetchingSnapshot)),
+            "{was} fetching a snapshot",
+        ),
+    ] {
+        clauses.extend((!replicas.is_empty()).then(|| Words::about(replicas, state)));
+    }
+    Vec::from_iter(clauses.iter().map(|it| it.clause(None))).join("; ")
+}
