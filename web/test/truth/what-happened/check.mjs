@@ -1,10 +1,10 @@
-/** Checks one narrative against its witness: its steps, its cells, its faults and the parts of its wait. */
+/** Checks one narrative against its witness: its steps, its cells, its faults and its waits. */
 
 import { checkHeadline, checkSentence } from "./sentences.mjs";
-import { durationsIn, numbersIn, samplesOf } from "./witness.mjs";
+import { checkWaits } from "./waits.mjs";
+import { numbersIn } from "./witness.mjs";
 
 const STEPS_MAX = 8;
-export const SECOND_TICKS = 100;
 
 /** The actions that end a fault, make a request or only steer the run. */
 const HARMLESS = [
@@ -37,6 +37,8 @@ function checkCells(told, witness, judge) {
       const holds = meant.some((it) => witness.holdings(id, it, tick).includes(entry.holding));
       const name = `a cell holds: ${entry.is_rival ? "rival" : entry.holding}`;
       judge(name, entry.holding === "lost" ? witness.hasHad(id, tick) : holds, detail);
+      const isGone = entry.holding === "lost" ? meant.some((it) => !witness.keeps(id, it, tick)) : null;
+      judge("a lost cell's copy is not on disk", isGone, `${detail}. R${id} ${witness.at(tick).copies.get(entry.op)?.[id].text}`);
     }
   }
 }
@@ -74,83 +76,6 @@ function checkFaults({ steps, folded, folded_label: label }, witness, judge) {
   judge("the other faults are counted", isRight, `“${label}”, but there are ${least} to ${most}`);
 }
 
-function canServe({ tick, diagnosis: { quorum, primary }, replicas, links }, { client }) {
-  const isBetween = ({ from, to }) => [`${from} ${to}`, `${to} ${from}`].includes(`c${client} ${primary}`);
-  // A brief clog only delays a request.
-  const isClogged = (link) => link.clogged && (link.clogged_until ?? Infinity) > tick + SECOND_TICKS;
-  const isBlocked = (link) => link.cut || link.partitioned || isClogged(link);
-  return quorum.length > 0 && !replicas[primary].paused && !links.filter(isBetween).some(isBlocked);
-}
-
-const isIn = (phases) => (frame) => phases.split(" ").includes(frame.diagnosis.phase);
-const isHeartbeatTimeout = ({ moment, text }) => moment === "timeout" && text.includes("no heartbeat");
-const isLostPacket = ({ fate }) => fate !== null && fate !== "delivered" && fate !== "target-down";
-const isOnLink = ({ kind, links }) => links.length > 0 || /clog|hold/.test(kind);
-const hasLinkFault = (frame) => frame.active_faults.some(isOnLink);
-
-/** What the frames inside each kind of part must show. */
-const PARTS = {
-  "no-quorum": ({ diagnosis: it }) => /no-quorum|data-lost|untrusted|undecided/.test(`${it.phase} ${it.cause}`),
-  "heartbeat-timeout": (frame, { rows }) => isIn("timeout votes")(frame) || rows.some(isHeartbeatTimeout),
-  "view-change-timeout": isIn("recovery votes do-view-change merge start-view"),
-  "abdication-timeout": isIn("start-view normal first-commit timeout votes"),
-  "prepare-timeout": (frame, { hasAbdicated }) => isIn("start-view normal first-commit")(frame) || hasAbdicated,
-  "recovery-timeout": (frame) => frame.diagnosis.phase !== "no-quorum",
-  "retry-timeout": canServe,
-  "blocked-link": (frame, it) => it.rows.some(isLostPacket) || it.isBlockedSoon || hasLinkFault(frame),
-  work: (frame) => frame.diagnosis.phase !== "no-quorum",
-  unknown: () => true,
-};
-
-function checkWait({ request, steps, until }, witness, judge) {
-  const { client, from, parts } = request;
-  const isReply = (row) => row.client === client && row.tick === request.until;
-  const hasEnded = witness.of(...(request.is_answered ? ["reply"] : ["session-lost", "request"])).some(isReply);
-  const isOver = request.until === until || !witness.at(until).hasGroup;
-  const isRight = hasEnded || (isOver && !request.is_answered && !witness.reply);
-  const isStart = (row) => row.tick === from && (row === witness.sent || row.act !== null);
-  const span = `C${client} waited from tick ${from} to ${request.until}`;
-  judge("a wait has its start and end", isRight && witness.rows.some(isStart), span);
-  const [starts, ends] = [parts.map((it) => it.from), parts.map((it) => it.until)];
-  const covers = String([...starts, request.until]) === String([from, ...ends]);
-  const detail = `${span}, but the parts are ${parts.map((it) => `${it.from}..${it.until}`)}`;
-  judge("the parts cover the wait", covers && parts.every((it) => it.from < it.until), detail);
-  for (const part of parts) {
-    const place = `ticks ${part.from} to ${part.until}: ${part.text}`;
-    const rows = witness.rows.filter(({ tick }) => part.from <= tick && tick <= part.until);
-    const frames = samplesOf(part).map((ticks) => ticks.map((tick) => witness.at(tick)));
-    // A part is named by what ended it, so its first second may come before its fault.
-    const soon = witness.spans.filter((it) => isOnLink(it) && it.from <= part.from + SECOND_TICKS);
-    const factsAt = ({ tick, replicas }) => ({
-      client,
-      rows,
-      isBlockedSoon: soon.some((it) => it.from > tick),
-      hasAbdicated: replicas.some(({ id }) => witness.role(id, tick)[0] === "abdicated"),
-    });
-    const isOdd = (frame) => frame?.hasGroup && !PARTS[part.kind](frame, factsAt(frame));
-    const odd = frames.find((pair) => pair.every(isOdd))?.[0];
-    const seen = odd && `, but tick ${odd.tick} has ${odd.diagnosis.phase}: ${odd.diagnosis.text}`;
-    if (frames.length > 0) judge(`a part fits: ${part.kind}`, !odd, place + seen);
-    if (part.until - part.from <= SECOND_TICKS) continue;
-    // Parts of one kind share a line, which then has their sum.
-    const lines = steps.filter(({ tick }) => tick > part.from).flatMap(({ waits }) => waits);
-    const texts = parts.filter(({ kind }) => kind === part.kind).map(({ text }) => shapeOf(text));
-    const isItsLine = (line) => texts.some((text) => shapeOf(line).includes(text));
-    const lengthsIn = (line) => durationsIn(line.replace(/(from|timeout of|every) [\d.]+ m?s/g, ""));
-    const total = lines.filter(isItsLine).flatMap(lengthsIn);
-    // A wait that began before the request has the words of its longest part, which need not be this one.
-    const spansIt = (line) => {
-      const [length, since] = durationsIn(line.match(/^For [\d.]+ m?s( in all)?, from [\d.]+ s/)?.[0] ?? "");
-      return since < part.from && since + length >= part.until;
-    };
-    const hasLine = total.reduce((sum, it) => sum + it, 0) >= part.until - part.from || lines.some(spansIt);
-    judge("a long part has a line", hasLine, place);
-  }
-}
-
-/** A text without its numbers and details. */
-const shapeOf = (text) => text.replace(/[\d.]+|[:(].*/g, "");
-
 /** `judge(claim, isTrue, detail)` returns `isTrue`, which is null for a claim that a sentence did not make. */
 export function checkNarrative(told, witness, judge) {
   const ticks = told.steps.map(({ tick }) => tick);
@@ -165,5 +90,5 @@ export function checkNarrative(told, witness, judge) {
   checkHeadline(told, witness, judge);
   checkCells(told, witness, judge);
   checkFaults(told, witness, judge);
-  if (told.request) checkWait(told, witness, judge);
+  checkWaits(told, witness, judge);
 }

@@ -11,10 +11,12 @@ import { builtInStories } from "../../../tools/story-files.mjs";
 import { generate, randomOf } from "../generate.mjs";
 import { visitorScript } from "../outages.mjs";
 import { generatorInputs } from "../runs.mjs";
-import { checkNarrative, SECOND_TICKS } from "./check.mjs";
+import { checkNarrative } from "./check.mjs";
+import { ordinaryScript } from "./ordinary.mjs";
+import { gapsOf, SECOND_TICKS } from "./waits.mjs";
 import { extendTrace, Witness } from "./witness.mjs";
 
-/** The share of outages that may have over a second that is not explained. */
+/** The share of outages that may have a gap of over a second between their parts. */
 export const UNEXPLAINED_MAX = 0.02;
 const TICKS_MAX = 2500;
 const WORDS = ["milk", "eggs", "tea"];
@@ -111,7 +113,7 @@ export class NarrativeTally {
   subjects = {};
   failures = [];
   outages = 0;
-  /** The outages with over a second of `unknown`. */
+  /** The outages with a gap of over a second. */
   unexplained = [];
   /** The ticks of all outages, by the kind of part. */
   waited = {};
@@ -155,16 +157,18 @@ export class NarrativeTally {
     this.narratives += 1;
     add(this.subjects, subject.split(".")[0], 1);
     if (!subject.startsWith("outage")) return;
-    const own = {};
-    for (const { kind, from, until } of request?.parts ?? []) add(own, kind, until - from);
-    for (const [kind, ticks] of Object.entries(own)) add(this.waited, kind, ticks);
+    const gaps = request ? gapsOf(request) : [];
+    for (const { kind, from, until } of request?.parts ?? []) add(this.waited, kind, until - from);
+    for (const ticks of gaps) add(this.waited, "gaps", ticks);
     this.outages += 1;
-    if (!request || own.unknown > SECOND_TICKS) this.unexplained.push(place);
+    if (!request || Math.max(...gaps) > SECOND_TICKS) this.unexplained.push(place);
   }
 
+  /** An even seed is a script of ordinary actions. */
   async checkSeed(seed) {
-    const { link, ticks } = await runOf(seed);
-    await this.check(link, Math.min(ticks, TICKS_MAX), { looksAhead: seed % 3 === 0, seed }).catch((error) => {
+    const isOrdinary = seed % 2 === 0;
+    const { link, ticks } = isOrdinary ? ordinaryScript(seed) : await runOf((seed + 1) / 2);
+    await this.check(link, isOrdinary ? ticks : Math.min(ticks, TICKS_MAX), { looksAhead: seed % 3 === 0, seed }).catch((error) => {
       engine = undefined;
       this.failures.push(`ERROR in seed ${seed}\n  ${link}&at=${ticks}\n  ${error.stack}`);
     });
@@ -182,7 +186,7 @@ export class NarrativeTally {
     return [
       `Subjects: ${list(this.subjects, String)}`,
       `Time in outages: ${list(this.waited, (ticks) => percent(ticks, total))}`,
-      `${length} of ${this.outages} outages (${percent(length, this.outages)}) have over 1 s that is not explained`,
+      `${length} of ${this.outages} outages (${percent(length, this.outages)}) have a gap of over 1 s`,
       `${this.runs} runs, ${this.narratives} narratives, ${this.failures.length} false statements`,
     ].join("\n");
   }

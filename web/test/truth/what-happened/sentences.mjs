@@ -3,30 +3,49 @@
  * The soak fails if a claim is never made, so a rewording cannot silently end its check.
  */
 
-import { durationsIn, numbersIn, range, replicasIn } from "./witness.mjs";
+import { durationsIn, numbersIn, range, replicasIn, viewNumber } from "./witness.mjs";
 
 const namesIn = (text) => text.replace(/“.*?”/g, "").match(/\b(?:[RC]\d|(?:op|view) \d+)\b/g) ?? [];
 const invariantsIn = (text) => text.match(/\bI\d+\b/g) ?? [];
 const countOf = (text, noun) => numbersIn(text, new RegExp(`(\\d+) ${noun}`, "g"))[0];
-/** The view's number within its configuration, as sentences give it. */
-const viewNumber = (view) => view % 2 ** 16;
 const isAction = (row) => row.act !== null && row.refused === null;
 const isFault = (row) => isAction(row) || row.up === false;
 const isRepeatedReply = (row) => row.text.includes("cached reply");
 const isAmong = (moments) => (row) => moments.split(" ").includes(row.moment);
+
+const subjectOf = (row) => (row.refused === null ? (row.act ?? row.text) : `refused: ${row.refused}`);
+
+/** Each shape of a result, and the event that it needs. Both must capture the same. */
+const RESULTS = [
+  [/^The action to .* was refused: /, /^refused: /],
+  [/^Client C(\d+) restarted as a new process/, /^respawn\.c(\d+)/],
+  [/ stepped down in favour of R\d/, /^began a view change .*stepped down/],
+  [/ did not step down, because (.*?)\./, /^did not step down, because (.*)/],
+  [/ had no disk space for a checkpoint/, /^ran out of disk space: the snapshot/],
+  [/ ran out of disk space: (.*?)\./, /^ran out of disk space: (.*)/],
+  [/ withheld the ack for op (\d+), for lack of a durable checkpoint at op (\d+)/, /^withheld its ack for op (\d+) until the checkpoint at op (\d+)/],
+  [/ abdicated, with \d of \d acks for op (\d+)/, /^timed out waiting for op (\d+) to commit/],
+  [/ abdicated, with a full WAL/, /^timed out waiting for a checkpoint/],
+  [/ abdicated\./, /^timed out waiting (?!for op|for a checkpoint)/],
+  [/ evicted C(\d+)’s session, because the session table was full/, /^evicted C(\d+)'s session/],
+  [/ too far behind for repair, and began to fetch a snapshot/, /^started state transfer(?!.*unreadable)/],
+  [/ could not read (?:its|their) snapshots?, and began to fetch another/, /^started state transfer.*unreadable/],
+  [/ installed a fetched snapshot of op (\d+)/, /^finished state transfer .* to op (\d+)/],
+  [/ made \d+ state transfers without catching up/, /^finished state transfer/],
+];
 
 /** The events that each kind of sentence may cite, and whether it must cite one. */
 const EVENTS = {
   fault: [isFault, true],
   "fault-end": [(row) => isAction(row) || row.up === true, false],
   operation: [(row) => /^(members|step-down|set|profile|mutate)\./.test(row.act), true],
-  request: [(row) => isAction(row) || isAmong("request retry session-lost packet-lost refusal")(row) || isRepeatedReply(row), true],
+  request: [(row) => isAction(row) || isAmong("request retry session-lost packet-lost refusal queued")(row) || isRepeatedReply(row), true],
   prepare: [isAmong("prepared handover"), true],
   replicate: [isAmong("stored repaired"), true],
   commit: [isAmong("commit executed"), true],
   reply: [isAmong("reply read"), true],
   "other-reply": [isAmong("reply"), true],
-  "copy-lost": [isAmong("truncation"), false],
+  "copy-lost": [(row) => row.moment === "truncation" || row.up === false || /^(corrupt|wipe|punch|misdirect)/.test(row.act), true],
   recovery: [() => false, false],
   vote: [(row) => row.text.startsWith("voted"), true],
   merge: [(row) => row.moment === "merge" || row.text.startsWith("halted"), true],
@@ -35,6 +54,7 @@ const EVENTS = {
   decision: [() => true, true],
   harm: [isAmong("violation"), false],
   summary: [() => false, false],
+  result: [(row) => RESULTS.some(([, event]) => event.test(subjectOf(row))), true],
 };
 
 /** The verb that a word for a fault needs. */
@@ -100,7 +120,9 @@ const CLAIMS = {
     const isRepeated = () => row.client === told.request.client && witness.own.some(({ op }) => op === row.op) && wasRetried();
     claim(/\battempt \d/, "a retry has its number", () => row.text.includes(/attempt \d+/.exec(text)[0]));
     claim(/\bsaved reply\b/, "a reply was repeated", isRepeated);
-    claim(/\bdropped it\b/, "the subject was dropped", isOwn);
+    const place = /\b(WAL|pipeline)\b/.exec(text)?.[0];
+    claim(/\bno room\b/, "the subject found no room", () => row.client === told.request.client && row.text.includes(place));
+    claim(/\bdropped C\d/, "the subject was dropped", isOwn);
     claim(/\bdid not (arrive|reach)\b/, "a message was lost", () => row.moment === "packet-lost");
     return [`C${told.request.client}`];
   },
@@ -127,7 +149,7 @@ const CLAIMS = {
     const isOwn = (row) => witness.own.some(({ checksum }) => checksum === row.checksum);
     const receivers = [...new Set(rows.map(({ replica }) => replica))].sort();
     judge("backups received the subject", rows.every(isOwn) && String(replicasIn(text)) === String(receivers));
-    return [];
+    return witness.own.filter(({ checksum }) => checksum === rows[0].checksum).map(({ view }) => `view ${viewNumber(view)}`);
   },
 
   commit({ text, rows: [row], witness, claim, judge }) {
@@ -148,8 +170,9 @@ const CLAIMS = {
     const isOwn = (it) => witness.own.some(({ checksum }) => checksum === it.checksum);
     const isEarlier = (it) => it.number < row.number && it.checksum !== entry?.checksum && isOwn(it);
     claim(/\bsecond time\b/, "it was executed before", () => witness.of("executed").some(isEarlier));
-    claim(/\bfirst attempt\b/, "the first attempt committed", () => entry === witness.own[0]);
-    return [...[entry?.replica, ...ackers].map((id) => `R${id}`), `C${entry?.client}`];
+    const origin = `view ${viewNumber(entry?.view)}`;
+    claim(/\bhad stored\b/, "a commit has its origin", () => text.includes(`R${entry.replica} had stored in ${origin}`));
+    return [...[entry?.replica, ...ackers].map((id) => `R${id}`), `C${entry?.client}`, origin];
   },
 
   reply({ text, rows: [row], witness, told, claim }) {
@@ -161,7 +184,11 @@ const CLAIMS = {
     const attempts = numbersIn(witness.retries?.at(-1)?.text ?? "", /attempt (\d+)/g)[0];
     claim(/\d attempts\b/, "attempts are counted", () => countOf(text, "attempts") === attempts);
     const isDelivery = (it) => it.kind === "Reply" && it.to === `c${row.client}` && it.fate === "delivered";
-    return [`R${witness.rows.findLast((it) => it.number < row.number && isDelivery(it))?.from}`];
+    const missed = witness.of("reply").filter((it) => it.number < row.number && it.op > row.op);
+    const [, writer, word] = /which missed (?:C(\d+)|“(.*)”)/.exec(text) ?? [];
+    const isMissed = (it) => (word ? witness.of("prepared").some((its) => its.op === it.op && its.word === word) : it.client === Number(writer));
+    claim(/\bstale read\b/, "a read missed an acknowledged write", () => missed.some(isMissed));
+    return [`R${witness.rows.findLast((it) => it.number < row.number && isDelivery(it))?.from}`, `C${writer}`];
   },
 
   "copy-lost"({ text, tick, step, rows, witness, claim, judge }) {
@@ -169,7 +196,23 @@ const CLAIMS = {
     const lacksOne = (id, at) => witness.own.some((entry) => entry.tick <= at && witness.mayLack(id, at, [entry]));
     const hasLost = (id) => range(tick, step.tick).some((at) => witness.hasHad(id, at) && lacksOne(id, at));
     judge("a copy was lost", ids.every(hasLost));
-    claim(/\btruncated\b/, "a copy was truncated", () => ids.every((id) => rows.some((row) => row.replica === id)));
+    const isGone = (id, at) => witness.entries.some((entry) => entry.tick <= at && witness.hasHad(id, at, [entry]) && !witness.keeps(id, entry, at));
+    judge(
+      "a lost copy is not on disk",
+      ids.every((id) => range(tick, step.tick).some((at) => isGone(id, at))),
+    );
+    claim(/\btruncated\b/, "a copy was truncated", () => ids.every((id) => rows.some((row) => row.replica === id && row.moment === "truncation")));
+    const hits = (id) => (row) => row.replica === id || row.act?.split(".")[1] === String(id);
+    judge(
+      "a loss has its event",
+      ids.every((id) => rows.some(hits(id))),
+    );
+    const lastWrite = (id) => {
+      const isIts = (row) => row.replica === id && row.number < rows.find(hits(id))?.number && witness.own.some(({ op }) => op === row.op);
+      return witness.of("prepared", "handover", "stored", "synced").findLast(isIts)?.text ?? "";
+    };
+    claim(/\bnot yet fsynced\b|\bno fsync had run\b/, "a lost copy had no fsync", () => !ids.some((id) => lastWrite(id).includes("fsynced it")));
+    claim(/\bthe fsync had returned\b/, "a lost copy had an fsync", () => ids.every((id) => lastWrite(id).includes("fsynced it")));
     return namesIn(text);
   },
 
@@ -180,6 +223,24 @@ const CLAIMS = {
     const isRight = witness.of("executed").some(isOwn) && replicasIn(text).every((id) => hasRestarted(id) && hasCopy(id));
     judge("a committed copy was recovered", isRight);
     return namesIn(text);
+  },
+
+  result({ text, rows, witness, claim, judge }) {
+    const [words, event] = RESULTS.find(([it]) => it.test(text)) ?? [];
+    const isIts = (row) => event.test(subjectOf(row)) && String(event.exec(subjectOf(row)).slice(1)) === String(words.exec(text).slice(1));
+    if (!judge("a result is that of its event", Boolean(words) && rows.every(isIts))) return namesIn(text);
+    const [row] = rows;
+    const actors = [...new Set(rows.flatMap(({ replica }) => replica ?? []))].sort();
+    judge("a result has its replicas", String(replicasIn(/^(R\d|, | and )*/.exec(text)[0])) === String(actors));
+    claim(/\bwas refused\b/, "a refusal has its reason", () => text.includes(row.refused.replaceAll("'", "’")));
+    const successor = replicasIn(/\bin favour of R\d/.exec(text)?.[0] ?? "");
+    claim(/\bin favour of\b/, "a primary has its successor", () => successor[0] === witness.primaryOf(row.view));
+    const acks = `${replicasIn(row.text).length} of ${numbersIn(row.text, /quorum is (\d)/g)[0]} acks`;
+    claim(/\d of \d acks\b/, "an abdication has its acks", () => text.includes(acks));
+    const alike = witness.rows.filter((it) => it.replica === row.replica && it.group === row.group && event.test(subjectOf(it)));
+    claim(/\d state transfers\b/, "transfers are counted", () => countOf(text, "state transfers") <= alike.filter((it) => it.number <= row.number).length);
+    claim(/\d times in\b/, "results are counted", () => countOf(text, "times in") <= alike.length);
+    return [...successor.map((id) => `R${id}`), ...namesIn(rows.map(subjectOf).join(" "))];
   },
 
   vote: () => [],
@@ -323,6 +384,10 @@ export function checkHeadline(told, witness, judgeAny) {
   claimsOf(main, judge)(/\bC\d/, "the client is right", () => main.includes(`C${request?.client}`));
   const isOther = ({ client, ticks }) => other.includes(`C${client}`) && ticks === durationsIn(other)[0];
   claim(/, but client\b/, "another client waited", () => witness.outages.some(isOther));
+  const fills = (kind) => () => 2 * request.parts.reduce((sum, it) => sum + (it.kind === kind ? it.until - it.from : 0), 0) > waited;
+  claim(/\bmostly without a quorum\b/, "it mostly lacked a quorum", fills("no-quorum"));
+  claim(/\bmostly between\b/, "it mostly waited to retry", fills("retry-timeout"));
+  claim(/\bmostly after losing\b/, "it mostly lacked a session", fills("session"));
   claim(/\bwas acknowledged\b/, "it was acknowledged", () => reply?.tick <= outcome);
   claim(/\bno reply\b/, "there was no reply", () => !reply);
   claim(/\bno client (has )?noticed\b/i, "there was no outage", () => witness.outages.length === 0);

@@ -1,15 +1,21 @@
 /** The facts that a narrative is checked against: the trace and the frames of separate simulations of its run. */
 
 const SLICE_TICKS = 50;
+/** A line without a time starts at most this far from the step before it. */
+export const MOMENT_TICKS = 15;
 
 export const numbersIn = (text, pattern) => [...text.matchAll(pattern)].map(([, number]) => Number(number));
 export const replicasIn = (text) => numbersIn(text, /\bR(\d)/g);
+/** The view's number within its configuration, as sentences give it. */
+export const viewNumber = (view) => view % 2 ** 16;
 
 /** @returns {number[]} in ticks */
 export function durationsIn(text) {
   const found = [...text.matchAll(/(\d+(?:\.\d+)?) (m?s)\b/g)];
   return found.map(([, length, unit]) => Math.round(length * (unit === "s" ? 100 : 0.1)));
 }
+
+const isResend = ({ text }) => text === "is due to resend unacked Prepares";
 
 /** Plays on, and appends the event log's rows to `rows`, each with the fields of its moment. */
 export function extendTrace(run, rows, until) {
@@ -22,14 +28,18 @@ export function extendTrace(run, rows, until) {
     for (const row of run.events(first, 1e6)) {
       const { kind, checksum, request, word, others, view, op } = moments.get(row.number) ?? {};
       const fields = { moment: kind, checksum, request, word, others, view: row.view ?? view, op: row.op ?? op };
-      if (row.class !== "timer") rows.push(Object.assign(row, fields));
+      if (row.class !== "timer" || isResend(row)) rows.push(Object.assign(row, fields));
     }
   }
 }
 
 /** The ticks whose frames the checks read. */
-function ticksOf({ steps, request, outcome_at: outcome, until }) {
-  const ticks = [outcome, until, ...(request?.parts.flatMap(samplesOf).flat() ?? [])];
+function ticksOf(told) {
+  const { steps, request, outcome_at: outcome, until } = told;
+  const parts = request?.parts ?? [];
+  const windows = [...parts, ...linesOf(told).flatMap(({ window }) => window ?? [])];
+  const middles = windows.filter(({ text }) => /^the backups/.test(text)).map(middleOf);
+  const ticks = [outcome, until, ...parts.flatMap(samplesOf).flat(), ...windows.flatMap(timerSamplesOf), ...middles];
   for (const step of steps) {
     ticks.push(step.tick);
     for (const { kind, tick } of step.sentences) {
@@ -48,12 +58,38 @@ export function samplesOf({ from, until }) {
   return ticks.map((tick) => [tick, tick + 5]);
 }
 
+export const middleOf = ({ from, until }) => Math.floor((from + until) / 2);
+
+/** The ticks at which a timer or a fault is looked up in the frames. They are among those of `samplesOf`, because frames are slow. */
+export function timerSamplesOf(window) {
+  return samplesOf(window).map(([tick]) => tick);
+}
+
+/**
+ * The lines between the steps. The `window` of a sum reaches to its step, and that of any other line is its time.
+ * A wait that ends just after a step stands before it, and `wait_ends` then has the step's tick.
+ */
+export function linesOf({ steps, request, until: last }) {
+  return steps.flatMap((step, index) =>
+    step.waits.map((line, at) => {
+      const [, time, sum, start, text] = /^For ([\d.]+ m?s)( in all)?(?:, from ([\d.]+ s) on)?, (.*)\.$/.exec(line) ?? [];
+      if (!text) return { line, step };
+      const [[length], [since], previous, end] = [durationsIn(time), durationsIn(start ?? ""), steps[index - 1]?.tick, step.wait_ends[at]];
+      const latest = Math.min(last, step.tick + MOMENT_TICKS);
+      const part = request?.parts.find((it) => it.text === text && end <= it.until && it.until <= latest && end === step.tick);
+      const from = since ?? (sum ? Math.max(0, (previous ?? 0) - MOMENT_TICKS) : (part?.until ?? end) - length);
+      return { line, step, text, length, since, previous, end, isSum: Boolean(sum), window: { from, until: sum ? latest : from + length, text } };
+    }),
+  );
+}
+
 export class Witness {
   #states = new Map();
 
   /** @param told a `WhatHappened` @param rows its run's trace @param run its run, at tick 0 */
   constructor(told, rows, run) {
     this.rows = rows.filter(({ tick }) => tick <= told.until);
+    this.resends = this.rows.filter((row) => isResend(row) && row.group === told.group);
     this.byNumber = new Map(this.rows.map((row) => [row.number, row]));
     this.byMoment = Map.groupBy(
       this.rows.filter(({ group }) => group === null || group === told.group),
@@ -62,11 +98,12 @@ export class Witness {
     this.#findSubject(told);
     const hasMerge = told.steps.some(({ sentences }) => sentences.some(({ kind }) => kind === "merge"));
     const read = [...this.of("start-view", ...(hasMerge ? ["view-change", "log-sent", "configuration"] : [])), ...this.entries];
-    const ticks = new Set([...ticksOf(told), ...read.map(({ tick }) => tick)]);
+    const ticks = new Set([0, ...ticksOf(told), ...read.map(({ tick }) => tick)]);
     for (const tick of [...ticks].filter((it) => it >= 0 && it <= told.until).sort((a, b) => a - b)) {
       run.advance_to(tick, 0);
       this.#states.set(tick, this.#read(run, told.group));
     }
+    this.ids = this.at(0).replicas.map(({ id }) => id);
     this.hash = run.hash();
     this.spans = run.fault_history(0);
     this.strip = run.strip(0, told.until, 1e6);
@@ -82,6 +119,13 @@ export class Witness {
   /** The frame at the end of a tick. It is of another group if `hasGroup` is false. */
   at(tick) {
     return this.#states.get(tick);
+  }
+
+  /** Members take turns in the order of their ids. */
+  primaryOf(view) {
+    const entered = this.of("configuration").find((row) => row.view >>> 16 === view >>> 16 && row.text.startsWith("entered"));
+    const members = entered ? replicasIn(entered.text) : this.at(0).view.members;
+    return members[viewNumber(view) % members.length];
   }
 
   /** Whether a running replica has partitioned links with half of the replicas or more. */
@@ -139,7 +183,8 @@ export class Witness {
       if (checksum) Object.assign(entry, { checksum, view, word: label?.text, request: label?.request });
     }
     const copies = new Map([...ops].map((op) => [op, run.copies(op)]));
-    return { ...frame, hasGroup: Boolean(name), logs, copies };
+    const isOnlyInWal = ([op, all]) => all.some((it, id) => it.in_wal && !logs[id].some((slot) => slot.op === op && slot.label));
+    return { ...frame, hasGroup: Boolean(name), logs, copies, disks: [...copies].some(isOnlyInWal) ? run.disks() : null };
   }
 
   /** @returns {[string, number]} a replica's role and view at the end of a tick */
@@ -170,7 +215,9 @@ export class Witness {
     // A snapshot names no entries, so it is ambiguous once replicas have executed different ones at this op.
     const inState = [...(alike.length > 0 ? ["committed"] : []), ...(alike.length < executions.length ? ["none"] : [])];
     if (status !== "crashed" && status !== "booting") {
-      if (executedUpTo < entry.op) return [isInLog ? "stored" : "none"];
+      if (executedUpTo < entry.op && isInLog) return ["stored"];
+      // A replica that waits for a snapshot has an empty log, but its WAL is still there.
+      if (executedUpTo < entry.op) return this.keeps(id, entry, tick) ? ["stored", "none"] : ["none"];
       if (slot?.checksum) return [slot.checksum === entry.checksum ? "committed" : "none"];
       return inState.length > 0 ? inState : ["committed", "none"];
     }
@@ -184,6 +231,19 @@ export class Witness {
     const mayBeDropped = this.of("truncation", "adopted", "recovery").some(since);
     const holdings = [wasExecuted ? "committed" : "stored"];
     return mayBeDropped ? [...holdings, "stored", "none"] : holdings;
+  }
+
+  /** Whether a replica's WAL or snapshot has an entry that no event has truncated since the replica last stored it. */
+  keeps(id, entry, tick) {
+    const { copies, logs, disks } = this.at(tick);
+    const { in_snapshot: isInSnapshot, in_wal: isInWal } = copies.get(entry.op)[id];
+    const executions = this.of("executed").filter((row) => row.op === entry.op && row.tick <= tick);
+    if (isInSnapshot && executions.length > 0 && executions.every(({ checksum }) => checksum === entry.checksum)) return true;
+    const listed = logs[id].find(({ op, label }) => op === entry.op && label);
+    const isBlock = ({ op, view }) => op === entry.op && view === entry.view;
+    if (!isInWal || !(listed ? listed.checksum === entry.checksum : disks[id].wal.some(isBlock))) return false;
+    const isHere = (row) => row.replica === id && row.op === entry.op && row.tick <= tick;
+    return this.of("prepared", "handover", "stored", "truncation").findLast(isHere)?.moment !== "truncation";
   }
 
   mayHold(id, tick, entries = this.own) {
@@ -202,9 +262,9 @@ export class Witness {
   }
 
   /** Whether a replica ever got an entry of the subject, by itself or in a snapshot. */
-  hasHad(id, tick) {
+  hasHad(id, tick, entries = this.own) {
     const rows = this.of("prepared", "handover", "stored", "repaired", "configuration");
-    const isOwn = (row) => this.own.some((it) => (row.checksum ? row.checksum === it.checksum : row.op >= it.op));
+    const isOwn = (row) => entries.some((it) => (row.checksum ? row.checksum === it.checksum : row.op >= it.op));
     return rows.some((row) => row.replica === id && row.tick <= tick && isOwn(row));
   }
 }
