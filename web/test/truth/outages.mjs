@@ -9,6 +9,7 @@ import { pathToFileURL } from "node:url";
 import { randomOf } from "./generate.mjs";
 import { open } from "./runs.mjs";
 import { wrongRoles, wrongVoters } from "./view-changes.mjs";
+import { durationsIn, replicasIn } from "./what-happened/witness.mjs";
 
 /** The share of outages that must have a cause. */
 export const PROVED_MIN = 0.9;
@@ -28,45 +29,58 @@ const SALTS = [101, 102, 103, 104];
 /** Stands for the middle of a very long list of facts. */
 const ABRIDGED = /^\d+ more events, up to ([\d.]+) s, are not listed$/;
 
-/** For each kind of fact, the trace row that it needs. The captures fill in `$1` and so on. */
+/**
+ * For each kind of fact, the trace row that it needs. The captures fill in `$1` and so on, with durations as ticks.
+ * A fact about several replicas needs a row for each.
+ */
 const FACTS = [
   [/^C(\d) sent a request to R(\d)$/, /^C$1 (sent|resent|requested).* R$2\b/],
-  [/^C(\d) got a reply/, /^C$1 got the reply/],
+  [/^C(\d) got its reply/, /^C$1 got the reply/],
   [/^C(\d) lost its session$/, /^C$1 lost its session/],
-  [/^C(\d) last retried, at R(\d)/, /^C$1 (resent|requested).* R$2\b/],
-  [/^C(\d)’s request did not reach R(\d): (.*)/, /^C$1 could not deliver Request.* to R$2: $3$/],
-  [/^R(\d)’s reply did not reach C(\d): (.*)/, /^R$1 could not deliver Reply.* to C$2: $3$/],
-  [/^R(\d) dropped C(\d)’s request: (.*)/, /^R$1 dropped .*C$2.*: $3$/],
-  [/^R(\d) redirected C(\d) to R(\d),/, /^C$2 (resent|requested).* R$3\b/],
-  [/^R(\d) voted for a view change(?:, after [^:]*)?: (.*)/, /^R$1 voted to leave .*: $2$/],
-  [/^R\d[R\d, ]* and R\d voted for a view change: (.*)/, /^R\d voted to leave .*: $1$/],
+  [/^C(\d) sent its request again, to R(\d) \(attempt (\d+)\)$/, /^C$1 (resent|requested).* R$2 \(attempt $3\)/],
+  [/^C(\d)’s request did not reach R(\d)(?: \((.*)\))?$/, /^C$1 could not deliver Request.* to R$2: $3/],
+  [/^R(\d)’s reply did not reach C(\d)(?: \((.*)\))?$/, /^R$1 could not deliver Reply.* to C$2: $3/],
+  [/^R(\d) was not serving as primary, and dropped C(\d)’s request$/, /^R$1 dropped .*C$2: (the (next )?primary|this replica)/],
+  [/^R(\d) sent C(\d) a redirect to R\d,/, /^R$1 sent to C$2: /],
+  [/^R(\d) voted for a view change: (.*)/, /^R$1 voted to leave .*: $2$/],
   [/^R(\d) forfeited its turn as primary, .* view (\d+)$/, /^R$1 .*view change.* view $2\b.*forfeited/],
   [/^R(\d) followed R(\d) into the change to view (\d+)$/, /^R$1 .*view change.* view $3\b.*R$2 sent/],
   [/^R(\d) began the change to view (\d+)$/, /^R$1 .*view change.* view $2\b/],
-  [/^R(\d) stepped down in favour of R\d$/, /^R$1 .*view change/],
-  [/^R(\d) became primary of view (\d+)$/, /^R$1 started view $2\b/],
-  [/^R(\d) abdicated/, /^R$1 abdicated/],
-  [/^R(\d) had no room for the request in its (WAL|pipeline)$/, /^R$1 (queued|dropped) .*$2/],
-  [/^R(\d) began to fetch a snapshot$/, /^R$1 started state transfer/],
-  [/^R(\d) finished fetching a snapshot$/, /^R$1 finished state transfer/],
+  [/^R(\d) stepped down in favour of R\d$/, /^R$1 .*view change.*stepped down/],
+  [/^R(\d) did not step down, because (.*)/, /^R$1 did not step down, because $2$/],
+  [/^R(\d) started view (\d+)$/, /^R$1 started view $2\b/],
+  [/^R(\d) became primary in view (\d+)$/, /^R$1 became primary of view $2\b/],
+  [/^R(\d) abdicated, with \d of (\d) acks for op (\d+)$/, /^R$1 timed out waiting for op $3 to commit.* quorum is $2$/],
+  [/^R(\d) abdicated, with a full WAL$/, /^R$1 timed out waiting for a checkpoint/],
+  [/^R(\d) abdicated$/, /^R$1 abdicated/],
+  [/^R(\d) had no room for C(\d)’s request in its (WAL|pipeline)$/, /^R$1 (queued|dropped) .*C$2.*$3/],
+  [/^R(\d) evicted C(\d)’s session, because the session table was full$/, /^R$1 evicted C$2's session/],
+  [/^R(\d) had no disk space for a checkpoint$/, /^R$1 ran out of disk space: the snapshot/],
+  [/^R(\d) ran out of disk space: (.*)/, /^R$1 ran out of disk space: $2$/],
+  [/^R(\d) withheld the ack for op (\d+), .* checkpoint at op (\d+)$/, /^R$1 withheld its ack for op $2 until the checkpoint at op $3\b/],
+  [/^R(\d) was too far behind for repair, and began to fetch a snapshot$/, /^R$1 started state transfer(?!.*unreadable)/],
+  [/^R(\d) could not read its snapshot, and began to fetch another$/, /^R$1 started state transfer.*unreadable/],
+  [/^R(\d) installed a fetched snapshot of op (\d+)$/, /^R$1 finished state transfer.* to op $2\b/],
   [/^R(\d) could neither keep nor truncate op (\d+)$/, /^R$1 cannot choose the log .* op $2\b/],
   [/^R(\d) crashed$/, /^do crash\.$1$/],
-  [/^R(\d) killed$/, /^do kill\.$1$/],
-  [/^R(\d) paused$/, /^do pause\.$1$/],
-  [/^R(\d) disk hung$/, /^do hang\.$1$/],
-  [/^R(\d) disk full$/, /^do fill\.$1$/],
-  [/^R(\d) slow disk$/, /^do slow\.$1\./],
+  [/^R(\d) was killed$/, /^do kill\.$1$/],
+  [/^R(\d) was paused$/, /^do pause\.$1$/],
+  [/^R(\d)’s disk hung$/, /^do hang\.$1$/],
+  [/^R(\d)’s disk filled up$/, /^do fill\.$1$/],
+  [/^R(\d)’s disk became (\d+) times slower$/, /^do slow\.$1\.$2$/],
   [/^R(\d) was asked to step down$/, /^do step-down\.$1$/],
-  [/^R(\d)'s disk was wiped$/, /^do wipe\.$1$/],
+  [/^R(\d)’s disk was wiped$/, /^do wipe\.$1$/],
   [/^Action: /, /^do /],
-  [/^[RC](\d).* cut/, /^do (cut|mute)\..*$1/],
-  [/^[RC](\d).* clogged$/, /^do clog\..*$1/],
-  [/^[RC](\d).* delayed/, /^do delay\..*$1/],
+  [/^[RC](\d).* (?:cut off from|could no longer send to) /, /^do (cut|mute)\..*$1/],
+  [/^(?:The links? \w+ )?[RC](\d).* (?:was|were) clogged/, /^do clog\..*$1/],
+  [/^The links? \w+ [RC](\d).* delayed by ([\d.]+ m?s)$/, /^do delay\..*$1.*\.$2$/],
   [/^R(\d) restarted$/, /^do restart\.$1$/],
   [/^R(\d) resumed$/, /^do resume\.$1$/],
-  [/^Ended: R(\d) (disk|slow)/, /^do (hang|fill|slow|crash)\.$1/],
-  [/^(?:Healed: .*cut|Ended: .*delayed)/, /^do (heal|join|delay)/],
+  [/^R(\d)’s disk was no longer (?:hung|full|slow)$/, /^do (hang|fill|slow|crash)\.$1/],
+  [/ could reach .* again$| got through again$| no longer delayed$|^The network healed$/, /^do (heal|join|delay)/],
 ];
+
+const isEnd = (text) => / (again|restarted|resumed|healed)$|\b(was|were) no longer\b/.test(text);
 
 /** @returns {{ link: string, acts: string[], ticks: number }} 2 to 6 actions of the page's menus, each in a tick of its own */
 export function visitorScript(seed) {
@@ -145,14 +159,26 @@ function gaps(rows, client, from, until) {
   return ticks.slice(1).map((tick, index) => tick - ticks[index]);
 }
 
+/** The trace counts in ticks, and is in the present tense. */
+const asInTrace = (words = "") =>
+  words
+    .replace(/^[\d.]+ m?s$/, (time) => durationsIn(time)[0])
+    .replace(/[\d.]+ m?s\b/g, (time) => `${durationsIn(time)[0]} ticks?`)
+    .replace(/\bwas\b/g, "(is|was)")
+    .replaceAll("’", "'");
+
 export function isInTrace({ tick, text }, rows) {
-  const plain = text.replace(/ \((next )?primary\)/, "");
+  const plain = text.replace(", the primary,", "");
+  const clauses = plain.includes("voted") ? [plain] : plain.split("; ");
+  const [, names, rest] = /^(R\d(?:(?:, | and )R\d)+) (crashed|restarted|resumed|were killed|were paused)$/.exec(plain) ?? [];
+  const singles = names ? replicasIn(names).map((id) => `R${id} ${rest.replace("were", "was")}`) : clauses;
+  if (singles.length > 1) return singles.every((single) => isInTrace({ tick, text: single.replace(/^./, (it) => it.toUpperCase()) }, rows));
   const subject = (row) => (row.act ? `do ${row.act}` : `${row.replica === null ? `C${row.client}` : `R${row.replica}`} ${row.text}`);
   // A clog ends by itself, in the tick that its action named.
   const endsClog = ({ act, tick: start }) => act?.startsWith("clog.") && start + Number(act.split(".")[2]) === tick;
-  if (/^Ended: .*clogged/.test(plain)) return rows.some((row) => endsClog(row) || (row.tick === tick && /^(heal|clog)/.test(row.act)));
+  if (/ no longer clogged$/.test(plain)) return rows.some((row) => endsClog(row) || (row.tick === tick && /^(heal|clog)/.test(row.act)));
   const [fact, row] = FACTS.find(([pattern]) => pattern.test(plain)) ?? [];
-  const wanted = fact && new RegExp(row.source.replace(/\$(\d)/g, (_, index) => fact.exec(plain)[index]));
+  const wanted = fact && new RegExp(row.source.replace(/\$(\d)/g, (_, index) => asInTrace(fact.exec(plain)[index])));
   return Boolean(wanted) && rows.some((each) => each.tick === tick && wanted.test(subject(each)));
 }
 
@@ -166,10 +192,10 @@ export function missingFaults(facts, spans, { from, until }) {
   const isAbridged = (tick) => facts.some((fact) => fact.tick <= tick && tick <= Math.round(100 * ABRIDGED.exec(fact.text)?.[1]));
   const isDue = (tick) => tick !== null && from <= tick && tick <= until && !isAbridged(tick);
   const textsAt = (tick) => facts.filter((fact) => fact.tick === tick).map(({ text }) => text);
-  const isEnd = (text) => /^(Healed|Ended): |^R\d (restarted|resumed)$/.test(text);
   return spans.flatMap((span) => {
     const names = span.label.match(/[RC]\d/g) ?? [];
-    const areNamed = (texts) => names.every((name) => texts.some((text) => text.includes(name)));
+    const isNamed = (name) => (text) => text.includes(name) || (name.startsWith("R") && text.endsWith("all other replicas"));
+    const areNamed = (texts) => names.every((name) => texts.some(isNamed(name)));
     // A crash takes the place of a pause or a kill, which then has no end of its own.
     const isReplaced = spans.some((other) => other.from === span.until && other.label.startsWith(names[0]) && /crashed|killed/.test(other.kind));
     const lacksStart = isDue(span.from) && !areNamed(textsAt(span.from).filter((text) => !isEnd(text)));
@@ -243,12 +269,14 @@ export class OutageTally {
       this.viewChanges += votes.checked;
       this.roles += roles.checked;
       for (const text of [...votes.wrong, ...roles.wrong]) fail(text);
-      const stale = card.facts.find(({ tick, text }) => tick < card.since && text.includes("became primary"));
+      const reply = card.facts.find(({ text }) => text.includes("got its reply"));
+      if (reply && durationsIn(reply.text)[0] !== reply.tick - card.since) fail(`the wait began at tick ${card.since}: ${reply.text}`);
+      const stale = card.facts.find(({ tick, text }) => tick < card.since && /became primary|started view/.test(text));
       if (stale) fail(`a view change was over at tick ${stale.tick}, before the wait`);
       if (new Set(card.causes.map(({ removal }) => removal.label)).size < card.causes.length) fail("two causes have the same name");
       if (card.facts.some((fact, index) => fact.tick < card.facts[index - 1]?.tick)) fail("the facts are out of order");
       if (card.causes.length === 0) this.unproved.push(`${place}\n  ${card.facts.map(({ text }) => text).join(". ")}`);
-      const [end, client] = [until ?? ticks, Number(/^C(\d) sent/m.exec(card.facts.map(({ text }) => text).join("\n"))?.[1] ?? clients[0])];
+      const [end, client] = [until ?? ticks, Number(/^C(\d) sent a request/m.exec(card.facts.map(({ text }) => text).join("\n"))?.[1] ?? clients[0])];
       // The own client sends one request, and is idle before it and after its reply.
       const isOwn = client === 0 && link.includes("own-client=yes");
       const longestGap = (some, since = from) => (isOwn ? gaps(some, client, card.since, end)[0] : Math.max(...gaps(some, client, since, end)));

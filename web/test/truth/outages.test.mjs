@@ -48,10 +48,10 @@ test("a joint cause is about the named client, a view change names its voters, a
 test("a fact with another tick, replica or view, or of an unknown kind, fails the check", () => {
   const rows = [{ tick: 5, replica: 1, act: null, text: "started view 1" }];
   const facts = [
-    [5, "R1 became primary of view 1"],
-    [6, "R1 became primary of view 1"],
-    [5, "R2 became primary of view 1"],
-    [5, "R1 became primary of view 4"],
+    [5, "R1 started view 1"],
+    [6, "R1 started view 1"],
+    [5, "R2 started view 1"],
+    [5, "R1 started view 4"],
     [5, "R1 was slow"],
   ];
   assert.deepEqual(
