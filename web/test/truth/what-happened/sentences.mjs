@@ -71,7 +71,19 @@ const VERBS = [
 
 /** For each kind, checks its claims, and returns the names that it may have beyond those of its events. */
 const CLAIMS = {
-  fault({ text, tick, step, rows, witness, claim }) {
+  fault({ text: whole, tick, step, rows, witness, claim, judge }) {
+    // The ends that no step tells follow the beginning, each with its time.
+    const isEnd = (it, index) => index > 0 && / at [\d.]+ s\.$/.test(it);
+    const sentences = whole.split(/(?<=\.) /);
+    const [text, ends] = [sentences.filter((it, index) => !isEnd(it, index)).join(" "), sentences.filter(isEnd)];
+    const hasEnded = (end) => {
+      const at = durationsIn(end).at(-1);
+      const hasRestarted = (id) => witness.of("restart").some((row) => row.replica === id && row.tick === at);
+      if (/\brestarted\b/.test(end)) return replicasIn(end).every(hasRestarted);
+      const ended = witness.spans.filter(({ from, until }) => from <= step.tick && until === at);
+      return ended.length > 0 && namesIn(end).every((name) => ended.some(({ label }) => namesIn(label).includes(name)));
+    };
+    judge("a fault has its end", ends.length > 0 ? ends.every(hasEnded) : null);
     const areAll = (verb) => rows.every(({ act }) => verb.test(act));
     for (const [word, verb] of VERBS) claim(word, "a fault is of its kind", () => areAll(verb));
     const [first] = replicasIn(text);
@@ -89,7 +101,7 @@ const CLAIMS = {
     const message = /message to \w+ \((.*)\) was/.exec(text)?.[1] ?? "";
     const isItsSending = (row) => row.tick <= tick && row.text.includes(message);
     claim(/\bmessage to\b/, "a packet has its message", () => witness.rows.some(isItsSending));
-    return namesIn(isRegion ? [...labels, ...restarted].join(" ") : message);
+    return namesIn([...ends, ...(isRegion ? [...labels, ...restarted] : [message])].join(" "));
   },
 
   "fault-end"({ text, tick, step, witness, claim, judge }) {
