@@ -193,6 +193,16 @@ function probes(context, who) {
   ]);
 }
 
+/** The timer may run for another client's op. A client that has restarted waits for its newest one. */
+function clientLacksAcks({ witness, told }, id) {
+  const ofClient = (moment) => witness.of(moment).filter((row) => row.replica === id && row.client === told.request?.client);
+  const isPending = (window) => {
+    const newest = ofClient("prepared").findLast(({ tick }) => tick < window.until);
+    return !ofClient("executed").some((row) => row.checksum === newest?.checksum && isInside(window, row));
+  };
+  return { name: "the client’s op lacking acks", whole: isPending };
+}
+
 /** The kind of each shape of text, and its evidence. */
 const SHAPES = [
   [
@@ -241,10 +251,7 @@ const SHAPES = [
     "REPLICA lacked acks, and waited for its backoff timer to resend the Prepare",
     (it, id) => [
       asPrimary(it, id),
-      never(
-        "the subject lacking acks",
-        it.witness.of("executed").filter((row) => row.replica === id && row.checksum === it.witness.own.at(-1)?.checksum),
-      ),
+      clientLacksAcks(it, id),
       {
         name: `R${id}’s Prepare timer`,
         spans: it.spans.backoff(id),
