@@ -21,6 +21,12 @@ impl<B: Clone> Disk<B> {
     }
 
     #[must_use]
+    #[cfg(test)]
+    pub(crate) fn fails_read(&self) -> bool {
+        self.faults().contains(FaultKind::FailingRead)
+    }
+
+    #[must_use]
     pub(crate) fn is_full(&self) -> bool {
         self.faults().contains(FaultKind::FullDisk)
     }

@@ -156,8 +156,9 @@ function retry(context, primary, client, length, names, drops) {
     const last = attempts.find((it) => it.from >= until && (it.count === 1 || reaches(it)));
     return last?.count > 1 && covered(spans.primary(primary), { from: until, until: last.from }) === last.from - until;
   };
+  const isDropped = ({ from, to, fate }) => [from, to].includes(String(primary)) && !/null|delivered|target-down/.test(fate);
   const dropped = (from, until, kinds) =>
-    packets.filter(({ tick, fate, kind }) => from <= tick && tick <= until && kinds.test(kind) && !/null|delivered|target-down/.test(fate)).length;
+    packets.filter((row) => from <= row.tick && row.tick <= until && kinds.test(row.kind) && isDropped(row)).length;
   const areCounted = (window) => {
     const { from } = attempts.find((it) => overlaps(it, window)) ?? window;
     return dropped(window.from + 1, window.until - 1, /^(Request|Reply)$/) <= drops && drops <= dropped(from, window.until, /./);
@@ -201,6 +202,25 @@ function clientLacksAcks({ witness, told }, id) {
     return !ofClient("executed").some((row) => row.checksum === newest?.checksum && isInside(window, row));
   };
   return { name: "the client’s op lacking acks", whole: isPending };
+}
+
+/** The client's latest op is in the log of a primary, which has not executed it. */
+function uncommitted({ witness, told, spans }) {
+  const own = (moment) => witness.of(moment).filter(({ client }) => client === told.request?.client);
+  const isPending = (window) => {
+    const newest = own("prepared").findLast(({ tick }) => tick <= window.from);
+    return Boolean(newest) && !own("executed").some((row) => row.checksum === newest.checksum && row.tick < window.until);
+  };
+  const primaries = [...new Set(own("prepared").map(({ replica }) => replica))];
+  return [{ name: "the client’s op lacking acks", spans: primaries.flatMap((id) => spans.primary(id)), whole: isPending }];
+}
+
+function waitedWhile(context, client, text) {
+  const clauses = states(context, text);
+  const isIdle = (window) => !context.spans.attempts(client).some((it) => overlaps(it, window));
+  const isQueued = (window) => client === context.told.request?.client && overlaps(context.told.request, window);
+  const isInOutage = (window) => context.witness.outages.some((it) => it.client === client && overlaps({ from: it.from, until: it.from + it.ticks }, window));
+  return clauses && [{ name: `C${client} waiting`, whole: (window) => !isIdle(window) || isQueued(window) || isInOutage(window) }, ...clauses];
 }
 
 /** The kind of each shape of text, and its evidence. */
@@ -263,7 +283,7 @@ const SHAPES = [
   [
     "retry-timeout",
     "REPLICA was primary, but CLIENT was waiting to retry TIMEOUT(?:: it tried NAMES, and only the primary answers)?" +
-      "(?:[:;,](?: and)? the network dropped NUMBER of its requests or replies)?",
+      "(?:[:;,](?: and)? the network dropped NUMBER packets? between the two)?",
     retry,
   ],
   [
@@ -306,7 +326,9 @@ const SHAPES = [
     "CLIENT had lost its session, and had completed no request in a new one",
     ({ spans }, client) => [{ name: `C${client}’s lost session`, spans: spans.sessionless(client) }],
   ],
-  ["fault", "(.*)", states],
+  ["acks", "a primary had the request, and lacked a quorum of acks", uncommitted],
+  ["fault", "CLIENT waited while (.*)", waitedWhile],
+  ["unknown", ".*", () => undefined],
 ].map(([kind, text, read]) => ({ kind, pattern: shape(text), read }));
 
 function evidenceOf(text, context) {
