@@ -34,7 +34,7 @@ pub(crate) use blocker::{Blocker, GroupPhase, Kind, WaitCause};
 pub(crate) use context::describe_faults;
 use faults::{action_texts, names};
 pub(crate) use members::{Members, connections, longest_wait, select};
-pub(crate) use obstacle::{Obstacle, has_settled};
+pub(crate) use obstacle::{has_settled, obstacle};
 use wording::Evidence;
 
 // What is said of a primary with a quorum.

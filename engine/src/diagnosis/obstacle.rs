@@ -10,29 +10,24 @@ use crate::sim::Simulator;
 /// A primary that has committed nothing for this long could not serve a new request either.
 const BACKLOG_TICKS: u64 = 30;
 
-/// Why no primary of a group has a quorum.
-#[derive(Clone, Copy)]
-pub(crate) struct Obstacle {
-    pub(crate) blocker: Blocker,
+/// Why no primary of a group has a quorum. `None` while one has.
+pub(crate) fn obstacle(simulator: &Simulator, group: GroupId) -> Option<Blocker> {
+    let members = simulator
+        .group_ids()
+        .contains(&group)
+        .then(|| Members::new(simulator, group))?;
+    members
+        .serving_primary()
+        .is_none()
+        .then(|| members.group_blocker().0)
 }
 
-impl Obstacle {
-    /// `None` while a primary has a quorum.
-    pub(crate) fn of(simulator: &Simulator, group: GroupId) -> Option<Self> {
-        let members = simulator
-            .group_ids()
-            .contains(&group)
-            .then(|| Members::new(simulator, group))?;
-        members.serving_primary().is_none().then(|| Self {
-            blocker: members.group_blocker().0,
-        })
-    }
-
+impl Blocker {
     /// Whether too few members can ack, vote or supply an op, for as long as the faults last.
     pub(crate) fn lacks_quorum(&self) -> bool {
         use Kind::{OpLost, SnapshotLost, TooFewToCommit, TooFewToElect, TooFewTrusted};
         matches!(
-            self.blocker.kind,
+            self.kind,
             SnapshotLost | OpLost | TooFewToCommit | TooFewToElect | TooFewTrusted
         )
     }

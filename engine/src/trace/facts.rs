@@ -138,7 +138,7 @@ fn place(event: &Event) -> Option<(Process, Option<PacketOutcome>)> {
     }
 }
 
-fn is_vote(event: &Event) -> bool {
+pub(crate) fn is_vote(event: &Event) -> bool {
     matches!(
         event.decision(),
         Some((_, ProtocolEvent::LeaveVoted { .. }))
@@ -152,10 +152,21 @@ pub(crate) fn started_view(event: &Event) -> Option<View> {
     }
 }
 
+fn during<'a>(events: &'a [Event], wait: &Wait) -> impl Iterator<Item = &'a Event> {
+    let later = events[events.partition_point(|it| it.tick < wait.from)..].iter();
+    later.take_while(|it| it.tick <= wait.until()).filter(|it| {
+        let scope = Scope::of(&it.kind);
+        it.concerns(wait.group)
+            && (scope == Some(Scope::Group) || scope == Some(Scope::Client(wait.client)))
+    })
+}
+
 /// The facts of a whole run, in bounded memory for each outage and view.
 #[derive(Debug, Default)]
 pub(crate) struct FactLog {
-    events: Vec<Event>,
+    /// The steps of view changes, and the other facts. Each is in order.
+    steps: Vec<Event>,
+    others: Vec<Event>,
     kept: usize,
 }
 
@@ -166,8 +177,11 @@ impl FactLog {
         if Scope::of(&event.kind).is_none() {
             return false;
         }
-        self.events.push(event.clone());
-        self.events.len() > 2 * self.kept + THINNING_INTERVAL
+        match view_sought(event) {
+            Some(_) => self.steps.push(event.clone()),
+            None => self.others.push(event.clone()),
+        }
+        self.steps.len() + self.others.len() > 2 * self.kept + THINNING_INTERVAL
     }
 
     /// Keeps what is notable in these waits, and what a later one can begin with: the views that have started, and each
@@ -181,12 +195,7 @@ impl FactLog {
                 .map(|it| it.number),
         );
         let mut latest: Vec<(Option<GroupId>, Option<ReplicaId>, Kind)> = Vec::new();
-        for event in self
-            .events
-            .iter()
-            .rev()
-            .filter(|it| view_sought(it).is_some())
-        {
+        for event in self.steps.iter().rev() {
             let step = (
                 event.kind.group(),
                 event.decision().map(|it| it.0),
@@ -200,9 +209,10 @@ impl FactLog {
             kept.push(event.number);
         }
         kept.sort_unstable();
-        self.events
-            .retain(|it| kept.binary_search(&it.number).is_ok());
-        self.kept = self.events.len();
+        for events in [&mut self.steps, &mut self.others] {
+            events.retain(|it| kept.binary_search(&it.number).is_ok());
+        }
+        self.kept = self.steps.len() + self.others.len();
     }
 
     /// The view that had started last when a wait began, unless that is the first.
@@ -210,10 +220,10 @@ impl FactLog {
         self.before(wait).find_map(started_view)
     }
 
-    /// The group's facts before a wait, newest first.
+    /// The group's steps before a wait, newest first.
     fn before(&self, wait: &Wait) -> impl Iterator<Item = &Event> {
-        let end = self.events.partition_point(|it| it.tick < wait.from);
-        self.events[..end]
+        let end = self.steps.partition_point(|it| it.tick < wait.from);
+        self.steps[..end]
             .iter()
             .rev()
             .filter(|it| it.concerns(wait.group))
@@ -221,19 +231,8 @@ impl FactLog {
 
     /// A wait's first and last view changes, its first facts of every other kind, and its last retry, in order.
     pub(crate) fn notable(&self, wait: &Wait) -> Vec<&Event> {
-        let first = self.events.partition_point(|it| it.tick < wait.from);
-        let is_its = |it: &&Event| {
-            let scope = Scope::of(&it.kind);
-            it.concerns(wait.group)
-                && (scope == Some(Scope::Group) || scope == Some(Scope::Client(wait.client)))
-        };
-        let during = self.events[first..]
-            .iter()
-            .take_while(|it| it.tick <= wait.until())
-            .filter(is_its);
-        let (mut notable, mut retry) = (self.view_changes(wait, during.clone()), None);
-        let mut told = Vec::new();
-        for event in during.filter(|it| view_sought(it).is_none()) {
+        let (mut notable, mut retry, mut told) = (self.view_changes(wait), None, Vec::new());
+        for event in during(&self.others, wait) {
             let (kind, place) = (Kind::of(event), place(event));
             if let EventKind::Requested { .. } = event.kind {
                 retry = Some(event);
@@ -250,18 +249,14 @@ impl FactLog {
     }
 
     /// For each view, every replica's last vote and the first of each other step. A view change can begin before a wait.
-    fn view_changes<'a>(
-        &'a self,
-        wait: &Wait,
-        during: impl Iterator<Item = &'a Event>,
-    ) -> Vec<&'a Event> {
+    fn view_changes(&self, wait: &Wait) -> Vec<&Event> {
         let started = self.view_before(wait);
         let mut steps = Vec::from_iter(
             self.before(wait)
                 .take_while(|it| started_view(it).is_none()),
         );
         steps.reverse();
-        steps.extend(during);
+        steps.extend(during(&self.steps, wait));
         steps.retain(|it| view_sought(it) > started);
         // What came earlier counts only if a view change began.
         let is_entry =
@@ -318,6 +313,6 @@ mod tests {
         assert!(numbers(&early).len() > 5);
         assert_eq!(numbers(&early), numbers(&late));
         let record = late.record();
-        assert!(record.facts.kept > 0 && record.facts.events.len() < 2 * THINNING_INTERVAL);
+        assert!(record.facts.kept > 0 && record.facts.others.len() < 2 * THINNING_INTERVAL);
     }
 }

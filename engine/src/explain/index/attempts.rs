@@ -140,6 +140,7 @@ fn exchange(event: &Event) -> Option<Exchange<'_>> {
 pub(crate) struct RetryDelay {
     pub(crate) ticks: Range<Tick>,
     pub(crate) primary: ReplicaId,
+    pub(crate) taken_at: Tick,
 }
 
 /// What one replica has of a request.
@@ -193,6 +194,7 @@ impl Index {
                     delays.extend(ends.map(|(since, sent)| RetryDelay {
                         ticks: since..sent,
                         primary,
+                        taken_at: tick,
                     }));
                 }
             }

@@ -206,12 +206,7 @@ impl OpFacts {
             } => self.on_packet_end(event, (packet, from, to), fate),
             EventKind::Replied { ref reply, .. } => {
                 if let version @ Some(_) = self.version(reply.checksum) {
-                    self.facts.push(OpFact {
-                        event: event.clone(),
-                        by: None,
-                        version,
-                        did: Did::GotReply,
-                    });
+                    self.add(event, None, version, Did::GotReply);
                 }
             }
             EventKind::Acted(ref act) => self.on_action(sim, event, act.action),
@@ -243,10 +238,10 @@ impl OpFacts {
             .quorums_in(self.view.unwrap_or(run.first_view()), run.cluster.replicas)
     }
 
-    fn add(&mut self, event: &Event, by: ReplicaId, version: Option<usize>, did: Did) {
+    fn add(&mut self, event: &Event, by: Option<ReplicaId>, version: Option<usize>, did: Did) {
         self.facts.push(OpFact {
             event: event.clone(),
-            by: Some(by),
+            by,
             version,
             did,
         });
@@ -411,7 +406,7 @@ impl OpFacts {
             }
             _ => return,
         };
-        self.add(event, by, version, did);
+        self.add(event, Some(by), version, did);
     }
 
     fn leave_view(&mut self, by: ReplicaId) {
@@ -448,12 +443,7 @@ impl OpFacts {
                     (EventKind::Sent { frame, .. }, _) if carries_request(frame, &header) => {
                         self.messages.push(earlier.number);
                         if self.facts.is_empty() {
-                            self.facts.push(OpFact {
-                                event: earlier.clone(),
-                                by: None,
-                                version,
-                                did: Did::Sent,
-                            });
+                            self.add(earlier, None, version, Did::Sent);
                         }
                     }
                     (EventKind::Noted { .. }, Some(it))
@@ -467,7 +457,7 @@ impl OpFacts {
                 }
             }
         }
-        self.add(event, by, version, Did::Prepared { duplicate_of });
+        self.add(event, Some(by), version, Did::Prepared { duplicate_of });
     }
 
     fn on_view_started(
@@ -516,7 +506,7 @@ impl OpFacts {
                 verdict,
                 nack_quorum: quorums.nack,
             };
-            self.add(event, by, version, Did::StartedView(start));
+            self.add(event, Some(by), version, Did::StartedView(start));
         }
     }
 
@@ -559,15 +549,10 @@ impl OpFacts {
             (Message::Prepare { prepare, .. }, Process::Replica(to)) => {
                 let version = self.version(prepare.header.checksum);
                 if version.is_some_and(|it| self.versions[it].reached.insert(to)) {
-                    self.add(event, to, version, Did::MissedPrepare);
+                    self.add(event, Some(to), version, Did::MissedPrepare);
                 }
             }
-            _ => self.facts.push(OpFact {
-                event: event.clone(),
-                by: None,
-                version: None,
-                did: Did::Repeated,
-            }),
+            _ => self.add(event, None, None, Did::Repeated),
         }
     }
 
@@ -590,7 +575,7 @@ impl OpFacts {
             _ => return,
         };
         self.holder(at).on_disk = OnDisk::Damaged;
-        self.add(event, at, version, Did::Damaged);
+        self.add(event, Some(at), version, Did::Damaged);
     }
 
     fn on_stop(&mut self, sim: &Simulation, event: &Event, by: ReplicaId) {
@@ -615,7 +600,7 @@ impl OpFacts {
         let had_executed = self.versions[version].executed.contains(by);
         self.add(
             event,
-            by,
+            Some(by),
             Some(version),
             Did::Stopped {
                 on_disk,

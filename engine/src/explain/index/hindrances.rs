@@ -5,6 +5,7 @@ use std::ops::Range;
 use vsr::ReplicaSet;
 use vsr::events::protocol::{ProtocolEvent, SnapshotEvent};
 use vsr::ids::{Process, REPLICAS_MAX, ReplicaId, Tick};
+use vsr::kind::MessageKind;
 
 use super::Index;
 use super::survey::Survey;
@@ -45,13 +46,21 @@ impl Hindrance {
         }
     }
 
-    /// Whether nothing gets through it. A full disk and a filter let some work go on.
+    /// Whether no request can get through it. A full disk lets some work go on.
     pub(crate) fn is_total(&self) -> bool {
-        use FaultKind::{Filter, FullDisk, Hold};
-        let kind = self.fault().map(|it| it.fault.kind);
-        kind.is_some_and(|it| {
-            it.impact() != Impact::Slows && !matches!(it, Filter | FullDisk | Hold)
-        })
+        use MessageKind::{Prepare, PrepareOk, Reply, Request};
+        let needed: &[MessageKind] = match self.target {
+            (Process::Client(_), _) => &[Request],
+            (_, Process::Client(_)) => &[Reply],
+            _ => &[Prepare, PrepareOk],
+        };
+        self.fault()
+            .is_some_and(|Span { fault, .. }| match fault.kind {
+                FaultKind::Filter | FaultKind::Hold => {
+                    needed.iter().any(|&it| fault.messages.contains(it))
+                }
+                kind => kind != FaultKind::FullDisk && kind.impact() != Impact::Slows,
+            })
     }
 
     pub(crate) fn is_slowdown(&self) -> bool {
@@ -67,8 +76,9 @@ impl Hindrance {
         })
     }
 
-    pub(crate) fn is_on_disk(&self) -> bool {
-        self.fault().is_some_and(|it| it.fault.kind.is_on_disk())
+    /// Whether it keeps a replica from serving: its process is not running, or is recovering.
+    pub(crate) fn takes_out(&self, id: ReplicaId) -> bool {
+        self.replica() == Some(id) && self.fault().is_none_or(|it| !it.fault.kind.is_on_disk())
     }
 
     /// The replica that it is on, unless it is on a link.

@@ -18,14 +18,15 @@ pub(crate) mod waits;
 
 use std::ops::Range;
 
-use vsr::events::protocol::ProtocolEvent;
-use vsr::ids::{ClientId, GroupId, Op, Tick};
+use vsr::events::protocol::{Ignored, ProtocolEvent};
+use vsr::ids::{ClientId, GroupId, Op, ReplicaId, Tick};
+use vsr::kind::MessageKind;
 
 use crate::run::Simulation;
 use crate::scenario::Verb;
 use crate::trace::facts::Scope;
 use crate::trace::timeouts::Timeouts;
-use crate::trace::{Actor, Event, EventKind};
+use crate::trace::{Actor, Event, EventKind, PacketOutcome};
 use entries::OpFacts;
 
 /// Events that come within this many ticks share a step or a line.
@@ -44,6 +45,8 @@ pub(crate) struct Index {
     pub(crate) also_keeps: fn(&EventKind) -> bool,
     /// In order.
     pub(crate) events: Vec<Event>,
+    /// When a backup lost or ignored a Prepare, or its ack was lost.
+    pub(crate) failed_prepares: Vec<(Tick, ReplicaId)>,
     pub(crate) timeouts: Timeouts,
     pub(crate) ops: Vec<OpFacts>,
 }
@@ -56,6 +59,7 @@ impl Index {
             wait: Tick(0)..Tick(u64::MAX),
             also_keeps: |_| false,
             events: Vec::new(),
+            failed_prepares: Vec::new(),
             timeouts: Timeouts::default(),
             ops: Vec::new(),
         }
@@ -79,6 +83,9 @@ impl Index {
         if self.is_kept(event) || (self.also_keeps)(&event.kind) {
             self.events.push(event.clone());
         }
+        if let Some(backup) = failed_prepare(&event.kind).filter(|_| self.client.is_some()) {
+            self.failed_prepares.push((event.tick, backup));
+        }
         let mut is_about_op = false;
         for op in &mut self.ops {
             is_about_op |= op.observe(sim, event);
@@ -87,14 +94,15 @@ impl Index {
     }
 
     fn is_kept(&self, event: &Event) -> bool {
-        use ProtocolEvent::{SessionEvicted, State, VoteWithdrawn};
+        use ProtocolEvent::{ConfigurationEntered, SessionEvicted, State, VoteWithdrawn};
         use vsr::events::protocol::SnapshotEvent::TransferAbandoned;
         match event.kind {
             EventKind::Acted(ref act) => matches!(act.action.verb, Verb::Respawn(_)),
             EventKind::Skipped(ref it) => matches!(it.act.by, Actor::Person | Actor::Story),
             EventKind::Crashed { .. } | EventKind::Stopped { .. } => true,
             EventKind::Noted {
-                note: VoteWithdrawn { .. } | State(TransferAbandoned { .. }),
+                note:
+                    VoteWithdrawn { .. } | ConfigurationEntered { .. } | State(TransferAbandoned { .. }),
                 ..
             } => true,
             // A client learns of an eviction only with its next request.
@@ -125,5 +133,36 @@ impl Index {
                 .events
                 .partition_point(|it| it.tick <= ticks.end)
                 .max(first)]
+    }
+}
+
+fn failed_prepare(kind: &EventKind) -> Option<ReplicaId> {
+    use MessageKind::{Prepare, PrepareOk};
+    match *kind {
+        EventKind::Ended {
+            fate: PacketOutcome::Delivered,
+            ..
+        } => None,
+        EventKind::Ended {
+            kind: Prepare,
+            to: backup,
+            ..
+        }
+        | EventKind::Ended {
+            kind: PrepareOk,
+            from: backup,
+            ..
+        } => backup.replica(),
+        EventKind::Noted {
+            replica,
+            note:
+                ProtocolEvent::MessageIgnored {
+                    kind: Prepare,
+                    reason,
+                    ..
+                },
+            ..
+        } => (!matches!(reason, Ignored::Duplicate { .. })).then_some(replica),
+        _ => None,
     }
 }

@@ -10,7 +10,7 @@ use vsr::message::Header;
 use super::faults::FaultHistory;
 use super::harms::Harms;
 use super::requests::Requests;
-use crate::diagnosis::{Obstacle, has_settled};
+use crate::diagnosis::{has_settled, obstacle};
 use crate::run::Simulation;
 use crate::scenario::Run;
 use crate::trace::{Actor, EventKind, Recorder, Recording};
@@ -174,7 +174,7 @@ impl Survey {
                 .acted_at
                 .is_some_and(|it| it.0 + HOPELESS_TICKS <= self.now().0);
             let is_settled = self.sim.groups().iter().all(|&group| {
-                is_late && Obstacle::of(simulator, group).is_some_and(|it| it.lacks_quorum())
+                is_late && obstacle(simulator, group).is_some_and(|it| it.lacks_quorum())
                     || !self.requests.is_scripted_pending() && has_settled(simulator, group)
             });
             self.settled_checks = if is_settled {

@@ -60,20 +60,6 @@ impl Turns {
 }
 
 impl Index {
-    pub(crate) fn votes(&self) -> impl DoubleEndedIterator<Item = Vote> {
-        self.events
-            .iter()
-            .filter_map(|event| match event.decision()? {
-                (by, &ProtocolEvent::LeaveVoted { view, cause }) => Some(Vote {
-                    by,
-                    view,
-                    cause,
-                    at: Stamp::of(event),
-                }),
-                _ => None,
-            })
-    }
-
     /// `first` is the view in which the run begins.
     pub(crate) fn turns(&self, first: View) -> Turns {
         let mut turns = Vec::new();
@@ -87,8 +73,9 @@ impl Index {
                 continue;
             };
             // The first view of a configuration starts without a view change.
-            if let ProtocolEvent::ViewEntered { view, .. } | ProtocolEvent::ViewStarted { view, .. } =
-                *note
+            if let ProtocolEvent::ViewEntered { view, .. }
+            | ProtocolEvent::ConfigurationEntered { view, .. }
+            | ProtocolEvent::ViewStarted { view, .. } = *note
                 && view > turn.view
             {
                 turn.is_voted_out = matches!(

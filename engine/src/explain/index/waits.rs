@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use vsr::ReplicaSet;
 use vsr::events::protocol::{ProtocolEvent, RequestDropped};
-use vsr::ids::{ClientId, Process, ReplicaId, Tick, View};
+use vsr::ids::{ClientId, Process, REPLICAS_MAX, ReplicaId, Tick, View};
 use vsr::quorum::Quorums;
 
 use super::Index;
@@ -28,13 +28,14 @@ pub(crate) enum Reason {
     /// The quorum log has the group without a quorum.
     NoQuorum(Vec<Hindrance>),
     Timeout(Timed),
-    Hindered(ClientId, Vec<Hindrance>),
+    Hindered(ClientId, Phase, Vec<Hindrance>),
     /// The client's next attempt was the first to reach this primary, which was already serving.
     Retry {
         primary: ReplicaId,
         timeout_ticks: u64,
         tried: Vec<ReplicaId>,
-        drops: usize,
+        /// Whether a packet between the two was lost.
+        has_drops: bool,
     },
     NoRoom {
         primary: ReplicaId,
@@ -51,6 +52,17 @@ pub(crate) enum Reason {
         tried: Vec<ReplicaId>,
         primary: Option<ReplicaId>,
     },
+}
+
+/// What the group was doing while a client was hindered.
+#[derive(Clone, Copy)]
+pub(crate) enum Phase {
+    /// A primary was serving, or the hindrances are on the client's links.
+    Other,
+    /// This primary was not running or was recovering, and no view change had begun.
+    Unreplaced(ReplicaId),
+    /// This replica had yet to serve as the primary of this view.
+    Changing(ReplicaId, View),
 }
 
 /// A timeout that one or more replicas waited for.
@@ -120,9 +132,9 @@ impl Cover {
         select: &dyn Fn(&Stretch) -> Vec<Hindrance>,
     ) {
         for stretch in stretches {
-            let found = || Some(select(stretch)).filter(|it| !it.is_empty());
             self.fill(stretch.ticks.clone(), &|_| {
-                Some(Reason::Hindered(client, found()?))
+                let found = Some(select(stretch)).filter(|it| !it.is_empty())?;
+                Some(Reason::Hindered(client, stretch.phase(&found), found))
             });
         }
     }
@@ -132,10 +144,30 @@ impl Cover {
 struct Stretch<'a> {
     ticks: Range<Tick>,
     turn: &'a Turn,
+    primary: ReplicaId,
     active: Vec<&'a Hindrance>,
 }
 
 impl Stretch<'_> {
+    fn is_changing(&self) -> bool {
+        self.turn.serves_from.is_none_or(|it| it > self.ticks.start)
+    }
+
+    fn phase(&self, hindrances: &[Hindrance]) -> Phase {
+        if !hindrances
+            .iter()
+            .all(|it| it.is_among(ReplicaSet::first(REPLICAS_MAX)))
+        {
+            Phase::Other
+        } else if self.is_changing() {
+            Phase::Changing(self.primary, self.turn.view)
+        } else if hindrances.iter().any(|it| it.takes_out(self.primary)) {
+            Phase::Unreplaced(self.primary)
+        } else {
+            Phase::Other
+        }
+    }
+
     fn those(&self, is_wanted: impl Fn(&Hindrance) -> bool) -> Vec<Hindrance> {
         self.active
             .iter()
@@ -217,10 +249,14 @@ impl<'a> Spans<'a> {
         }
         if let Some(other) = other {
             let ticks = overlap(&(other.from..other.until()), &self.ticks);
-            cover.hinder(other.client, &self.stretches(&ticks), &|it| {
-                self.holding_up(it, |_| true)
+            let stretches = self.stretches(&ticks);
+            cover.hinder(other.client, &stretches, &|it| {
+                self.holding_up(it, Hindrance::is_total)
             });
             self.cover_resends(&mut cover, &ticks);
+            cover.hinder(other.client, &stretches, &|it| {
+                self.holding_up(it, |_| true)
+            });
         }
         cover.parts
     }
@@ -246,24 +282,20 @@ impl<'a> Spans<'a> {
         cover.hinder(client, stretches, &|it| {
             self.on_client_link(it, Hindrance::is_total)
         });
-        self.cover_retries(cover);
-        cover.hinder(client, stretches, &|it| self.holding_up(it, |_| true));
-        cover.hinder(client, stretches, &|it| self.on_client_link(it, |_| true));
+        self.cover_retries(cover, &uncommitted);
         for ticks in &uncommitted {
             self.cover_resends(cover, ticks);
         }
+        cover.hinder(client, stretches, &|it| self.holding_up(it, |_| true));
         cover.hinder(client, stretches, &|it| {
-            it.those(|own| own.replica() == Some(self.primary(it.turn)))
+            it.those(|own| own.replica() == Some(it.primary))
         });
         self.cover_queueing(cover, wait);
         self.cover_lost_session(cover, wait);
-        for it in stretches {
-            let changing = it.ticks.start
-                ..it.turn
-                    .serves_from
-                    .unwrap_or(it.ticks.end)
-                    .min(it.ticks.end);
-            cover.fill(changing, &|_| Some(Reason::ViewChange(it.turn.view)));
+        for it in stretches.iter().filter(|it| it.is_changing()) {
+            cover.fill(it.ticks.clone(), &|_| {
+                Some(Reason::ViewChange(it.turn.view))
+            });
         }
         for ticks in &uncommitted {
             let prepared = self
@@ -276,6 +308,7 @@ impl<'a> Spans<'a> {
                 cover.fill(overlap(&in_view, wait), &|_| Some(Reason::Uncommitted));
             }
         }
+        cover.hinder(client, stretches, &|it| self.on_client_link(it, |_| true));
         cover.fill(wait.clone(), &|gap| self.attempts(gap));
     }
 
@@ -301,7 +334,12 @@ impl<'a> Spans<'a> {
         );
         let changes = near.iter().flat_map(|it| [it.ticks.start, it.ticks.end]);
         let changes = changes
-            .chain(self.turns.0.iter().map(|it| it.from))
+            .chain(
+                self.turns
+                    .0
+                    .iter()
+                    .flat_map(|it| [it.from, it.serves_from.unwrap_or(it.from)]),
+            )
             .filter(|it| ticks.contains(it));
         let mut edges = Vec::from_iter(changes.chain([ticks.start, ticks.end]));
         edges.sort_unstable();
@@ -309,6 +347,7 @@ impl<'a> Spans<'a> {
         let stretch = |&[from, until]: &[Tick; 2]| Stretch {
             ticks: from..until,
             turn: self.turns.at(from),
+            primary: self.primary(self.turns.at(from)),
             active: near
                 .iter()
                 .copied()
@@ -322,7 +361,7 @@ impl<'a> Spans<'a> {
     /// too few to replace it. Empty otherwise.
     fn holding_up(&self, stretch: &Stretch, is_counted: fn(&Hindrance) -> bool) -> Vec<Hindrance> {
         let (primary, members, quorums) = (
-            self.primary(stretch.turn),
+            stretch.primary,
             self.members(stretch.turn),
             self.quorums(stretch.turn),
         );
@@ -337,8 +376,7 @@ impl<'a> Spans<'a> {
                 < need;
             is_short.then(|| without_moot(all))
         };
-        let stopping =
-            stretch.those(|it| is_counted(it) && it.replica() == Some(primary) && !it.is_on_disk());
+        let stopping = stretch.those(|it| is_counted(it) && it.takes_out(primary));
         if stopping.is_empty() {
             let counted =
                 stretch.those(|it| is_counted(it) && it.is_among(members) && victim(it).is_some());
@@ -353,14 +391,11 @@ impl<'a> Spans<'a> {
         stretch: &Stretch,
         is_counted: fn(&Hindrance) -> bool,
     ) -> Vec<Hindrance> {
-        let (primary, client) = (
-            self.primary(stretch.turn),
-            self.index.client.map(Process::Client),
-        );
+        let (primary, client) = (stretch.primary, self.index.client.map(Process::Client));
         stretch.those(|it| is_counted(it) && it.peer_of(primary.into()) == client)
     }
 
-    /// The faults of the client's links, if they block one with every member.
+    /// The faults of the client's links, if they block one with every member, or with the last primary of its wait.
     fn isolating_client(&self, stretch: &Stretch) -> Vec<Hindrance> {
         let peer = |it: &Hindrance| it.peer_of(self.index.client?.into())?.replica();
         let blocking = stretch.those(|it| it.is_total() && peer(it).is_some());
@@ -369,6 +404,8 @@ impl<'a> Spans<'a> {
             .without(blocking.iter().filter_map(peer).collect());
         if reached.is_empty() {
             blocking
+        } else if self.turns.end_after(stretch.ticks.start) >= self.index.wait.end {
+            self.on_client_link(stretch, Hindrance::is_total)
         } else {
             Vec::new()
         }
@@ -417,7 +454,9 @@ impl<'a> Spans<'a> {
             .iter()
             .find(is_abdication)
             .filter(|_| turn.is_voted_out || deciding.is_some());
-        for timeout in deciding.iter().chain(abdication) {
+        // A client that is not served waits for what keeps it from the primary.
+        let deciding = deciding.filter(|it| !matches!(it.kind, TimeoutKind::Unserved(..)));
+        for timeout in abdication.into_iter().chain(&deciding) {
             // A timer that runs out during a pause fires at its end, so it is not known when it began.
             let stops = self
                 .hindrances
@@ -481,23 +520,28 @@ impl<'a> Spans<'a> {
         tried
     }
 
-    fn cover_retries(&self, cover: &mut Cover) {
+    /// A retry was the reason only if the primary that took it up was serving, and went on to execute the request.
+    fn cover_retries(&self, cover: &mut Cover, uncommitted: &[Range<Tick>]) {
         for delay in self.index.retry_delays() {
             let (turn, primary) = (self.turns.at(delay.ticks.end), delay.primary);
-            let Some(serves_from) = turn.serves_from.filter(|_| self.primary(turn) == primary)
-            else {
+            let executed = uncommitted
+                .iter()
+                .find(|it| it.contains(&delay.taken_at))
+                .map_or(delay.taken_at, |it| it.end);
+            let has_served =
+                self.primary(turn) == primary && executed < self.turns.end_after(delay.ticks.end);
+            let Some(serves_from) = turn.serves_from.filter(|_| has_served) else {
                 continue;
             };
             cover.fill(
                 overlap(&delay.ticks, &(serves_from..self.ticks.end)),
                 &|gap| {
-                    let exchanges = self
+                    let mut exchanges = self
                         .index
                         .exchanges_in(gap)
                         .filter(|it| it.replica == primary && it.event.tick < gap.end);
-                    let drops = exchanges
-                        .filter(|it| matches!(it.what, Step::RequestLost(_) | Step::ReplyLost(_)))
-                        .count();
+                    let has_drops = exchanges
+                        .any(|it| matches!(it.what, Step::RequestLost(_) | Step::ReplyLost(_)));
                     let tried = self
                         .tried(gap)
                         .into_iter()
@@ -507,14 +551,14 @@ impl<'a> Spans<'a> {
                         primary,
                         timeout_ticks: self.index.longest_retry_timeout(gap),
                         tried,
-                        drops,
+                        has_drops,
                     })
                 },
             );
         }
     }
 
-    /// The primary's backoffs that ended in these ticks.
+    /// The primary's backoffs that ended in these ticks, if a resend was needed.
     fn cover_resends(&self, cover: &mut Cover, ticks: &Range<Tick>) {
         let (expired, running) = (
             &self.index.timeouts.expired,
@@ -523,11 +567,35 @@ impl<'a> Spans<'a> {
         let later = expired[expired.partition_point(|it| it.due <= ticks.start)..].iter();
         for timeout in later.chain(&running).filter(|it| it.due <= ticks.end) {
             let turn = self.turns.at(timeout.due);
-            if timeout.kind == TimeoutKind::Prepare && timeout.owner == self.primary(turn).into() {
+            if timeout.kind == TimeoutKind::Prepare
+                && timeout.owner == self.primary(turn).into()
+                && self.needed_resend(timeout)
+            {
                 let backoff = overlap(&(timeout.from.max(ticks.start)..timeout.due), &self.ticks);
                 cover.fill(backoff, &|gap| Some(self.timed(turn, timeout, &[], gap)));
             }
         }
+    }
+
+    /// Whether a Prepare or its ack failed during a backoff, at a backup that the resend could reach.
+    fn needed_resend(&self, timeout: &Timeout) -> bool {
+        let failures = &self.index.failed_prepares;
+        let during = failures[failures.partition_point(|it| it.0 < timeout.from)..]
+            .iter()
+            .take_while(|it| it.0 < timeout.due);
+        let blocking = self
+            .hindrances
+            .iter()
+            .filter(|it| it.is_total() && it.ticks.contains(&timeout.due));
+        let unreachable = blocking.filter_map(|it| {
+            it.replica()
+                .or_else(|| it.peer_of(timeout.owner)?.replica())
+        });
+        !during
+            .map(|it| it.1)
+            .collect::<ReplicaSet>()
+            .without(unreachable.collect())
+            .is_empty()
     }
 
     fn cover_queueing(&self, cover: &mut Cover, wait: &Range<Tick>) {
@@ -555,10 +623,10 @@ impl<'a> Spans<'a> {
 
     fn cover_lost_session(&self, cover: &mut Cover, wait: &Range<Tick>) {
         let events = self.index.between(wait);
-        let Some(lost) = events
+        let mut losses = events
             .iter()
-            .find(|it| matches!(it.kind, EventKind::SessionLost { .. }))
-        else {
+            .filter(|it| matches!(it.kind, EventKind::SessionLost { .. }));
+        let Some(lost) = losses.next() else {
             return;
         };
         // Every replica evicts a session.
@@ -568,10 +636,9 @@ impl<'a> Spans<'a> {
         }));
         sessions.sort_unstable();
         sessions.dedup();
+        let evictions = sessions.len().min(1 + losses.count());
         cover.fill(lost.tick..wait.end, &|_| {
-            Some(Reason::SessionLost {
-                evictions: sessions.len(),
-            })
+            Some(Reason::SessionLost { evictions })
         });
     }
 

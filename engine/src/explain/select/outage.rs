@@ -119,10 +119,18 @@ pub(crate) fn facts(
         Fact::new(event.tick, MomentKind::of(&event.kind), &words.text(None))
     }));
     if wait.is_answered {
+        let has_lost_session = notable
+            .iter()
+            .any(|it| matches!(it.kind, EventKind::SessionLost { .. }));
+        let reply = if has_lost_session {
+            events::reply_in_new_session
+        } else {
+            events::reply
+        };
         facts.push(Fact::new(
             wait.until(),
             Some(MomentKind::Reply),
-            &events::reply(wait.client, wait.ticks),
+            &reply(wait.client, wait.ticks),
         ));
     }
     sort_by_key(&mut facts, |it| it.tick);

@@ -123,6 +123,7 @@ pub(crate) fn lost_copy(fact: &OpFact, name: &str) -> Option<Words> {
             OnDisk::Inherited => "",
         },
         Did::Damaged => "",
+        Did::BootedWithout { .. } => ", when it restarted with a log that ends before it",
         Did::GotSnapshot => ", when it installed a snapshot with another entry at that op",
         _ => return None,
     };

@@ -13,7 +13,7 @@ use crate::run::Simulation;
 use crate::scenario::Verb;
 use crate::scenario::duration::duration_text;
 use crate::trace::{
-    Event, EventKind, PacketOutcome, action_summary, leave_cause_in, loss_reason_in,
+    Event, EventKind, PacketOutcome, action_summary, labels, leave_cause_in, loss_reason_in,
 };
 use crate::workload::Action;
 
@@ -40,8 +40,14 @@ fn of_others(kind: &EventKind, count: u8) -> Option<String> {
             client,
             to,
             attempts: attempts @ 1..,
+            request,
             ..
-        } => retry(client, "its request", to, attempts),
+        } => retry(
+            client,
+            &format!("its {}", labels::request(request)),
+            to,
+            attempts,
+        ),
         EventKind::SessionLost { client, .. } => format!("C{client} lost its session"),
         EventKind::Ended {
             from: Client(client),
@@ -194,6 +200,14 @@ pub(crate) fn retry(client: ClientId, what: &str, to: ReplicaId, earlier: u32) -
     format!(
         "C{client} sent {what} again, to R{to} (attempt {})",
         earlier + 1
+    )
+}
+
+/// For a wait in which the client lost its session, and with it the request.
+pub(crate) fn reply_in_new_session(client: ClientId, waited_ticks: u64) -> String {
+    format!(
+        "C{client} got a reply in a new session, after {} in all",
+        duration_text(waited_ticks)
     )
 }
 

@@ -7,9 +7,9 @@ use super::events::full_part;
 use super::faults::state_words;
 use super::{Words, with_curly_apostrophes};
 use crate::explain::index::hindrances::{Cause, Hindrance};
-use crate::explain::index::waits::{Reason, Timed};
+use crate::explain::index::waits::{Phase, Reason, Timed};
 use crate::scenario::duration::duration_text;
-use crate::trace::labels::{count, list};
+use crate::trace::labels::list;
 use crate::trace::timeouts::TimeoutKind;
 
 /// Completes "For 2 s, ".
@@ -18,15 +18,24 @@ pub(crate) fn reason(reason: &Reason, client: ClientId) -> String {
         Reason::NoQuorum(hindrances) if hindrances.is_empty() => "there was no quorum".into(),
         Reason::NoQuorum(hindrances) => format!("there was no quorum: {}", states(hindrances)),
         Reason::Timeout(timed) => timeout(timed),
-        Reason::Hindered(client, hindrances) => {
-            format!("C{client} waited while {}", states(hindrances))
+        Reason::Hindered(client, phase, hindrances) => {
+            let states = states(hindrances);
+            match phase {
+                Phase::Other => format!("C{client} waited while {states}"),
+                Phase::Unreplaced(primary) => format!(
+                    "no view change had begun to replace R{primary}, and C{client} waited while {states}"
+                ),
+                Phase::Changing(primary, view) => format!(
+                    "C{client} waited for R{primary} to become primary in view {view}, while {states}"
+                ),
+            }
         }
         Reason::Uncommitted => "a primary had the request, and lacked a quorum of acks".into(),
         Reason::Retry {
             primary,
             timeout_ticks,
             tried,
-            drops,
+            has_drops,
         } => {
             let timeout = duration_text(*timeout_ticks);
             let mut text = format!(
@@ -35,12 +44,9 @@ pub(crate) fn reason(reason: &Reason, client: ClientId) -> String {
             if !tried.is_empty() {
                 text += &format!(": it tried {}, and only the primary answers", list(tried));
             }
-            if *drops > 0 {
+            if *has_drops {
                 let mark = if tried.is_empty() { ':' } else { ';' };
-                text += &format!(
-                    "{mark} the network dropped {} between the two",
-                    count(*drops as u64, "packet")
-                );
+                text += &format!("{mark} the network dropped packets between the two");
             }
             text
         }
@@ -95,11 +101,12 @@ fn timeout(timed: &Timed) -> String {
             "could not commit, and waited to abdicate".into()
         }
         TimeoutKind::Commit(_) => format!("saw R{primary} commit nothing, and waited to vote"),
-        TimeoutKind::Unserved(_, client) => format!("waited for R{primary} to serve C{client}"),
-        TimeoutKind::Retry(to) => format!("waited for a reply from R{to}"),
-        TimeoutKind::Snapshot => "waited for a snapshot".into(),
+        TimeoutKind::Unserved(..) | TimeoutKind::Retry(_) | TimeoutKind::Snapshot => {
+            "waited".into()
+        }
         TimeoutKind::Probes => {
-            return format!("{who} probed for the current view, and got no answer");
+            let rule = "a recovering replica joins a view change only once its probes time out";
+            return format!("{who} probed for the current view, and no primary answered ({rule})");
         }
         TimeoutKind::Prepare => {
             return format!(

@@ -111,7 +111,7 @@ test("a line with a wrong length, start, replica, timeout, state or shape fails 
     [/timeout of 5 s/, "timeout of 6 s", /a line is true: view-change-timeout/],
     [/which was down/, "which was paused", /R1 paused covers 0 /],
     [/start view 1/, "start view 2", /a line is true: view-change-timeout/],
-    [/waited for R1.*/, "probed for the current view, and got no answer.", /a recovering replica probed/],
+    [/waited for R1.*/, "probed for the current view, and no primary answered (a recovering replica waits).", /a recovering replica probed/],
     [/R2, R3 and R4 waited for R1.*/, "R0 and R2 were down.", /R2 down covers 0 /],
     [/R2, R3 and R4 waited for R1.*/, "R2 was cut off from R3.", /2to3 cut covers 0 /],
     [/waited for R1.*/, "were busy.", /a line has a known shape/],

@@ -156,13 +156,8 @@ function retry(context, primary, client, length, names, drops) {
     const last = attempts.find((it) => it.from >= until && (it.count === 1 || reaches(it)));
     return last?.count > 1 && covered(spans.primary(primary), { from: until, until: last.from }) === last.from - until;
   };
-  const isDropped = ({ from, to, fate }) => [from, to].includes(String(primary)) && !/null|delivered|target-down/.test(fate);
-  const dropped = (from, until, kinds) =>
-    packets.filter((row) => from <= row.tick && row.tick <= until && kinds.test(row.kind) && isDropped(row)).length;
-  const areCounted = (window) => {
-    const { from } = attempts.find((it) => overlaps(it, window)) ?? window;
-    return dropped(window.from + 1, window.until - 1, /^(Request|Reply)$/) <= drops && drops <= dropped(from, window.until, /./);
-  };
+  const isDropped = ({ from, to, fate }) => [from, to].includes(String(primary)) && !/null|delivered/.test(fate);
+  const hasDrops = ({ from, until }) => packets.some((row) => from <= row.tick && row.tick <= until && /^(Request|Reply)$/.test(row.kind) && isDropped(row));
   // A redirect makes a client retry before its timeout.
   const runs = attempts.filter(({ from, until, next }) => next?.moment === "retry" && until - from <= length);
   const hasExpired = (window) => runs.some((it) => overlaps(it, window) && it.until - it.from === length);
@@ -171,7 +166,7 @@ function retry(context, primary, client, length, names, drops) {
     { name: `C${client}’s retry timer`, spans: runs, share: TIMER_SHARE, whole: hasExpired },
     { name: `the retries reaching R${primary}`, whole: endsAtPrimary },
     ...(names ? [tried(context, client, names, primary)] : []),
-    ...(drops ? [{ name: "the dropped messages", whole: areCounted }] : []),
+    ...(drops ? [{ name: "the dropped messages", whole: hasDrops }] : []),
   ];
 }
 
@@ -256,16 +251,7 @@ const SHAPES = [
         return { ...timer(it, id, "abdicate", length, isIts), frame: undefined };
       }),
   ],
-  [
-    "unserved-timeout",
-    "WHO waited for REPLICA to serve CLIENT TIMEOUT",
-    (it, who, primary, client, length) =>
-      named(it, who, primary).map((id) => {
-        const isIts = ({ row }) => row.text.includes(`C${client} has`) && row.text.includes(`R${primary} has`);
-        return { ...timer(it, id, "unserved", length, isIts), frame: undefined };
-      }),
-  ],
-  ["probe-timeout", "WHO probed for the current view, and got no answer", probes],
+  ["probe-timeout", "WHO probed for the current view, and no primary answered \\(a recovering replica .*\\)", probes],
   [
     "prepare-timeout",
     "REPLICA lacked acks, and waited for its backoff timer to resend the Prepare",
@@ -283,7 +269,7 @@ const SHAPES = [
   [
     "retry-timeout",
     "REPLICA was primary, but CLIENT was waiting to retry TIMEOUT(?:: it tried NAMES, and only the primary answers)?" +
-      "(?:[:;,](?: and)? the network dropped NUMBER packets? between the two)?",
+      "([:;] the network dropped packets between the two)?",
     retry,
   ],
   [
@@ -328,6 +314,28 @@ const SHAPES = [
   ],
   ["acks", "a primary had the request, and lacked a quorum of acks", uncommitted],
   ["fault", "CLIENT waited while (.*)", waitedWhile],
+  [
+    "fault",
+    "no view change had begun to replace REPLICA, and CLIENT waited while (.*)",
+    (it, primary, client, text) => {
+      const entered = ({ from }) => it.witness.of("view-change", "configuration").filter(({ tick }) => tick <= from);
+      const isItsTurn = (window) => entered(window).length === 0 || it.witness.primaryOf(Math.max(...entered(window).map(({ view }) => view))) === primary;
+      const isNew = (window) => (row) => isInside(window, row) && entered(window).every(({ view }) => view < row.view);
+      const hasNotBegun = (window) => isItsTurn(window) && !it.witness.of("view-change").some(isNew(window));
+      return waitedWhile(it, client, text)?.concat({ name: `R${primary} not being replaced`, whole: hasNotBegun });
+    },
+  ],
+  [
+    "fault",
+    "CLIENT waited for REPLICA to become primary in VIEW, while (.*)",
+    (it, client, primary, view, text) => {
+      const isIts = (row) => viewNumber(row.view) === view && it.witness.primaryOf(row.view) === primary;
+      const isAwaited = ({ from, until }) =>
+        it.witness.of("view-change", "configuration", "start-view").some((row) => isIts(row) && row.tick <= from) &&
+        !it.witness.of("joined").some((row) => isIts(row) && row.replica === primary && row.tick < until);
+      return waitedWhile(it, client, text)?.concat({ name: `view ${view} being awaited`, whole: isAwaited });
+    },
+  ],
   ["unknown", ".*", () => undefined],
 ].map(([kind, text, read]) => ({ kind, pattern: shape(text), read }));
 
@@ -416,7 +424,7 @@ function lacksQuorum({ replicas, links, view, effective_quorums: quorums, active
 const isIn = (phases) => (frame) => phases.split(" ").includes(frame.diagnosis.phase);
 const isHeartbeatTimeout = ({ moment, text }) => moment === "timeout" && text.includes("no heartbeat");
 const isHeartbeatNotDue = ({ replicas, knobs }) =>
-  replicas.flatMap(({ timers }) => timers).every(({ timer, of, left }) => timer !== "heartbeat-wait" || of - left <= knobs.heartbeat_ticks);
+  replicas.flatMap(({ timers, paused }) => (paused ? [] : timers)).every(({ timer, of, left }) => timer !== "heartbeat-wait" || of - left <= knobs.heartbeat_ticks);
 
 /** A timer can run without holding anyone up, so the diagnosis inside these kinds of part must agree that it did. */
 const DIAGNOSES = {

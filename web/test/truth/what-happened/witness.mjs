@@ -243,7 +243,10 @@ export class Witness {
     const isBlock = ({ op, view }) => op === entry.op && view === entry.view;
     if (!isInWal || !(listed ? listed.checksum === entry.checksum : disks[id].wal.some(isBlock))) return false;
     const isHere = (row) => row.replica === id && row.op === entry.op && row.tick <= tick;
-    return this.of("prepared", "handover", "stored", "truncation").findLast(isHere)?.moment !== "truncation";
+    const last = this.of("prepared", "handover", "stored", "truncation").findLast(isHere);
+    // A boot can end the log before an entry whose block is still in the WAL.
+    const isCutOff = (row) => row.replica === id && row.number > last?.number && row.tick <= tick && bootHead(row) < entry.op;
+    return last?.moment !== "truncation" && !this.of("recovery").some(isCutOff);
   }
 
   mayHold(id, tick, entries = this.own) {
@@ -269,4 +272,5 @@ export class Witness {
   }
 }
 
+const bootHead = ({ text }) => Number(/^recovered from disk.* head op (\d+)/.exec(text)?.[1]);
 const isHandover = ({ moment }) => moment === "handover";

@@ -10,7 +10,7 @@ use super::follow::SubjectReplay;
 use super::subject::{FollowedEntry, Subject};
 use super::types::SentenceKind;
 use crate::explain::index::MOMENT_TICKS;
-use crate::explain::index::requests::Stamp;
+use crate::explain::index::requests::{Answer, Stamp};
 use crate::explain::index::survey::{Survey, ViewStart};
 use crate::explain::index::waits::{Part, Spans};
 use crate::explain::words::Words;
@@ -174,6 +174,10 @@ impl Findings<'_> {
 
     pub(super) fn outcome_at(&self) -> Tick {
         self.subject.outcome_at(self.survey)
+    }
+
+    pub(super) fn answer(&self) -> Option<Answer> {
+        self.subject.request(self.survey)?.answer
     }
 
     pub(super) fn name(&self) -> String {

@@ -6,8 +6,7 @@ use vsr::ids::{Process, Tick};
 
 use super::candidate::{Candidate, Findings, Rank};
 use super::types::SentenceKind;
-use crate::diagnosis::membership::inspect_running;
-use crate::diagnosis::{Blocker, Obstacle};
+use crate::diagnosis::{Blocker, obstacle};
 use crate::explain::index::LONG_TICKS;
 use crate::explain::index::MOMENT_TICKS;
 use crate::explain::index::harms::Harm;
@@ -20,9 +19,6 @@ use crate::scenario::fault_sources;
 use crate::scenario::words::join_with_and;
 use crate::trace::labels::process;
 use crate::trace::outage::Wait;
-
-/// The lagging replicas whose waits the closing step quotes.
-const BLOCKERS_MAX: usize = 2;
 
 /// The other violations that the closing step names.
 const HARMS_MAX: usize = 2;
@@ -278,39 +274,23 @@ impl Findings<'_> {
         }
     }
 
-    pub(super) fn obstacle(&self) -> Option<Obstacle> {
-        Obstacle::of(self.survey.sim.simulator(), self.subject.group)
+    pub(super) fn obstacle(&self) -> Option<Blocker> {
+        obstacle(self.survey.sim.simulator(), self.subject.group)
     }
 
-    /// What blocks the group at the end, and what the replicas that are behind are waiting for.
+    /// What blocks the group at the end, and which replicas are behind.
     fn final_state(&self) -> Option<String> {
         let (sim, group) = (&self.survey.sim, self.subject.group);
-        let blocker = self.obstacle().map(|it| it.blocker);
+        let blocker = self.obstacle();
         let mut clauses = Vec::from_iter(blocker.map(|it| it.clause()));
-        let (progress, mut behind, mut blockers) =
-            (sim.record().progress(group), ReplicaSet::NONE, Vec::new());
-        inspect_running(
-            sim.simulator(),
-            group,
-            sim.members_in(group),
-            &mut |id, replica| {
-                if progress.lag(replica.complete_through(), sim.now()) > 0 {
-                    behind.insert(id);
-                    Blocker::of_replica(replica)
-                        .into_iter()
-                        .filter(|it| {
-                            !it.is_routine() && blocker.is_none_or(|known| known.kind != it.kind)
-                        })
-                        .for_each(|it| it.add_to(&mut blockers));
-                }
-            },
-        );
+        let behind: ReplicaSet = sim
+            .members_in(group)
+            .iter()
+            .filter(|&id| self.follow.followed.read(sim, id, None).is_behind)
+            .collect();
         if !behind.is_empty() {
             let are = if behind.len() == 1 { "is" } else { "are" };
-            let awaited = Vec::from_iter(blockers.iter().take(BLOCKERS_MAX).map(Blocker::clause))
-                .join(", and ");
-            let colon = if awaited.is_empty() { "" } else { ": " };
-            clauses.push(format!("{behind} {are} still behind{colon}{awaited}"));
+            clauses.push(format!("{behind} {are} still behind"));
         }
         (!clauses.is_empty()).then(|| format!("At the end, {}.", clauses.join("; ")))
     }

@@ -10,13 +10,13 @@ use crate::explain::index::MOMENT_TICKS;
 use crate::explain::index::harms::{Fate, Harm};
 use crate::explain::index::requests::Stamp;
 use crate::explain::index::survey::ViewStart;
-use crate::explain::index::views::Vote;
 use crate::explain::index::waits::{Reason, length};
 use crate::explain::words::Words;
 use crate::explain::words::events;
 use crate::oracle::{Invariant, Violation};
 use crate::scenario::words::join_with_and;
 use crate::sim::roles::Role;
+use crate::trace::facts::{is_vote, started_view, view_sought};
 use crate::trace::timeouts::TimeoutKind;
 
 /// The text of a search for a linearization lists a whole history.
@@ -39,11 +39,7 @@ impl Findings<'_> {
             .at(start.tick)
             .held;
         // Once an entry is acknowledged, another attempt's is no substitute for it.
-        let answer = self
-            .subject
-            .request(self.survey)
-            .and_then(|it| it.answer)
-            .filter(|it| it.at.event < start.event);
+        let answer = self.answer().filter(|it| it.at.event < start.event);
         let earlier = self.own_entries().filter(|it| {
             it.entry.at.event < start.event
                 && answer.is_none_or(|answer| answer.checksum == it.entry.checksum)
@@ -108,46 +104,49 @@ impl Findings<'_> {
         }
     }
 
-    /// The last vote of each replica for a view change that had not ended by a violation, if the latest was just before it.
+    /// The votes for a view change that had not ended by a violation, if the latest was just before it.
     fn last_votes(&self) -> Vec<Candidate> {
-        let Some(harmed) = self
+        let Some(violation) = self
             .subject
             .harm
             .as_ref()
-            .and_then(|it| Some(it.violation.as_ref()?.tick))
+            .and_then(|it| it.violation.as_ref())
         else {
             return Vec::new();
         };
-        let votes = || self.follow.index.votes().filter(|it| it.at.tick <= harmed);
-        let is_told = |view| self.views().any(|it| it.view > view && it.tick <= harmed);
-        let Some(Vote {
-            by: latest, view, ..
-        }) = votes()
-            .next_back()
-            .filter(|it| !is_told(it.view) && it.at.tick.0 + LONG_TICKS >= harmed.0)
+        let recent = self
+            .follow
+            .index
+            .between(&(Tick(0)..violation.tick))
+            .iter()
+            .rev();
+        let votes = recent
+            .take_while(|it| started_view(it).is_none())
+            .filter(|it| is_vote(it));
+        let Some(latest) = votes
+            .clone()
+            .next()
+            .filter(|it| it.tick.0 + LONG_TICKS >= violation.tick.0)
         else {
             return Vec::new();
         };
-        let is_about_votes =
-            self.subject.harm.as_ref().and_then(Harm::invariant) == Some(Invariant::StablePrimary);
-        let voters = self
-            .histories()
-            .map(|it| it.0)
-            .filter(|&it| is_about_votes || it == latest);
-        let last = voters.filter_map(|id| votes().rfind(|it| (it.by, it.view) == (id, view)));
-        last.map(
-            |Vote {
-                 by,
-                 view,
-                 cause,
-                 at,
-             }| {
-                let reason = events::vote_reason(view, cause, self.replica_count());
-                let text = format!("R{by} voted for a view change: {reason}");
-                Candidate::of_event(SentenceKind::Vote, Rank::Relevant, at, text).weighing(u64::MAX)
-            },
-        )
-        .collect()
+        let last_of = |id| {
+            votes.clone().find(|it| {
+                it.decision().is_some_and(|it| it.0 == id) && view_sought(it) == view_sought(latest)
+            })
+        };
+        let told = match violation.property {
+            Invariant::StablePrimary => {
+                Vec::from_iter(self.survey.sim.replica_ids().filter_map(last_of))
+            }
+            _ => vec![latest],
+        };
+        let candidate = |vote| {
+            let text = events::event(&self.follow.sim, vote).text(None);
+            Candidate::of_event(SentenceKind::Vote, Rank::Relevant, Stamp::of(vote), text)
+                .weighing(u64::MAX)
+        };
+        told.into_iter().map(candidate).collect()
     }
 
     /// A new primary may have to fetch ops before it acts as one. `None` if it did not within a moment, or by the harm.
@@ -300,7 +299,7 @@ impl Findings<'_> {
         let mut remark = String::new();
         let text = match (harm.invariant(), self.subject.name(self.survey)) {
             (Some(invariant), name) => {
-                let answer = self.subject.request(self.survey).and_then(|it| it.answer);
+                let answer = self.answer();
                 let lost = answer.zip(name).filter(|_| harm.fate == Some(Fate::Lost));
                 let named = harm.violation.as_ref().and_then(|it| it.op);
                 let is_view_told = self

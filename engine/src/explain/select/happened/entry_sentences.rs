@@ -30,10 +30,7 @@ impl Findings<'_> {
             let (entry, name) = (followed.entry, &followed.name);
             let primary = entry.primary;
             let sent = self.subject.request(self.survey).and_then(|it| it.sent);
-            let answered = self
-                .subject
-                .request(self.survey)
-                .and_then(|it| Some(it.answer?.at.tick));
+            let answered = self.answer().map(|it| it.at.tick);
             let attempts = self
                 .subject
                 .request(self.survey)
@@ -101,7 +98,7 @@ impl Findings<'_> {
     /// The backups that received an entry of the subject before its client had a reply.
     fn copies(&self) -> Vec<Candidate> {
         let entries = &self.follow.followed.entries;
-        let answer = self.subject.request(self.survey).and_then(|it| it.answer);
+        let answer = self.answer();
         let end = answer.map_or(self.outcome_at(), |it| it.at.tick);
         let copies = self
             .received()
@@ -117,7 +114,7 @@ impl Findings<'_> {
     }
 
     fn tell_commits(&self, candidates: &mut Vec<Candidate>) {
-        let answer = self.subject.request(self.survey).and_then(|it| it.answer);
+        let answer = self.answer();
         let mut executions = 0;
         for commit in self.follow.commits() {
             let FollowedEntry {

@@ -237,7 +237,7 @@ fn waiting_overlap(findings: &Findings, incident: &Incident) -> u64 {
         .iter()
         .take_while(|it| it.ticks.start < active.end)
         .filter(|part| match &part.reason {
-            Reason::NoQuorum(hindrances) | Reason::Hindered(_, hindrances) => {
+            Reason::NoQuorum(hindrances) | Reason::Hindered(.., hindrances) => {
                 hindrances.iter().any(|it| {
                     it.fault()
                         .is_some_and(|it| it.incident == Some(incident.id))

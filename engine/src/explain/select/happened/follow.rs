@@ -5,7 +5,6 @@ use std::ops::Range;
 use vsr::ReplicaSet;
 use vsr::events::protocol::{MergeOutcome, ProtocolEvent};
 use vsr::ids::{ReplicaId, Tick};
-use vsr::kind::MessageKind;
 use vsr::written::RuleName;
 
 use super::cells::{Followed, ReplicaHistory};
@@ -275,10 +274,7 @@ impl SubjectReplay {
 fn is_followed(kind: &EventKind) -> bool {
     match kind {
         EventKind::Sent { .. } => false,
-        EventKind::Ended { kind, fate, .. } => {
-            matches!(kind, MessageKind::Request | MessageKind::Reply)
-                && *fate != PacketOutcome::Delivered
-        }
+        EventKind::Ended { fate, .. } => *fate != PacketOutcome::Delivered,
         _ => true,
     }
 }

@@ -121,10 +121,7 @@ impl Findings<'_> {
             (true, false) if request.abandoned.is_some() => {
                 format!("{name} got no reply, and its outcome is unknown")
             }
-            (true, false) => format!(
-                "{name} has had no reply for {waited}{}",
-                self.circumstance(&ticks)
-            ),
+            (true, false) => format!("{name} has had no reply for {waited}{mainly}"),
             (true, true) if self.survived_view().is_some() => {
                 format!(
                     "{name} was acknowledged, and survived {}",
@@ -141,7 +138,7 @@ impl Findings<'_> {
                 it.ticks > 2 * (ticks.end.0 - ticks.start.0) && it.until() > ticks.start
             }) {
                 Some(other) => format!(
-                    "{name} was acknowledged after {waited}, but client C{} {} {} for a request of its own",
+                    "{name} was acknowledged after {waited}, but client C{} {} {} for another request",
                     other.client,
                     if other.is_answered {
                         "waited"
@@ -150,7 +147,7 @@ impl Findings<'_> {
                     },
                     duration_text(other.ticks)
                 ),
-                None if mainly.is_empty() => format!(
+                None if mainly.is_empty() && length(&ticks) <= LONG_TICKS => format!(
                     "{name} was acknowledged after {waited}{}",
                     self.circumstance(&ticks)
                 ),
@@ -159,20 +156,11 @@ impl Findings<'_> {
         }
     }
 
-    /// The replicas that were out of action for a whole brief wait, or that leave no quorum at the end of a long one.
+    /// The replicas that were out of action for the whole of a brief wait, as a clause. It claims no cause.
     fn circumstance(&self, ticks: &Range<Tick>) -> String {
-        let lacks_quorum = self
-            .parts
-            .iter()
-            .any(|it| it.ticks.end == ticks.end && kind_of(it) == WaitPartKind::NoQuorum);
-        let since = match length(ticks) {
-            _ if lacks_quorum => ticks.end,
-            ..=LONG_TICKS => ticks.start,
-            _ => return String::new(),
-        };
         let those = |is_wanted: fn(ReplicaState) -> bool| -> ReplicaSet {
             self.histories()
-                .filter(|it| is_wanted(it.1.at(since)) && is_wanted(it.1.at(ticks.end)))
+                .filter(|it| is_wanted(it.1.at(ticks.start)) && is_wanted(it.1.at(ticks.end)))
                 .map(|it| it.0)
                 .collect()
         };

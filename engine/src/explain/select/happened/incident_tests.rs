@@ -54,6 +54,13 @@ fn a_wait_is_told_by_the_span_that_held_it_up() {
             &["waited for a heartbeat"],
         ),
         (
+            format!(
+                "{FREE_PLAY}&act=100.cut.c1-0_300.crash.1_300.crash.2_900.restart.1_1000.heal&at=1500"
+            ),
+            &["C1 waited while C1 was cut off from R0"],
+            &["without a quorum"],
+        ),
+        (
             "v=1&load=0.2&act=2s.fill.0_2s.fill.1_2s.fill.2&at=60s".into(),
             &[
                 "no disk space for a checkpoint",
@@ -65,6 +72,36 @@ fn a_wait_is_told_by_the_span_that_held_it_up() {
     ] {
         assert_account(&url, facts, falsehoods);
     }
+}
+
+#[test]
+fn a_fault_takes_no_time_that_it_could_not_cost() {
+    let quiet = "v=1&seed=211&load=0&retry=50&ordered=yes";
+    for (acts, reason, falsehood) in [
+        (
+            "150.slow.1.2_150.slow.2.2_200.cut.0-12_201.send.c0.milk_550.join.0-12",
+            "backoff timer",
+            "were slow",
+        ),
+        (
+            "150.delay.c0to0.1_201.send.c0.milk_204.set.loss.1000000_500.set.loss.0",
+            "backoff timer",
+            "waited while",
+        ),
+        (
+            "150.filter.0toc0.Reply_201.send.c0.milk_700.heal",
+            "from R0 to C0 was filtered",
+            "retries",
+        ),
+    ] {
+        assert_account(
+            &format!("{quiet}&act={acts}&at=1500"),
+            &[reason],
+            &[falsehood],
+        );
+    }
+    let far = "v=1&seed=211&load=0&regions=3&region-latency=60&client-regions=3&act=500.send.c0.milk&at=1500";
+    assert_account(far, &["lacked a quorum of acks"], &["backoff"]);
 }
 
 #[test]

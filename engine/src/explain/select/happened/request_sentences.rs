@@ -11,7 +11,6 @@ use crate::explain::index::requests::{Purpose, Request, Stamp};
 use crate::explain::words::Words;
 use crate::explain::words::events;
 use crate::scenario::Verb;
-use crate::scenario::duration::duration_text;
 use crate::trace::{Event, EventKind};
 use vsr::events::protocol::{ProtocolEvent, RequestDropped};
 use vsr::ids::Tick;
@@ -256,10 +255,7 @@ impl Findings<'_> {
             ))
         });
         if let Some((answer, ticks)) = later {
-            let text = format!(
-                "C{client} got a reply in a new session, after {} in all",
-                duration_text(ticks)
-            );
+            let text = events::reply_in_new_session(client, ticks);
             candidates.push(Candidate::of_event(
                 SentenceKind::Reply,
                 Rank::Essential,

@@ -42,9 +42,10 @@ impl Findings<'_> {
                 ..candidate
             });
         }
+        let record = self.follow.sim.record();
         candidates.extend(
-            self.transfer_loops()
-                .iter()
+            record
+                .transfer_loops(self.subject.group)
                 .filter_map(|it| self.loop_sentence(it)),
         );
         merged(count_repeats(candidates))
@@ -93,15 +94,6 @@ impl Findings<'_> {
             ProtocolEvent::State(TransferFinished { .. }) => aside.and(Some(Rank::Background)),
             _ => None,
         }
-    }
-
-    fn transfer_loops(&self) -> Vec<TransferSeries> {
-        self.follow
-            .sim
-            .record()
-            .transfer_loops(self.subject.group)
-            .copied()
-            .collect()
     }
 
     pub(super) fn is_in_loop(&self, replica: ReplicaId, tick: Tick) -> bool {

@@ -205,8 +205,6 @@ pub(crate) enum WaitPartKind {
     ViewChangeTimeout,
     /// A primary that could not commit had yet to abdicate.
     AbdicationTimeout,
-    /// Backups waited for the primary to serve a client.
-    UnservedTimeout,
     /// A recovering replica's probes went unanswered.
     ProbeTimeout,
     /// The primary waited to resend a Prepare.

@@ -10,6 +10,7 @@ use crate::explain::index::Index;
 use crate::explain::index::hits::{Hits, is_stall};
 use crate::explain::proof::divergence::Divergence;
 use crate::explain::proof::last_chance::LastChance;
+use crate::explain::words::events;
 use crate::oracle::{BrokenAssumption, Invariant, Violation};
 use crate::run::monitor::Monitor;
 use crate::run::{Simulation, VerdictKind};
@@ -289,7 +290,10 @@ impl Explanation {
                 .filter_map(|it| Some(HistoryLine::of(sim, it.restore.as_ref()?))),
         );
         if !is_liveness {
-            added.extend(self.view_starts().map(|it| HistoryLine::of(sim, it)));
+            added.extend(
+                self.view_starts()
+                    .map(|it| HistoryLine::new(it, events::logged(sim, it))),
+            );
         }
         let end = self.end.as_ref();
         let (tick, step) = (violation.tick, end.map_or(0, |end| end.step));
