@@ -135,6 +135,8 @@ pub(crate) struct OpFact {
 #[derive(Default)]
 struct Holder {
     version: Option<usize>,
+    /// The version in the log with which it started a view. It may lack the body.
+    listed: Option<usize>,
     on_disk: OnDisk,
     is_down: bool,
     /// Whether it is a primary that has yet to commit the op.
@@ -308,7 +310,7 @@ impl OpFacts {
                 if commit_max >= ours && std::mem::take(&mut self.holder(by).is_counting) =>
             {
                 (
-                    held,
+                    self.holder(by).listed.or(held),
                     Did::Committed {
                         acks: self.holder(by).acks.clone(),
                         quorum: self.quorums(sim).replication,
@@ -411,7 +413,7 @@ impl OpFacts {
 
     fn leave_view(&mut self, by: ReplicaId) {
         let holder = self.holder(by);
-        (holder.is_counting, holder.verdict) = (false, None);
+        (holder.is_counting, holder.listed, holder.verdict) = (false, None, None);
         holder.acks.clear();
     }
 
@@ -485,9 +487,7 @@ impl OpFacts {
             .and_then(|it| self.version(it.checksum));
         let holder = self.holder(by);
         holder.is_counting = is_open;
-        if version.is_some() && holder.version != version {
-            (holder.version, holder.on_disk) = (version, OnDisk::Pending);
-        }
+        holder.listed = version;
         let verdict = holder.verdict.take().filter(|it| it.is_kept == is_kept);
         let mut is_news = is_open;
         for (index, known) in self.versions.iter_mut().enumerate() {

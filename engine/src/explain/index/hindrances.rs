@@ -63,6 +63,10 @@ impl Hindrance {
             })
     }
 
+    pub(crate) fn is_on_client_link(&self) -> bool {
+        !self.is_among(ReplicaSet::first(REPLICAS_MAX))
+    }
+
     pub(crate) fn is_slowdown(&self) -> bool {
         self.fault()
             .is_some_and(|it| it.fault.kind.impact() == Impact::Slows)

@@ -5,6 +5,8 @@ use vsr::ids::{ReplicaId, Tick, View};
 
 use super::Index;
 use super::requests::Stamp;
+use crate::scenario::Run;
+use crate::trace::EventKind;
 
 /// A replica's vote to leave a view.
 #[derive(Clone, Copy)]
@@ -22,6 +24,8 @@ pub(crate) struct Turn {
     pub(crate) is_started: bool,
     /// When its primary began to serve.
     pub(crate) serves_from: Option<Tick>,
+    /// When its primary first stopped. It never serves in this view again.
+    pub(crate) stopped_at: Option<Tick>,
     /// The votes to leave it that were not withdrawn, oldest first.
     pub(crate) votes: Vec<Vote>,
     /// Whether those votes ended it.
@@ -29,12 +33,19 @@ pub(crate) struct Turn {
 }
 
 impl Turn {
+    /// Since when its primary had been serving at a tick, if it was.
+    pub(crate) fn serving_at(&self, tick: Tick) -> Option<Tick> {
+        self.serves_from
+            .filter(|&it| it <= tick && self.stopped_at.is_none_or(|it| it > tick))
+    }
+
     fn new(view: View, from: Tick) -> Self {
         Self {
             view,
             from,
             is_started: false,
             serves_from: None,
+            stopped_at: None,
             votes: Vec::new(),
             is_voted_out: false,
         }
@@ -60,15 +71,21 @@ impl Turns {
 }
 
 impl Index {
-    /// `first` is the view in which the run begins.
-    pub(crate) fn turns(&self, first: View) -> Turns {
+    pub(crate) fn turns(&self, run: &Run) -> Turns {
         let mut turns = Vec::new();
         let mut turn = Turn {
             is_started: true,
             serves_from: Some(Tick(0)),
-            ..Turn::new(first, Tick(0))
+            ..Turn::new(run.first_view(), Tick(0))
         };
         for event in &self.events {
+            if let EventKind::Crashed { replica, .. } | EventKind::Stopped { replica, .. } =
+                event.kind
+                && replica == turn.view.primary(run.cluster.replicas)
+                && turn.serves_from.is_some()
+            {
+                turn.stopped_at.get_or_insert(event.tick);
+            }
             let Some((by, note)) = event.decision() else {
                 continue;
             };

@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use vsr::ReplicaSet;
 use vsr::events::protocol::{ProtocolEvent, RequestDropped};
-use vsr::ids::{ClientId, Process, REPLICAS_MAX, ReplicaId, Tick, View};
+use vsr::ids::{ClientId, Process, ReplicaId, Tick, View};
 use vsr::quorum::Quorums;
 
 use super::Index;
@@ -154,10 +154,7 @@ impl Stretch<'_> {
     }
 
     fn phase(&self, hindrances: &[Hindrance]) -> Phase {
-        if !hindrances
-            .iter()
-            .all(|it| it.is_among(ReplicaSet::first(REPLICAS_MAX)))
-        {
+        if hindrances.iter().any(Hindrance::is_on_client_link) {
             Phase::Other
         } else if self.is_changing() {
             Phase::Changing(self.primary, self.turn.view)
@@ -196,10 +193,7 @@ impl<'a> Spans<'a> {
         survey: &'a Survey,
         ticks: Range<Tick>,
     ) -> Self {
-        let (turns, hindrances) = (
-            index.turns(sim.run().first_view()),
-            index.hindrances(survey, &ticks),
-        );
+        let (turns, hindrances) = (index.turns(sim.run()), index.hindrances(survey, &ticks));
         Self {
             index,
             survey,
@@ -485,18 +479,21 @@ impl<'a> Spans<'a> {
             (it.kind, length(&(it.from..it.due))) == (timeout.kind, length_ticks)
                 && SHARED_DIVISOR * missed <= length(ticks)
         };
-        let stop = self
-            .hindrances
+        let stops = |id| {
+            self.hindrances
+                .iter()
+                .filter(move |it| it.stopped() == Some(id))
+        };
+        let stop = stops(primary).find(|it| overlap(&it.ticks, ticks) == *ticks);
+        let sharers = peers
             .iter()
-            .find(|it| it.stopped() == Some(primary) && overlap(&it.ticks, ticks) == *ticks);
+            .filter(is_shared)
+            .filter_map(|it| it.owner.replica());
+        let running =
+            sharers.filter(|&id| stops(id).all(|it| overlap(&it.ticks, ticks).is_empty()));
         Reason::Timeout(Timed {
             kind: timeout.kind,
-            owners: peers
-                .iter()
-                .filter(is_shared)
-                .chain([timeout])
-                .filter_map(|it| it.owner.replica())
-                .collect(),
+            owners: running.chain(timeout.owner.replica()).collect(),
             length_ticks,
             members: self.members(turn),
             primary,
@@ -530,7 +527,7 @@ impl<'a> Spans<'a> {
                 .map_or(delay.taken_at, |it| it.end);
             let has_served =
                 self.primary(turn) == primary && executed < self.turns.end_after(delay.ticks.end);
-            let Some(serves_from) = turn.serves_from.filter(|_| has_served) else {
+            let Some(serves_from) = turn.serving_at(delay.taken_at).filter(|_| has_served) else {
                 continue;
             };
             cover.fill(
@@ -644,7 +641,7 @@ impl<'a> Spans<'a> {
 
     fn attempts(&self, gap: &Range<Tick>) -> Option<Reason> {
         let (tried, turn) = (self.tried(gap), self.turns.at(gap.end));
-        let is_serving = turn.serves_from.is_some_and(|it| it <= gap.start);
+        let is_serving = turn.serving_at(gap.end).is_some_and(|it| it <= gap.start);
         let primary = Some(self.primary(turn)).filter(|it| is_serving && !tried.contains(it));
         let mut sends = self
             .index

@@ -369,6 +369,9 @@ export function checkSentence({ text, kind, tick, events }, step, told, witness,
   const rows = events.map((number) => witness.byNumber.get(number));
   const evidence = rows.map((row) => `R${row?.replica} C${row?.client} op ${row?.op} ${row?.text}`).join("; ");
   const judge = (name, isTrue) => judgeAny(name, isTrue, `tick ${tick}: ${text} [${evidence}]`);
+  // A client gives up without an event if its group is deleted, or if it sends another request instead.
+  const hasMovedOn = () => !witness.at(told.until).hasGroup || witness.of("request").some((row) => row.tick === tick && row.client === told.request.client);
+  if (rows.length === 0 && /gave the request up/.test(text)) return judge("a request was given up", hasMovedOn() && !witness.reply);
   const [fits, needsEvent] = EVENTS[kind];
   const isInStep = (row) => row && tick <= row.tick && row.tick <= step.tick;
   const isOfGroup = (row) => row.group === null || row.group === told.group || kind === "harm" || kind === "decision";
@@ -400,6 +403,7 @@ export function checkHeadline(told, witness, judgeAny) {
   const fills = (kind) => () => 2 * request.parts.reduce((sum, it) => sum + (it.kind === kind ? it.until - it.from : 0), 0) > waited;
   claim(/\bmostly without a quorum\b/, "it mostly lacked a quorum", fills("no-quorum"));
   claim(/\bmostly between\b/, "it mostly waited to retry", fills("retry-timeout"));
+  claim(/\bmostly behind\b/, "it mostly had a blocked link", fills("fault"));
   claim(/\bmostly after losing\b/, "it mostly lacked a session", fills("session"));
   claim(/\bwas acknowledged\b/, "it was acknowledged", () => reply?.tick <= outcome);
   claim(/\bno reply\b/, "there was no reply", () => !reply);

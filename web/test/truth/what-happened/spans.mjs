@@ -18,12 +18,12 @@ const VOTES = {
   "heartbeat-wait": /: no heartbeat from R\d for (\d+) ticks?$/,
   "view-change-wait": /: the view change timed out after (\d+) ticks?$/,
   abdicate: /: no op reached a quorum for (\d+) ticks?$/,
-  unserved: /: C\d+ has retried a request for (\d+) ticks?,/,
 };
 
 const FAULT_KINDS = {
   paused: ["paused"],
   hung: ["hung-disk"],
+  misconfigured: ["wrong-cluster-size"],
   slow: ["slow-disk"],
   full: ["full-disk"],
   cut: ["cut", "random-partition"],
@@ -84,8 +84,11 @@ export class Spans {
 
   /** From a restart until the replica is in a view or a view change. */
   recovering(id) {
-    const closes = (row) => isStop(row) || ["joined", "view-change"].includes(row.moment);
-    return this.#between(this.rowsAt(id), ({ up }) => up === true, closes);
+    const rows = this.rowsAt(id);
+    // A wiped replica follows view changes while it rebuilds.
+    const isRebuilding = ({ number }) => /wiped/.test(rows.findLast((it) => it.number < number && /^(started with a wiped|recovered from disk|finished rebuilding)/.test(it.text))?.text);
+    const closes = (row) => isStop(row) || row.text.startsWith("finished rebuilding") || (["joined", "view-change"].includes(row.moment) && !isRebuilding(row));
+    return this.#between(rows, ({ up }) => up === true, closes);
   }
 
   /** From a recovering replica's first probe, if it went on to vote for lack of an answer or is still recovering. */
@@ -106,7 +109,7 @@ export class Spans {
   }
 
   changingTo(id, view) {
-    const isChange = ({ text }) => text.includes("began a view change");
+    const isChange = ({ text, moment }) => text.includes("began a view change") || moment === "configuration";
     const closes = (row) => isStop(row) || isChange(row) || row.moment === "joined";
     return this.#between(this.rowsAt(id), (row) => isChange(row) && viewNumber(row.view) === view, closes);
   }

@@ -53,6 +53,7 @@ const REPLICA_STATES = {
   down: ({ up }) => !up,
   paused: ({ paused }) => paused,
   hung: () => true,
+  misconfigured: ({ up }) => up,
   slow: ({ disk }) => disk.slow_factor > 1,
   full: ({ disk }) => disk.full,
 };
@@ -76,6 +77,7 @@ const each = (names, requirement) => replicasIn(names).map(requirement);
 
 const CLAUSES = [
   ["NAMES (?:was|were) (down|paused)", (it, names, state) => each(names, (id) => inState(it, id, state))],
+  ["NAMES (?:was|were) running with the wrong cluster size", (it, names) => each(names, (id) => inState(it, id, "misconfigured"))],
   ["REPLICA’s disk was (hung|slow|full)", (it, id, state) => [inState(it, id, state)]],
   ["the disks of NAMES were (hung|slow|full)", (it, names, state) => each(names, (id) => inState(it, id, state))],
   ["NAMES (?:was|were) cut off from NAMES", (it, from, to) => onLinks(it, from, to, true, "cut")],
@@ -444,8 +446,10 @@ function checkDiagnosis(part, { told, witness }, judge) {
   const frames = samplesOf(part)
     .slice(isOnlyItsEnd ? -1 : 0)
     .map((ticks) => ticks.map((tick) => witness.at(tick)));
-  if (!fits || frames.length === 0) return;
-  const rows = witness.of("timeout").filter(({ tick }) => part.from <= tick && tick <= part.until);
+  const isRetried = witness.of("retry").some(({ tick, client }) => tick === part.until && client === told.request.client);
+  // A brief part gets no line, and the diagnosis may flicker for as long.
+  if (!fits || part.until - part.from <= SECOND_TICKS || (part.kind === "retry-timeout" && !isRetried)) return;
+  const rows = witness.of("timeout").filter(({ tick }) => part.from <= tick && tick <= part.from + durationsIn(part.text)[0]);
   const factsAt = ({ tick, replicas }) => ({
     client: told.request.client,
     rows,

@@ -180,7 +180,9 @@ export class Witness {
     // The trace may lack the checksum and view of an entry that its primary never sent.
     for (const entry of this.entries.filter((it) => it.tick === frame.tick && !(it.checksum && it.view))) {
       const { checksum, view, label } = logs[entry.replica].find(({ op }) => op === entry.op) ?? {};
-      if (checksum) Object.assign(entry, { checksum, view, word: label?.text, request: label?.request });
+      // A stale primary can drop it again within the tick.
+      const isIt = checksum && (!label || label.hands_over_to || label.client === entry.client);
+      if (isIt) Object.assign(entry, { checksum, view, word: label?.text, request: label?.request });
     }
     const copies = new Map([...ops].map((op) => [op, run.copies(op)]));
     const isOnlyInWal = ([op, all]) => all.some((it, id) => it.in_wal && !logs[id].some((slot) => slot.op === op && slot.label));
@@ -239,7 +241,7 @@ export class Witness {
     const { in_snapshot: isInSnapshot, in_wal: isInWal } = copies.get(entry.op)[id];
     const executions = this.of("executed").filter((row) => row.op === entry.op && row.tick <= tick);
     if (isInSnapshot && executions.length > 0 && executions.every(({ checksum }) => checksum === entry.checksum)) return true;
-    const listed = logs[id].find(({ op, label }) => op === entry.op && label);
+    const listed = logs[id].find(({ op, label, checksum }) => op === entry.op && (label || (checksum && checksum !== entry.checksum)));
     const isBlock = ({ op, view }) => op === entry.op && view === entry.view;
     if (!isInWal || !(listed ? listed.checksum === entry.checksum : disks[id].wal.some(isBlock))) return false;
     const isHere = (row) => row.replica === id && row.op === entry.op && row.tick <= tick;

@@ -70,21 +70,20 @@ impl Followed {
             is_cut_off,
             is_behind: role != Role::Spare
                 && progress.lag(replica.complete_through(), sim.now()) > 0,
-            held: self
-                .find(sim, &|index| self.in_replica(replica, index))
-                .or_else(|| {
-                    // A log that has jumped ahead for a state transfer has no header of a copy that is still on disk.
-                    let is_skipped = |&(index, _): &Held| {
-                        let op = self.entries[index].entry.op;
-                        replica.commit_min() < op
-                            && op <= replica.log().head()
-                            && replica.log().header(op).is_none()
-                    };
-                    before
-                        .and_then(|it| it.held)
-                        .filter(is_skipped)
-                        .and_then(|_| self.on_machine(sim, id, before))
-                }),
+            held: self.find(sim, &|index| {
+                // A log that has jumped ahead for a state transfer has no header of a copy that is still on disk.
+                let (entry, log) = (self.entries[index].entry, replica.log());
+                let is_skipped = || {
+                    before.is_none_or(|it| it.held.is_some_and(|it| it.0 == index))
+                        && (replica.commit_min().next()..=log.head()).contains(&entry.op)
+                        && log.header(entry.op).is_none()
+                        && simulator
+                            .storage(id, self.group)
+                            .has_entry((entry.op, entry.checksum))
+                };
+                self.in_replica(replica, index)
+                    .or_else(|| is_skipped().then_some(false))
+            }),
         }
     }
 

@@ -8,13 +8,11 @@ use vsr::ids::{GROUP_METADATA, Tick};
 
 use super::candidate::Findings;
 use super::cells::{ReplicaHistory, ReplicaState};
-use super::types::WaitPartKind;
-use super::wait_lines::kind_of;
 use crate::explain::index::attempts::Step;
 use crate::explain::index::entries::Did;
 use crate::explain::index::harms::{Fate, Harm};
 use crate::explain::index::requests::Request;
-use crate::explain::index::waits::{length, overlap};
+use crate::explain::index::waits::{Part, Reason, length, overlap};
 use crate::oracle::Invariant;
 use crate::scenario::duration::duration_text;
 use crate::scenario::words::join_with_and;
@@ -216,25 +214,34 @@ impl Findings<'_> {
     /// What over half of the subject's wait was spent on, unless that is the usual timeout of a view change.
     fn main_wait(&self) -> Option<&'static str> {
         let wait = self.wait();
-        let clauses = [
-            (WaitPartKind::NoQuorum, ", mostly without a quorum"),
-            (
-                WaitPartKind::RetryTimeout,
-                ", mostly between its own retries",
-            ),
-            (WaitPartKind::Session, ", mostly after losing its session"),
-        ];
-        let share = |kind| -> u64 {
+        let clause = |part: &Part| match &part.reason {
+            Reason::NoQuorum(_) => Some(", mostly without a quorum"),
+            Reason::Retry { .. } => Some(", mostly between its own retries"),
+            Reason::SessionLost { .. } => Some(", mostly after losing its session"),
+            Reason::Hindered(.., all)
+                if all.iter().all(|it| it.is_total() && it.is_on_client_link()) =>
+            {
+                Some(", mostly behind a blocked link of the client")
+            }
+            _ => None,
+        };
+        let parts = || {
             self.parts
                 .iter()
-                .filter(|it| kind_of(it) == kind)
+                .filter(|it| !overlap(&it.ticks, &wait).is_empty())
+        };
+        let share = |own| -> u64 {
+            parts()
+                .filter(|it| clause(it) == Some(own))
                 .map(|it| length(&overlap(&it.ticks, &wait)))
                 .sum()
         };
+        let mut clauses = Vec::from_iter(parts().filter_map(clause));
+        clauses.sort_unstable();
+        clauses.dedup();
         clauses
             .into_iter()
-            .find(|it| 2 * share(it.0) > length(&wait))
-            .map(|it| it.1)
+            .find(|&it| 2 * share(it) > length(&wait))
     }
 
     pub(super) fn setup(&self) -> Vec<String> {

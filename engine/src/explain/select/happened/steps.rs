@@ -242,12 +242,14 @@ impl Findings<'_> {
             .is_some_and(|it| it.fate == Some(Fate::Lost));
         let previous = if is_lost { Tick(0) } else { previous };
         let cells = self.histories().map(|(id, history)| {
-            if tick > self.horizon && tick <= self.survey.end_of(self.subject.group) {
-                return followed.cell(followed.read(&self.survey.sim, id, None), None);
-            }
             let mut held = history.between(previous, tick).filter_map(|it| it.held);
             let lost = held.rfind(|it| !followed.entries[it.0].is_rival);
-            followed.cell(history.at(tick), lost.map(|it| it.0))
+            let state = match tick > self.horizon && tick <= self.survey.end_of(self.subject.group)
+            {
+                true => followed.read(&self.survey.sim, id, None),
+                false => history.at(tick),
+            };
+            followed.cell(state, lost.map(|it| it.0))
         });
         cells.collect()
     }

@@ -19,7 +19,7 @@ const GAP_TICKS_MAX: u64 = 60;
 
 const LINES_MAX: usize = 4;
 
-pub(super) fn kind_of(part: &Part) -> WaitPartKind {
+fn kind_of(part: &Part) -> WaitPartKind {
     match part.reason {
         Reason::NoQuorum(_) => WaitPartKind::NoQuorum,
         Reason::Timeout(timed) => match timed.kind {
