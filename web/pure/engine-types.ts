@@ -29,7 +29,6 @@ export type ActionFacts = {
   group: string,
   /** The client that sends a request to that group. */
   client: ClientId | null,
-  is_write: boolean,
   /** False for an action that only checks or ends the script. */
   has_effect: boolean,
 };
@@ -349,6 +348,15 @@ export type ClientFrame = {
 /** A client's index, from 0. */
 export type ClientId = number;
 
+/** What an embed's `status` message reports of the clients. */
+export type ClientTotals = {
+  writes: number,
+  /** Null after a violation, which reports its own loss. */
+  lost_ops: number | null,
+  /** The ticks that the latest reply took. */
+  latency: number | null,
+};
+
 /** The time that a client spent waiting for a reply. */
 export type ClientWait = {
   client: ClientId,
@@ -609,9 +617,6 @@ export type DiskStatus = {
   slow_factor: number,
   /** The disk has no space for new data. */
   full: boolean,
-  /** The next fsync will fail, which stops the replica's process. */
-  fails_sync: boolean,
-  fails_read: boolean,
   /** The tick at which the supervisor restarts a replica that stopped itself. */
   starts_again: Tick | null,
   /** The number of I/O operations in flight. */
@@ -811,34 +816,6 @@ export type FaultsView = {
   hold_all_per_million: number,
   /** Whether each link delivers packets in the order they were sent, as a TCP connection does. */
   ordered: boolean,
-  /** Probability that a crash tears a write that is not durable yet. */
-  tear_per_million: number,
-  /** Probability that a written block is corrupted (bit rot). */
-  rot_per_million: number,
-  /** Probability that a prepare is written to the wrong WAL slot. */
-  misdirect_per_million: number,
-  /** Probability per tick that a disk temporarily starts ignoring fsync. */
-  lie_per_million: number,
-  /** Probability per tick that a disk becomes temporarily slow. */
-  slow_per_million: number,
-  /** Probability per tick that a crashed replica's disk is wiped. */
-  wipe_per_million: number,
-  /** Probability per tick that a disk's next fsync is set to fail. */
-  sync_fail_per_million: number,
-  /** Probability per tick that a disk's next read is set to fail. */
-  read_fail_per_million: number,
-  /** Probability per tick that a disk becomes temporarily full. */
-  full_per_million: number,
-  /** Probability per tick that a snapshot of a crashed replica is corrupted. */
-  snapshot_rot_per_million: number,
-  /** Probability per tick that a superblock copy of a crashed replica is corrupted. */
-  superblock_rot_per_million: number,
-  /** Whether the fault atlas limits random disk faults to those that the cluster must recover from: each op is damaged on fewer replicas than a replication quorum, all damage is detectable, and no disk ignores fsync. Scripted actions are not limited. */
-  atlas: boolean,
-  /** The maximum clock offset, in either direction. */
-  offset_max_ms: number,
-  /** The maximum clock drift, in either direction. */
-  drift_max_ppm: number,
 };
 
 /** A request for the ops `from..=through`, by log repair or state transfer. */
@@ -915,7 +892,6 @@ export type Frame = {
   step: number,
   hash: Checksum,
   schedule_hash: Checksum,
-  virtual_micros: number,
   seed: string,
   replica_count: number,
   client_count: number,
@@ -950,7 +926,6 @@ export type Frame = {
   cache_faults: Array<CacheFaults>,
   /** The regions that have a replica or client, or none if all are in one. */
   regions: Array<RegionFrame>,
-  retries_to_all: boolean,
   membership: MembershipFrame,
   /** The quorum sizes that the selected group's replicas use, which disabled rules can shrink. */
   effective_quorums: Quorums,
@@ -1083,44 +1058,6 @@ export type HistoryLine = {
 export type Holding = "stored"
   | "committed"
   | "lost";
-
-/** What the clients have seen so far. */
-export type Impact = {
-  writes: number,
-  /** Null after a violation, which reports its own loss. */
-  lost_ops: number | null,
-  /** The ticks that the latest reply took. */
-  latency: number | null,
-  /** For each of the last 60 half seconds, the ticks of its slowest reply or longest outage. Zero if it had neither. */
-  latencies: Array<number>,
-  /** A longer wait is an outage. */
-  outage_ticks: number,
-  /** The random faults that are too brief to list. */
-  notes: Array<string>,
-  /** The latest outages, newest first. */
-  entries: Array<ImpactEntry>,
-  /** Such as `412 writes acknowledged`. */
-  acknowledged: string,
-  /** Such as `0 lost`. */
-  lost: string,
-  /** Such as `95 reads`, or empty. */
-  reads: string,
-  /** The remaining replies, such as `1 registration, 2 expected errors`, or empty. */
-  others: string,
-  /** The two parts of `others`. Each may be empty. */
-  registrations: string,
-  refusals: string,
-  is_harmed: boolean,
-};
-
-/** An outage and its facts. */
-export type ImpactEntry = {
-  tick: Tick,
-  title: string,
-  /** Always false, since an entry is not a fault. */
-  is_fault: boolean,
-  text: string,
-};
 
 /** Identifies one lifetime of a replica's process. It increases by one at a restart, and jumps after a wipe. */
 export type Incarnation = number;
@@ -1319,8 +1256,6 @@ export type LogRow = {
   /** Whether the log hides the row by default. */
   routine: boolean,
   moment?: MomentKind,
-  /** Whether a primary assigned an op to a request. */
-  is_prepare?: boolean,
   /** Whether a replica entered a configuration. Such a row has a view and an op, like the start of a view. */
   is_entry?: boolean,
   /** The message's name, if it shares its `kind` with another. */
@@ -1792,7 +1727,7 @@ export type NarratedRequest = {
   /** The tick of the reply, or else the end of the replay. */
   until: Tick,
   is_answered: boolean,
-  /** They cover the wait, in order. */
+  /** In order. Time of which no span is recorded is in none. */
   parts: Array<WaitPart>,
 };
 
@@ -2762,6 +2697,7 @@ export type SentenceKind = "fault"
   | "merge"
   | "view-start"
   | "catch-up"
+  | "result"
   | "decision"
   | "harm"
   | "summary";
@@ -2820,8 +2756,6 @@ export type SettingEntry = {
   is_probability: boolean,
   /** Whether a value above zero causes random faults. */
   is_fault_source: boolean,
-  /** Whether it tunes the protocol, rather than faults or the workload. */
-  is_protocol: boolean,
   /** The current value, as written in a share URL. */
   value: string,
   /** Whether the `set` action can change this setting during a run. */
@@ -3721,13 +3655,16 @@ export type WaitPart = {
 export type WaitPartKind = "heartbeat-timeout"
   | "view-change-timeout"
   | "abdication-timeout"
+  | "probe-timeout"
   | "prepare-timeout"
-  | "recovery-timeout"
   | "retry-timeout"
   | "no-quorum"
-  | "blocked-link"
-  | "work"
-  | "unknown";
+  | "fault"
+  | "no-room"
+  | "session"
+  | "view-change"
+  | "acks"
+  | "attempts";
 
 /** The newest entry of one WAL slot. */
 export type WalCell = {
@@ -3781,9 +3718,7 @@ export type WorkloadPlane = "partition"
 
 export type WorkloadView = {
   load_per_million: number,
-  retry_ticks: number,
   plane: WorkloadPlane,
-  ack_quorum_ratio_per_million: number,
   durability: Durability,
   shell: boolean,
   retention: number,

@@ -300,18 +300,12 @@ mod tests {
         let url =
             "v=1&clients=2&load=1&retry=20&act=100.crash.0_900.restart.0_2000.crash.1_2000.crash.2";
         let [early, late] = [1_500, 40_000].map(|ticks| simulate(url, ticks));
-        let numbers = |sim: &crate::run::Simulation| {
-            let record = sim.record();
-            Vec::from_iter(
-                record
-                    .facts
-                    .notable(&sim.outages()[0])
-                    .iter()
-                    .map(|it| it.number),
-            )
-        };
-        assert!(numbers(&early).len() > 5);
-        assert_eq!(numbers(&early), numbers(&late));
+        let [before, after] = [&early, &late].map(|sim| {
+            let (record, outages) = (sim.record(), sim.outages());
+            Vec::from_iter(record.facts.notable(&outages[0]).iter().map(|it| it.number))
+        });
+        assert!(before.len() > 5);
+        assert_eq!(before, after);
         let record = late.record();
         assert!(record.facts.kept > 0 && record.facts.others.len() < 2 * THINNING_INTERVAL);
     }

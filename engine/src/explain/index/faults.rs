@@ -17,6 +17,9 @@ use crate::sim::faults::incidents::Incident;
 use crate::sim::faults::spans::{Fault, Target};
 use crate::trace::{Actor, Event, EventKind, SourcedAction, labels};
 
+/// How many faults before a crash are searched for a kill of the same replica.
+const LOOK_BACK_MAX: usize = 64;
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Change {
     Action(SourcedAction),
@@ -89,7 +92,7 @@ impl FaultHistory {
         }
     }
 
-    /// Like [`beginning_words`], and names the message of a packet.
+    /// Like [`beginning_words`], and names the message of a packet, and a crash of a process that was not running.
     pub(crate) fn words(&self, incident: &Incident, count: u8) -> Words {
         let of_packet = || {
             let (name, fate) = packet_fate(incident.origins.first()?.action.verb)?;
@@ -99,6 +102,32 @@ impl FaultHistory {
                 "{from}’s message to {to} ({message}) was {fate}"
             )))
         };
+        let was_down = |target: &Target| {
+            let mut earlier = self.incidents[..incident.id as usize]
+                .iter()
+                .rev()
+                .take(LOOK_BACK_MAX);
+            earlier.any(|it| {
+                it.fault
+                    .is_some_and(|it| matches!(it.kind, FaultKind::Killed | FaultKind::Exited))
+                    && it.end_on(*target) == Some(incident.from)
+                    && it.targets.contains(target)
+            })
+        };
+        let is_restarted = !self
+            .events_at(incident.from, &|it| matches!(it, Change::Start(_)))
+            .is_empty();
+        if incident
+            .fault
+            .is_some_and(|it| it.kind == FaultKind::Crashed)
+            && !is_restarted
+            && incident.targets.iter().all(was_down)
+        {
+            return Words::about(
+                replicas(&incident.targets),
+                "{was} still down, and lost power",
+            );
+        }
         of_packet().unwrap_or_else(|| beginning_words(incident, count))
     }
 

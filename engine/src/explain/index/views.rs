@@ -1,7 +1,7 @@
 //! A group's votes and view changes.
 
 use vsr::events::protocol::{EnterCause, LeaveCause, ProtocolEvent};
-use vsr::ids::{ReplicaId, Tick, View};
+use vsr::ids::{REPLICAS_MAX, ReplicaId, Tick, View};
 
 use super::Index;
 use super::requests::Stamp;
@@ -17,14 +17,14 @@ pub(crate) struct Vote {
     pub(crate) at: Stamp,
 }
 
-/// The time from the first replica's entry into a view until the first entry into a later one.
+/// The time from a quorum's entry into a view until its entry into a later one.
 pub(crate) struct Turn {
     pub(crate) view: View,
     pub(crate) from: Tick,
     pub(crate) is_started: bool,
     /// When its primary began to serve.
     pub(crate) serves_from: Option<Tick>,
-    /// When its primary first stopped. It never serves in this view again.
+    /// When its primary first stopped, or left for a later view. It never serves in this view again.
     pub(crate) stopped_at: Option<Tick>,
     /// The votes to leave it that were not withdrawn, oldest first.
     pub(crate) votes: Vec<Vote>,
@@ -72,7 +72,7 @@ impl Turns {
 
 impl Index {
     pub(crate) fn turns(&self, run: &Run) -> Turns {
-        let mut turns = Vec::new();
+        let (mut turns, mut entered) = (Vec::new(), [View(0); REPLICAS_MAX as usize]);
         let mut turn = Turn {
             is_started: true,
             serves_from: Some(Tick(0)),
@@ -89,19 +89,26 @@ impl Index {
             let Some((by, note)) = event.decision() else {
                 continue;
             };
-            // The first view of a configuration starts without a view change.
-            if let ProtocolEvent::ViewEntered { view, .. }
-            | ProtocolEvent::ConfigurationEntered { view, .. }
-            | ProtocolEvent::ViewStarted { view, .. } = *note
-                && view > turn.view
-            {
-                turn.is_voted_out = matches!(
-                    note,
-                    ProtocolEvent::ViewEntered {
-                        cause: EnterCause::Votes { .. },
-                        ..
+            let next = match *note {
+                ProtocolEvent::ViewEntered { view, cause, .. } if view > turn.view => {
+                    entered[usize::from(by.0)] = view;
+                    if by == turn.view.primary(run.cluster.replicas) && turn.serves_from.is_some() {
+                        turn.stopped_at.get_or_insert(event.tick);
                     }
-                );
+                    turn.is_voted_out |= matches!(cause, EnterCause::Votes { .. });
+                    let quorum = run
+                        .deployment
+                        .quorums_in(view, run.cluster.replicas)
+                        .view_change;
+                    (entered.iter().filter(|&&it| it == view).count() >= quorum.into())
+                        .then_some(view)
+                }
+                // The first view of a configuration starts without a view change.
+                ProtocolEvent::ViewStarted { view, .. }
+                | ProtocolEvent::ConfigurationEntered { view, .. } => Some(view),
+                _ => None,
+            };
+            if let Some(view) = next.filter(|&it| it > turn.view) {
                 turns.push(std::mem::replace(&mut turn, Turn::new(view, event.tick)));
             }
             match *note {
@@ -124,7 +131,10 @@ impl Index {
                 _ => {}
             }
         }
-        turns.push(turn);
+        turns.push(Turn {
+            is_voted_out: false,
+            ..turn
+        });
         Turns(turns)
     }
 }

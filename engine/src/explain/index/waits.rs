@@ -9,12 +9,12 @@ use vsr::events::protocol::{ProtocolEvent, RequestDropped};
 use vsr::ids::{ClientId, Process, ReplicaId, Tick, View};
 use vsr::quorum::Quorums;
 
-use super::Index;
 use super::attempts::Step;
 use super::hindrances::{Hindrance, without_moot};
 use super::survey::Survey;
 use super::timeouts::running_timeouts;
 use super::views::{Turn, Turns};
+use super::{Index, LONG_TICKS, MOMENT_TICKS};
 use crate::run::Simulation;
 use crate::scenario::fault::FaultKind;
 use crate::trace::EventKind;
@@ -44,7 +44,8 @@ pub(crate) enum Reason {
     SessionLost {
         evictions: usize,
     },
-    ViewChange(View),
+    /// This replica had yet to serve as the primary of this view.
+    ViewChange(ReplicaId, View),
     /// An observation: a primary had the request, and it was not committed.
     Uncommitted,
     /// An observation. `primary` was serving, and is not among those tried.
@@ -59,7 +60,7 @@ pub(crate) enum Reason {
 pub(crate) enum Phase {
     /// A primary was serving, or the hindrances are on the client's links.
     Other,
-    /// This primary was not running or was recovering, and no view change had begun.
+    /// This primary was not running or was recovering, and no quorum had left its view.
     Unreplaced(ReplicaId),
     /// This replica had yet to serve as the primary of this view.
     Changing(ReplicaId, View),
@@ -288,7 +289,7 @@ impl<'a> Spans<'a> {
         self.cover_lost_session(cover, wait);
         for it in stretches.iter().filter(|it| it.is_changing()) {
             cover.fill(it.ticks.clone(), &|_| {
-                Some(Reason::ViewChange(it.turn.view))
+                Some(Reason::ViewChange(it.primary, it.turn.view))
             });
         }
         for ticks in &uncommitted {
@@ -296,10 +297,13 @@ impl<'a> Spans<'a> {
                 .index
                 .exchanges_in(ticks)
                 .filter(|it| it.what == Step::Prepared);
-            for it in prepared.filter(|it| it.replica == self.primary(self.turns.at(it.event.tick)))
-            {
-                let in_view = it.event.tick..self.turns.end_after(it.event.tick).min(ticks.end);
-                cover.fill(overlap(&in_view, wait), &|_| Some(Reason::Uncommitted));
+            for it in prepared {
+                let (from, turn) = (it.event.tick, self.turns.at(it.event.tick));
+                if it.replica == self.primary(turn) {
+                    let until = turn.stopped_at.unwrap_or(self.turns.end_after(from));
+                    let serving = from..until.min(ticks.end);
+                    cover.fill(overlap(&serving, wait), &|_| Some(Reason::Uncommitted));
+                }
             }
         }
         cover.hinder(client, stretches, &|it| self.on_client_link(it, |_| true));
@@ -441,13 +445,17 @@ impl<'a> Spans<'a> {
         } else {
             return;
         };
+        // An abdication mattered only if it stopped the heartbeats that the deciding vote missed.
+        let slack_ticks =
+            u64::from(self.sim.current_settings().knobs.heartbeat_ticks) + MOMENT_TICKS;
         let is_abdication = |it: &&Timeout| {
             it.kind == TimeoutKind::Commit(turn.view) && it.owner == self.primary(turn).into()
         };
-        let abdication = timers
-            .iter()
-            .find(is_abdication)
-            .filter(|_| turn.is_voted_out || deciding.is_some());
+        let abdication = timers.iter().find(is_abdication).filter(|it| {
+            deciding.is_some_and(|next| {
+                next.event == it.event || next.from.0.abs_diff(it.due.0) <= slack_ticks
+            })
+        });
         // A client that is not served waits for what keeps it from the primary.
         let deciding = deciding.filter(|it| !matches!(it.kind, TimeoutKind::Unserved(..)));
         for timeout in abdication.into_iter().chain(&deciding) {
@@ -525,8 +533,10 @@ impl<'a> Spans<'a> {
                 .iter()
                 .find(|it| it.contains(&delay.taken_at))
                 .map_or(delay.taken_at, |it| it.end);
-            let has_served =
-                self.primary(turn) == primary && executed < self.turns.end_after(delay.ticks.end);
+            let is_prompt = 2 * (delay.taken_at.0 - delay.ticks.end.0) <= LONG_TICKS;
+            let has_served = is_prompt
+                && self.primary(turn) == primary
+                && executed < self.turns.end_after(delay.ticks.end);
             let Some(serves_from) = turn.serving_at(delay.taken_at).filter(|_| has_served) else {
                 continue;
             };
@@ -640,7 +650,15 @@ impl<'a> Spans<'a> {
     }
 
     fn attempts(&self, gap: &Range<Tick>) -> Option<Reason> {
-        let (tried, turn) = (self.tried(gap), self.turns.at(gap.end));
+        // The attempt that is open as the gap begins counts too.
+        let open = self
+            .index
+            .exchanges_in(&(self.index.wait.start..gap.start))
+            .rfind(|it| it.is_sent())?;
+        let (tried, turn) = (
+            self.tried(&(open.event.tick..gap.end)),
+            self.turns.at(gap.end),
+        );
         let is_serving = turn.serving_at(gap.end).is_some_and(|it| it <= gap.start);
         let primary = Some(self.primary(turn)).filter(|it| is_serving && !tried.contains(it));
         let mut sends = self

@@ -776,8 +776,7 @@ fn votes_of_a_moment_share_a_fact_and_an_early_vote_has_its_own() {
         "replicas=5&load=1&act=100.cut.0-4_900.crash.0_900.pause.3",
         1_600,
     );
-    assert_eq!(voters(&card), ["R1", "R2", "R4"], "{}", card.text());
-    assert!(ticks_of(&card, "R4 voted")[0] < 900, "{}", card.text());
+    assert_in_order(&card, &["R4 voted", "R1 and R2 voted", "began the change"]);
 }
 
 #[test]

@@ -234,7 +234,7 @@ fn clog_words(incident: &Incident, fault: Fault, extent: Extent) -> Option<Words
     let time = duration_text(clog_ticks(incident, fault));
     let forms = [("link", "was"), ("links", "were")].map(|(link, was)| {
         format!(
-            "R{sender}’s {link} to {{}} {was} clogged{both} for {time}, which delayed every message"
+            "R{sender}’s {link} to {{}} {was} clogged{both} for {time}, so that any message had to queue"
         )
     });
     Some(Words::About(receivers, forms))
@@ -299,7 +299,7 @@ fn link_fault(incident: &Incident, fault: Fault, extent: Extent) -> String {
         FaultKind::Clog if fault.amount < u64::MAX => {
             let ticks = clog_ticks(incident, fault);
             format!(
-                "{links} clogged for {}, which delayed every message",
+                "{links} clogged for {}, so that any message had to queue",
                 duration_text(ticks)
             )
         }

@@ -23,7 +23,7 @@ pub(crate) fn reason(reason: &Reason, client: ClientId) -> String {
             match phase {
                 Phase::Other => format!("C{client} waited while {states}"),
                 Phase::Unreplaced(primary) => format!(
-                    "no view change had begun to replace R{primary}, and C{client} waited while {states}"
+                    "R{primary} had not been replaced as primary, and C{client} waited while {states}"
                 ),
                 Phase::Changing(primary, view) => format!(
                     "C{client} waited for R{primary} to become primary in view {view}, while {states}"
@@ -62,7 +62,9 @@ pub(crate) fn reason(reason: &Reason, client: ClientId) -> String {
         Reason::SessionLost { .. } => {
             format!("C{client} had lost its session, and had completed no request in a new one")
         }
-        Reason::ViewChange(view) => format!("the replicas were changing to view {view}"),
+        Reason::ViewChange(primary, view) => {
+            format!("R{primary} had yet to become primary in view {view}")
+        }
         Reason::Attempts { tried, primary } => {
             let meanwhile = primary.map(|it: ReplicaId| format!(", while R{it} was primary"));
             format!(

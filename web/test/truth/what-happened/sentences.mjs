@@ -60,7 +60,7 @@ const EVENTS = {
 
 /** The verb that a word for a fault needs. */
 const VERBS = [
-  [/\bcrashed\b/, /^crash\./],
+  [/\b(crashed|lost power)\b/, /^crash\./],
   [/\bkilled\b/, /^kill\./],
   [/\bpaused\b/, /^pause\./],
   [/\bcut off\b/, /^(cut|mute)\./],
@@ -319,6 +319,10 @@ const CLAIMS = {
     if (invariant) judge("a violation was found", found.length > 0);
     else judge("data was lost", hasLoss(witness.at(tick)));
     const names = found.flatMap((it) => [...namesIn(`${it.text} ${it.words}`), ...it.replicas.map((id) => `R${id}`)]);
+    const versions = [...text.matchAll(/by R(\d) in view (\d+)/g)];
+    const isStored = ([, id, view]) => witness.own.some((it) => it.replica === Number(id) && viewNumber(it.view) === Number(view));
+    judge("the versions were stored", versions.length > 0 ? versions.every(isStored) : null);
+    names.push(...versions.flatMap(([words]) => namesIn(words)));
     if (/\b(lost too|is lost)\b/.test(text)) {
       const isGone = ({ role, entry }) => role !== "primary" || !entry || entry.is_rival || entry.holding === "lost";
       judge("the subject was lost too", witness.reply?.tick <= tick && step.cells.every(isGone));

@@ -1,6 +1,6 @@
 /** Rebuilds from the event log, the fault history and the last frame when each timer ran and each state held. A span is `from..until`, in ticks. */
 
-import { MOMENT_TICKS, numbersIn, replicasIn, viewNumber } from "./witness.mjs";
+import { MOMENT_TICKS, numbersIn, replicasIn } from "./witness.mjs";
 
 /** @returns {number} how many ticks of the window are in any of the spans */
 export function covered(spans, window) {
@@ -86,7 +86,8 @@ export class Spans {
   recovering(id) {
     const rows = this.rowsAt(id);
     // A wiped replica follows view changes while it rebuilds.
-    const isRebuilding = ({ number }) => /wiped/.test(rows.findLast((it) => it.number < number && /^(started with a wiped|recovered from disk|finished rebuilding)/.test(it.text))?.text);
+    const isRebuilding = ({ number }) =>
+      /wiped/.test(rows.findLast((it) => it.number < number && /^(started with a wiped|recovered from disk|finished rebuilding)/.test(it.text))?.text);
     const closes = (row) => isStop(row) || row.text.startsWith("finished rebuilding") || (["joined", "view-change"].includes(row.moment) && !isRebuilding(row));
     return this.#between(rows, ({ up }) => up === true, closes);
   }
@@ -106,12 +107,6 @@ export class Spans {
     const opens = ({ text }) => text.startsWith("started state transfer");
     const closes = (row) => isStop(row) || /^(finished state transfer|abandoned the transfer.*caught up)/.test(row.text);
     return this.#between(this.rowsAt(id), opens, closes);
-  }
-
-  changingTo(id, view) {
-    const isChange = ({ text, moment }) => text.includes("began a view change") || moment === "configuration";
-    const closes = (row) => isStop(row) || isChange(row) || row.moment === "joined";
-    return this.#between(this.rowsAt(id), (row) => isChange(row) && viewNumber(row.view) === view, closes);
   }
 
   primary(id) {

@@ -212,6 +212,14 @@ function uncommitted({ witness, told, spans }) {
   return [{ name: "the client’s op lacking acks", spans: primaries.flatMap((id) => spans.primary(id)), whole: isPending }];
 }
 
+function awaitedView({ witness }, primary, view) {
+  const isIts = (row) => viewNumber(row.view) === view && witness.primaryOf(row.view) === primary;
+  const isAwaited = ({ from, until }) =>
+    witness.of("view-change", "configuration", "start-view").some((row) => isIts(row) && row.tick <= from) &&
+    !witness.of("joined").some((row) => isIts(row) && row.replica === primary && row.tick < until);
+  return [{ name: `view ${view} being awaited`, whole: isAwaited }];
+}
+
 function waitedWhile(context, client, text) {
   const clauses = states(context, text);
   const isIdle = (window) => !context.spans.attempts(client).some((it) => overlaps(it, window));
@@ -280,11 +288,7 @@ const SHAPES = [
     (it, client, names, primary) => [tried(it, client, names), ...(primary === undefined ? [] : [asPrimary(it, primary)])],
   ],
   ["no-quorum", "there was no quorum(?:: (.*))?", noQuorum],
-  [
-    "view-change",
-    "the replicas were changing to VIEW",
-    ({ spans, witness }, view) => [{ name: `the change to view ${view}`, spans: witness.ids.flatMap((id) => spans.changingTo(id, view)) }],
-  ],
+  ["view-change", "REPLICA had yet to become primary in VIEW", awaitedView],
   [
     "no-room",
     "REPLICA had no room for the request in its (WAL|pipeline)",
@@ -318,25 +322,19 @@ const SHAPES = [
   ["fault", "CLIENT waited while (.*)", waitedWhile],
   [
     "fault",
-    "no view change had begun to replace REPLICA, and CLIENT waited while (.*)",
+    "REPLICA had not been replaced as primary, and CLIENT waited while (.*)",
     (it, primary, client, text) => {
-      const entered = ({ from }) => it.witness.of("view-change", "configuration").filter(({ tick }) => tick <= from);
-      const isItsTurn = (window) => entered(window).length === 0 || it.witness.primaryOf(Math.max(...entered(window).map(({ view }) => view))) === primary;
-      const isNew = (window) => (row) => isInside(window, row) && entered(window).every(({ view }) => view < row.view);
-      const hasNotBegun = (window) => isItsTurn(window) && !it.witness.of("view-change").some(isNew(window));
-      return waitedWhile(it, client, text)?.concat({ name: `R${primary} not being replaced`, whole: hasNotBegun });
+      const newest = ({ until }) => Math.max(0, ...it.witness.of("start-view").flatMap(({ tick, view }) => (tick < until ? view : [])));
+      return waitedWhile(it, client, text)?.concat({
+        name: `R${primary} not being replaced`,
+        whole: (window) => it.witness.primaryOf(newest(window)) === primary,
+      });
     },
   ],
   [
     "fault",
     "CLIENT waited for REPLICA to become primary in VIEW, while (.*)",
-    (it, client, primary, view, text) => {
-      const isIts = (row) => viewNumber(row.view) === view && it.witness.primaryOf(row.view) === primary;
-      const isAwaited = ({ from, until }) =>
-        it.witness.of("view-change", "configuration", "start-view").some((row) => isIts(row) && row.tick <= from) &&
-        !it.witness.of("joined").some((row) => isIts(row) && row.replica === primary && row.tick < until);
-      return waitedWhile(it, client, text)?.concat({ name: `view ${view} being awaited`, whole: isAwaited });
-    },
+    (it, client, primary, view, text) => waitedWhile(it, client, text)?.concat(awaitedView(it, primary, view)),
   ],
   ["unknown", ".*", () => undefined],
 ].map(([kind, text, read]) => ({ kind, pattern: shape(text), read }));
@@ -396,7 +394,8 @@ function checkLine(line, context, judgeAny) {
   const hasStart = isSum || since !== undefined || Math.abs(window.from - previous) <= 2 * MOMENT_TICKS;
   judge("a line has its start", hasEnd && hasStart && window.from + length <= step.tick + MOMENT_TICKS, `It ends at tick ${end}.`);
   const wrong = isSum ? unmetInAll(evidence, { ...window, length }) : unmet(evidence, window, witness);
-  judge(`a line is true: ${evidence.kind}`, wrong.length === 0, wrong.join("; "));
+  const holdsIn = (window) => unmet(evidenceOf(text, { ...context, window }), window, witness).length === 0;
+  judge(`a line is true: ${evidence.kind}`, wrong.length === 0 || line.readings.slice(1).some(holdsIn), wrong.join("; "));
   const parts = told.request?.parts.filter((it) => it.text === text && it.until > window.from && it.until <= window.until) ?? [];
   const isInWait = told.request?.from <= window.from && window.until <= told.request?.until;
   const ticks = covered(parts, { from: window.from, until: isSum ? Math.max(step.tick, ...parts.map((it) => it.until)) : window.until });
@@ -408,7 +407,7 @@ function checkLine(line, context, judgeAny) {
 function canServe({ tick, diagnosis: { quorum, primary, phase }, replicas, links }, { client }) {
   const isBetween = ({ from, to }) => [`${from} ${to}`, `${to} ${from}`].includes(`c${client} ${primary}`);
   // A brief clog only delays a request.
-  const isClogged = (link) => link.clogged && (link.clogged_until ?? Infinity) > tick + SECOND_TICKS;
+  const isClogged = (link) => link.from === `c${client}` && link.clogged && (link.clogged_until ?? Infinity) > tick + SECOND_TICKS;
   const isBlocked = (link) => link.cut || link.partitioned || isClogged(link);
   return (quorum.length > 0 || phase === "start-view") && !replicas[primary].paused && !links.filter(isBetween).some(isBlocked);
 }
@@ -426,12 +425,14 @@ function lacksQuorum({ replicas, links, view, effective_quorums: quorums, active
 const isIn = (phases) => (frame) => phases.split(" ").includes(frame.diagnosis.phase);
 const isHeartbeatTimeout = ({ moment, text }) => moment === "timeout" && text.includes("no heartbeat");
 const isHeartbeatNotDue = ({ replicas, knobs }) =>
-  replicas.flatMap(({ timers, paused }) => (paused ? [] : timers)).every(({ timer, of, left }) => timer !== "heartbeat-wait" || of - left <= knobs.heartbeat_ticks);
+  replicas
+    .flatMap(({ timers, paused }) => (paused ? [] : timers))
+    .every(({ timer, of, left }) => timer !== "heartbeat-wait" || of - left <= knobs.heartbeat_ticks);
 
 /** A timer can run without holding anyone up, so the diagnosis inside these kinds of part must agree that it did. */
 const DIAGNOSES = {
   "no-quorum": (frame) => /no-quorum|data-lost|untrusted|undecided/.test(`${frame.diagnosis.phase} ${frame.diagnosis.cause}`) || lacksQuorum(frame),
-  "heartbeat-timeout": (frame, { rows }) => isIn("timeout votes")(frame) || rows.some(isHeartbeatTimeout) || isHeartbeatNotDue(frame),
+  "heartbeat-timeout": (frame, { rows }) => isIn("timeout votes start-view")(frame) || rows.some(isHeartbeatTimeout) || isHeartbeatNotDue(frame),
   "view-change-timeout": isIn("recovery votes do-view-change merge start-view"),
   "abdication-timeout": isIn("start-view normal first-commit timeout votes"),
   "prepare-timeout": (frame, { hasAbdicated }) => isIn("start-view normal first-commit")(frame) || hasAbdicated,

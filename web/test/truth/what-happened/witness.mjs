@@ -37,7 +37,7 @@ export function extendTrace(run, rows, until) {
 function ticksOf(told) {
   const { steps, request, outcome_at: outcome, until } = told;
   const parts = request?.parts ?? [];
-  const windows = [...parts, ...linesOf(told).flatMap(({ window }) => window ?? [])];
+  const windows = [...parts, ...linesOf(told).flatMap(({ readings }) => readings ?? [])];
   const middles = windows.filter(({ text }) => /^the backups/.test(text)).map(middleOf);
   const ticks = [outcome, until, ...parts.flatMap(samplesOf).flat(), ...windows.flatMap(timerSamplesOf), ...middles];
   for (const step of steps) {
@@ -68,6 +68,7 @@ export function timerSamplesOf(window) {
 /**
  * The lines between the steps. The `window` of a sum reaches to its step, and that of any other line is its time.
  * A wait that ends just after a step stands before it, and `wait_ends` then has the step's tick.
+ * Such a line has a second reading, in which it starts with the step before it.
  */
 export function linesOf({ steps, request, until: last }) {
   return steps.flatMap((step, index) =>
@@ -78,7 +79,10 @@ export function linesOf({ steps, request, until: last }) {
       const latest = Math.min(last, step.tick + MOMENT_TICKS);
       const part = request?.parts.find((it) => it.text === text && end <= it.until && it.until <= latest && end === step.tick);
       const from = since ?? (sum ? Math.max(0, (previous ?? 0) - MOMENT_TICKS) : (part?.until ?? end) - length);
-      return { line, step, text, length, since, previous, end, isSum: Boolean(sum), window: { from, until: sum ? latest : from + length, text } };
+      const window = { from, until: sum ? latest : from + length, text };
+      const mayBeLater = !sum && !part && since === undefined && end === step.tick && from < previous && previous + length <= latest;
+      const readings = [window, ...(mayBeLater ? [{ from: previous, until: previous + length, text }] : [])];
+      return { line, step, text, length, since, previous, end, isSum: Boolean(sum), window, readings };
     }),
   );
 }
@@ -240,7 +244,8 @@ export class Witness {
     const { copies, logs, disks } = this.at(tick);
     const { in_snapshot: isInSnapshot, in_wal: isInWal } = copies.get(entry.op)[id];
     const executions = this.of("executed").filter((row) => row.op === entry.op && row.tick <= tick);
-    if (isInSnapshot && executions.length > 0 && executions.every(({ checksum }) => checksum === entry.checksum)) return true;
+    // A block of the WAL is never read again once a snapshot covers its op.
+    if (isInSnapshot && executions.length > 0) return executions.every(({ checksum }) => checksum === entry.checksum);
     const listed = logs[id].find(({ op, label, checksum }) => op === entry.op && (label || (checksum && checksum !== entry.checksum)));
     const isBlock = ({ op, view }) => op === entry.op && view === entry.view;
     if (!isInWal || !(listed ? listed.checksum === entry.checksum : disks[id].wal.some(isBlock))) return false;

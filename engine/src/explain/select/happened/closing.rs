@@ -163,21 +163,23 @@ impl Findings<'_> {
         longest.filter(|it| !self.is_subjects(it))
     }
 
-    /// For a typed write, the run's longest wait, if that is another client's in the same group.
+    /// For a typed write, the run's longest wait, if that is for another request in the same group.
     pub(super) fn other_wait(&self) -> Option<Wait> {
         let own = self
             .subject
             .request(self.survey)
             .filter(|it| it.text().is_some() && self.subject.harm.is_none())?;
         self.longest_other_outage()
-            .filter(|it| it.client != own.client && it.group == own.group)
+            .filter(|it| it.group == own.group)
     }
 
-    /// The reply that ended that wait.
+    /// The reply that ended that wait, if it was another client's.
     pub(super) fn other_reply(&self) -> Option<Candidate> {
-        let wait = self
-            .other_wait()
-            .filter(|it| it.is_answered && it.until() <= self.horizon)?;
+        let wait = self.other_wait().filter(|it| {
+            it.is_answered
+                && it.until() <= self.horizon
+                && Some(it.client) != self.follow.index.client
+        })?;
         let mut own = self
             .survey
             .requests

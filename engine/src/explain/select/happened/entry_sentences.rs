@@ -206,7 +206,10 @@ impl Findings<'_> {
                 } else {
                     Rank::Relevant
                 };
-                (rank, format!("{committed} {op}{acks}"))
+                match answer {
+                    Some(_) => (rank, format!("{committed} {op}{acks}")),
+                    None => (rank, format!("{committed} {name} as {op}{acks}")),
+                }
             };
             candidates.push(Candidate::of_event(
                 SentenceKind::Commit,

@@ -252,7 +252,7 @@ fn waiting_overlap(findings: &Findings, incident: &Incident) -> u64 {
             Reason::Timeout(_)
             | Reason::Uncommitted
             | Reason::NoRoom { .. }
-            | Reason::ViewChange(_) => is_among_replicas,
+            | Reason::ViewChange(..) => is_among_replicas,
             Reason::Retry { .. } | Reason::SessionLost { .. } | Reason::Attempts { .. } => {
                 is_on(client)
             }

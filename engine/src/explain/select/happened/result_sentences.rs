@@ -37,7 +37,20 @@ impl Findings<'_> {
             }
             let words = events::event(&self.follow.sim, event);
             let candidate = Candidate::new(SentenceKind::Result, rank, event.tick, words);
+            let is_abdication = matches!(
+                event.decision(),
+                Some((_, ProtocolEvent::PrimaryStalled { .. }))
+            );
+            let has_stayed = is_abdication
+                && self.views().all(|it| it.tick < event.tick)
+                && self.follow.commits().any(|it| it.at.tick > event.tick);
             candidates.push(Candidate {
+                remark: if has_stayed {
+                    " No new view followed."
+                } else {
+                    ""
+                }
+                .into(),
                 events: vec![event.number],
                 ..candidate
             });

@@ -35,7 +35,7 @@ fn kind_of(part: &Part) -> WaitPartKind {
         Reason::Retry { .. } => WaitPartKind::RetryTimeout,
         Reason::NoRoom { .. } => WaitPartKind::NoRoom,
         Reason::SessionLost { .. } => WaitPartKind::Session,
-        Reason::ViewChange(_) => WaitPartKind::ViewChange,
+        Reason::ViewChange(..) => WaitPartKind::ViewChange,
         Reason::Attempts { .. } => WaitPartKind::Attempts,
     }
 }
