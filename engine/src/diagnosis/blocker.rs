@@ -125,7 +125,7 @@ blockers! {
     Superblock: Recovery Recovering "{who} {is} waiting for an fsync of the superblock.";
     Rebuild: Recovery Recovering "{who} {is} waiting for a primary’s log to rebuild from, and for enough peers to confirm it.";
     CurrentView: Recovery Recovering "{who} {is} probing for a running primary after a restart.";
-    Snapshot: StartView ViewChange "{who} {is} waiting for a snapshot from a peer.";
+    Snapshot: StartView ViewChange "{who} {is} waiting to fetch and save a peer’s snapshot.";
     Entry: Normal MissingAcks "{who} {is} waiting for a peer to send op {op}.";
     Execution: StartView ViewChange "{who} {is} holding the committed op {op} without executing it.";
     Fsync: Normal MissingAcks "{who} {is} waiting for an fsync of op {op}.";

@@ -114,9 +114,8 @@ impl FaultHistory {
                     && it.targets.contains(target)
             })
         };
-        let is_restarted = !self
-            .events_at(incident.from, &|it| matches!(it, Change::Start(_)))
-            .is_empty();
+        let is_its_start = |change| matches!(change, Change::Start(id) if replicas(&incident.targets).contains(id));
+        let is_restarted = !self.events_at(incident.from, &is_its_start).is_empty();
         if incident
             .fault
             .is_some_and(|it| it.kind == FaultKind::Crashed)

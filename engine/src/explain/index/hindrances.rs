@@ -16,6 +16,14 @@ use crate::trace::EventKind;
 
 const FOREVER: Tick = Tick(u64::MAX);
 
+/// The messages that a request needs.
+pub(super) const REQUEST_PATH: [MessageKind; 4] = [
+    MessageKind::Request,
+    MessageKind::Prepare,
+    MessageKind::PrepareOk,
+    MessageKind::Reply,
+];
+
 #[derive(Clone, Copy)]
 pub(crate) enum Cause {
     Fault(Span),
@@ -28,6 +36,8 @@ pub(crate) struct Hindrance {
     pub(crate) cause: Cause,
     pub(crate) target: Target,
     pub(crate) ticks: Range<Tick>,
+    /// Whether a filter dropped a message that a request needs on its link, while it lasted.
+    has_filtered: bool,
 }
 
 impl Hindrance {
@@ -36,6 +46,7 @@ impl Hindrance {
             cause,
             target: (id.into(), id.into()),
             ticks,
+            has_filtered: false,
         }
     }
 
@@ -48,17 +59,10 @@ impl Hindrance {
 
     /// Whether no request can get through it. A full disk lets some work go on.
     pub(crate) fn is_total(&self) -> bool {
-        use MessageKind::{Prepare, PrepareOk, Reply, Request};
-        let needed: &[MessageKind] = match self.target {
-            (Process::Client(_), _) => &[Request],
-            (_, Process::Client(_)) => &[Reply],
-            _ => &[Prepare, PrepareOk],
-        };
         self.fault()
             .is_some_and(|Span { fault, .. }| match fault.kind {
-                FaultKind::Filter | FaultKind::Hold => {
-                    needed.iter().any(|&it| fault.messages.contains(it))
-                }
+                FaultKind::Filter => self.has_filtered,
+                FaultKind::Hold => REQUEST_PATH.iter().any(|&it| fault.messages.contains(it)),
                 kind => kind != FaultKind::FullDisk && kind.impact() != Impact::Slows,
             })
     }
@@ -80,7 +84,7 @@ impl Hindrance {
         })
     }
 
-    /// Whether it keeps a replica from serving: its process is not running, or is recovering.
+    /// Whether it keeps a replica from serving: anything on it but a fault of its disk.
     pub(crate) fn takes_out(&self, id: ReplicaId) -> bool {
         self.replica() == Some(id) && self.fault().is_none_or(|it| !it.fault.kind.is_on_disk())
     }
@@ -133,9 +137,12 @@ impl Index {
                 );
                 if !is_harmless && span.fault.group.is_none_or(|it| it == self.group) {
                     let ticks = span.from..incident.end_on(span.target).unwrap_or(FOREVER);
+                    let is_its = |it: &(Tick, Target)| it.1 == span.target && ticks.contains(&it.0);
                     all.push(Hindrance {
                         cause: Cause::Fault(span),
                         target: span.target,
+                        has_filtered: span.fault.kind == FaultKind::Filter
+                            && self.filtered.iter().any(is_its),
                         ticks,
                     });
                 }

@@ -24,6 +24,7 @@ use vsr::kind::MessageKind;
 
 use crate::run::Simulation;
 use crate::scenario::Verb;
+use crate::sim::faults::spans::Target;
 use crate::trace::facts::Scope;
 use crate::trace::timeouts::Timeouts;
 use crate::trace::{Actor, Event, EventKind, PacketOutcome};
@@ -47,6 +48,8 @@ pub(crate) struct Index {
     pub(crate) events: Vec<Event>,
     /// When a backup lost or ignored a Prepare, or its ack was lost.
     pub(crate) failed_prepares: Vec<(Tick, ReplicaId)>,
+    /// When a filter dropped a message that a request needs, and on which link.
+    pub(crate) filtered: Vec<(Tick, Target)>,
     pub(crate) timeouts: Timeouts,
     pub(crate) ops: Vec<OpFacts>,
 }
@@ -60,6 +63,7 @@ impl Index {
             also_keeps: |_| false,
             events: Vec::new(),
             failed_prepares: Vec::new(),
+            filtered: Vec::new(),
             timeouts: Timeouts::default(),
             ops: Vec::new(),
         }
@@ -85,6 +89,17 @@ impl Index {
         }
         if let Some(backup) = failed_prepare(&event.kind).filter(|_| self.client.is_some()) {
             self.failed_prepares.push((event.tick, backup));
+        }
+        if let EventKind::Ended {
+            from,
+            to,
+            kind,
+            fate: PacketOutcome::Filtered,
+            ..
+        } = event.kind
+            && hindrances::REQUEST_PATH.contains(&kind)
+        {
+            self.filtered.push((event.tick, (from, to)));
         }
         let mut is_about_op = false;
         for op in &mut self.ops {

@@ -60,7 +60,7 @@ pub(crate) enum Reason {
 pub(crate) enum Phase {
     /// A primary was serving, or the hindrances are on the client's links.
     Other,
-    /// This primary was not running or was recovering, and no quorum had left its view.
+    /// This primary could not serve, and no quorum had left its view.
     Unreplaced(ReplicaId),
     /// This replica had yet to serve as the primary of this view.
     Changing(ReplicaId, View),
@@ -141,11 +141,13 @@ impl Cover {
     }
 }
 
-/// A time in which neither the hindrances nor the view changed.
+/// A time in which none of these fields changed.
 struct Stretch<'a> {
     ticks: Range<Tick>,
     turn: &'a Turn,
     primary: ReplicaId,
+    /// Whether that primary had the client's request, uncommitted. The client's links cost it nothing then.
+    is_held: bool,
     active: Vec<&'a Hindrance>,
 }
 
@@ -185,6 +187,8 @@ pub(crate) struct Spans<'a> {
     ticks: Range<Tick>,
     pub(crate) turns: Turns,
     hindrances: Vec<Hindrance>,
+    /// When a serving primary had stored the client's request, and it was not committed.
+    held: Vec<Range<Tick>>,
 }
 
 impl<'a> Spans<'a> {
@@ -195,6 +199,18 @@ impl<'a> Spans<'a> {
         ticks: Range<Tick>,
     ) -> Self {
         let (turns, hindrances) = (index.turns(sim.run()), index.hindrances(survey, &ticks));
+        let mut held = Vec::new();
+        for ticks in index.uncommitted() {
+            for it in index.exchanges_in(&ticks) {
+                let (from, turn) = (it.event.tick, turns.at(it.event.tick));
+                if it.what == Step::Prepared
+                    && it.replica == turn.view.primary(sim.run().cluster.replicas)
+                {
+                    let until = turn.stopped_at.unwrap_or(turns.end_after(from));
+                    held.push(overlap(&(from..until), &ticks));
+                }
+            }
+        }
         Self {
             index,
             survey,
@@ -202,6 +218,7 @@ impl<'a> Spans<'a> {
             ticks,
             turns,
             hindrances,
+            held,
         }
     }
 
@@ -292,19 +309,8 @@ impl<'a> Spans<'a> {
                 Some(Reason::ViewChange(it.primary, it.turn.view))
             });
         }
-        for ticks in &uncommitted {
-            let prepared = self
-                .index
-                .exchanges_in(ticks)
-                .filter(|it| it.what == Step::Prepared);
-            for it in prepared {
-                let (from, turn) = (it.event.tick, self.turns.at(it.event.tick));
-                if it.replica == self.primary(turn) {
-                    let until = turn.stopped_at.unwrap_or(self.turns.end_after(from));
-                    let serving = from..until.min(ticks.end);
-                    cover.fill(overlap(&serving, wait), &|_| Some(Reason::Uncommitted));
-                }
-            }
+        for ticks in &self.held {
+            cover.fill(overlap(ticks, wait), &|_| Some(Reason::Uncommitted));
         }
         cover.hinder(client, stretches, &|it| self.on_client_link(it, |_| true));
         cover.fill(wait.clone(), &|gap| self.attempts(gap));
@@ -330,7 +336,8 @@ impl<'a> Spans<'a> {
                 .iter()
                 .filter(|it| !overlap(&it.ticks, &ticks).is_empty()),
         );
-        let changes = near.iter().flat_map(|it| [it.ticks.start, it.ticks.end]);
+        let spans = near.iter().map(|it| &it.ticks).chain(&self.held);
+        let changes = spans.flat_map(|it| [it.start, it.end]);
         let changes = changes
             .chain(
                 self.turns
@@ -346,6 +353,7 @@ impl<'a> Spans<'a> {
             ticks: from..until,
             turn: self.turns.at(from),
             primary: self.primary(self.turns.at(from)),
+            is_held: self.held.iter().any(|it| it.contains(&from)),
             active: near
                 .iter()
                 .copied()
@@ -390,13 +398,14 @@ impl<'a> Spans<'a> {
         is_counted: fn(&Hindrance) -> bool,
     ) -> Vec<Hindrance> {
         let (primary, client) = (stretch.primary, self.index.client.map(Process::Client));
-        stretch.those(|it| is_counted(it) && it.peer_of(primary.into()) == client)
+        stretch
+            .those(|it| !stretch.is_held && is_counted(it) && it.peer_of(primary.into()) == client)
     }
 
     /// The faults of the client's links, if they block one with every member, or with the last primary of its wait.
     fn isolating_client(&self, stretch: &Stretch) -> Vec<Hindrance> {
         let peer = |it: &Hindrance| it.peer_of(self.index.client?.into())?.replica();
-        let blocking = stretch.those(|it| it.is_total() && peer(it).is_some());
+        let blocking = stretch.those(|it| !stretch.is_held && it.is_total() && peer(it).is_some());
         let reached = self
             .members(stretch.turn)
             .without(blocking.iter().filter_map(peer).collect());
@@ -536,7 +545,11 @@ impl<'a> Spans<'a> {
             let is_prompt = 2 * (delay.taken_at.0 - delay.ticks.end.0) <= LONG_TICKS;
             let has_served = is_prompt
                 && self.primary(turn) == primary
-                && executed < self.turns.end_after(delay.ticks.end);
+                && executed
+                    < self
+                        .turns
+                        .end_after(delay.ticks.end)
+                        .min(self.index.wait.end);
             let Some(serves_from) = turn.serving_at(delay.taken_at).filter(|_| has_served) else {
                 continue;
             };
@@ -576,7 +589,7 @@ impl<'a> Spans<'a> {
             let turn = self.turns.at(timeout.due);
             if timeout.kind == TimeoutKind::Prepare
                 && timeout.owner == self.primary(turn).into()
-                && self.needed_resend(timeout)
+                && self.needed_resend(turn, timeout)
             {
                 let backoff = overlap(&(timeout.from.max(ticks.start)..timeout.due), &self.ticks);
                 cover.fill(backoff, &|gap| Some(self.timed(turn, timeout, &[], gap)));
@@ -584,8 +597,8 @@ impl<'a> Spans<'a> {
         }
     }
 
-    /// Whether a Prepare or its ack failed during a backoff, at a backup that the resend could reach.
-    fn needed_resend(&self, timeout: &Timeout) -> bool {
+    /// Whether a Prepare or its ack failed during a backoff, at a backup that the quorum needed and the resend could reach.
+    fn needed_resend(&self, turn: &Turn, timeout: &Timeout) -> bool {
         let failures = &self.index.failed_prepares;
         let during = failures[failures.partition_point(|it| it.0 < timeout.from)..]
             .iter()
@@ -598,11 +611,9 @@ impl<'a> Spans<'a> {
             it.replica()
                 .or_else(|| it.peer_of(timeout.owner)?.replica())
         });
-        !during
-            .map(|it| it.1)
-            .collect::<ReplicaSet>()
-            .without(unreachable.collect())
-            .is_empty()
+        let reachable = self.members(turn).without(unreachable.collect());
+        let served = reachable.without(during.map(|it| it.1).collect());
+        served != reachable && served.len() < self.quorums(turn).replication
     }
 
     fn cover_queueing(&self, cover: &mut Cover, wait: &Range<Tick>) {

@@ -154,7 +154,7 @@ const CLAIMS = {
     const viewAt = (row) => changes.findLast((it) => it.replica === row.replica && it.number < row.number)?.view;
     const isCopy = (row) => row.checksum === entry.checksum && row.replica !== entry.replica;
     const copies = witness.of("stored").filter(isCopy);
-    claim(/\bno backup\b/, "no backup got it", () => copies.every((row) => viewAt(row) !== viewAt(entry)));
+    claim(/\bno backup\b/, "no backup stored it", () => copies.every((row) => viewAt(row) !== viewAt(entry)));
     return [`view ${viewNumber(viewAt(entry))}`];
   },
 
@@ -404,10 +404,13 @@ export function checkHeadline(told, witness, judgeAny) {
   claimsOf(main, judge)(/\bC\d/, "the client is right", () => main.includes(`C${request?.client}`));
   const isOther = ({ client, ticks }) => other.includes(`C${client}`) && ticks === durationsIn(other)[0];
   claim(/, but client\b/, "another client waited", () => witness.outages.some(isOther));
-  const fills = (kind) => () => 2 * request.parts.reduce((sum, it) => sum + (it.kind === kind ? it.until - it.from : 0), 0) > waited;
+  const fills =
+    (kind, text = /./) =>
+    () =>
+      2 * request.parts.reduce((sum, it) => sum + (it.kind === kind && text.test(it.text) ? it.until - it.from : 0), 0) > waited;
   claim(/\bmostly without a quorum\b/, "it mostly lacked a quorum", fills("no-quorum"));
   claim(/\bmostly between\b/, "it mostly waited to retry", fills("retry-timeout"));
-  claim(/\bmostly behind\b/, "it mostly had a blocked link", fills("fault"));
+  claim(/\bmostly behind\b/, "it mostly had a blocked link", fills("fault", /waited while .*\bC\d/));
   claim(/\bmostly after losing\b/, "it mostly lacked a session", fills("session"));
   claim(/\bwas acknowledged\b/, "it was acknowledged", () => reply?.tick <= outcome);
   claim(/\bno reply\b/, "there was no reply", () => !reply);

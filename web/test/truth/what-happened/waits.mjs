@@ -448,7 +448,7 @@ function checkDiagnosis(part, { told, witness }, judge) {
     .slice(isOnlyItsEnd ? -1 : 0)
     .map((ticks) => ticks.map((tick) => witness.at(tick)));
   const isRetried = witness.of("retry").some(({ tick, client }) => tick === part.until && client === told.request.client);
-  // A brief part gets no line, and the diagnosis may flicker for as long.
+  // The diagnosis may flicker for a second, so a brief part is checked only against its span. So is a retry that another part cuts short.
   if (!fits || part.until - part.from <= SECOND_TICKS || (part.kind === "retry-timeout" && !isRetried)) return;
   const rows = witness.of("timeout").filter(({ tick }) => part.from <= tick && tick <= part.from + durationsIn(part.text)[0]);
   const factsAt = ({ tick, replicas }) => ({

@@ -279,5 +279,5 @@ export class Witness {
   }
 }
 
-const bootHead = ({ text }) => Number(/^recovered from disk.* head op (\d+)/.exec(text)?.[1]);
+const bootHead = ({ text }) => Number(/^recovered from disk(?!.*unverified).* head op (\d+)/.exec(text)?.[1]);
 const isHandover = ({ moment }) => moment === "handover";

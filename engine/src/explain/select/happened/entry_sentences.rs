@@ -70,8 +70,8 @@ impl Findings<'_> {
                 && self.follow.histories.len() > 1;
             let alone = match (is_alone, next_view) {
                 (false, _) => String::new(),
-                (true, None) if copies.is_empty() => ", and no backup got it".into(),
-                (true, _) => format!(", and no backup got it in view {}", entry.view),
+                (true, None) if copies.is_empty() => ", and no backup stored it".into(),
+                (true, _) => format!(", and no backup stored it in view {}", entry.view),
             };
             let text = entries::stored(primary, &what, &followed.op_name()) + &alone;
             candidates.push(Candidate::of_event(

@@ -1,5 +1,7 @@
 //! What is said above the steps: the headline, the setup and the caption.
 
+use std::collections::BTreeMap;
+
 use std::ops::Range;
 
 use crate::explain::index::LONG_TICKS;
@@ -225,23 +227,13 @@ impl Findings<'_> {
             }
             _ => None,
         };
-        let parts = || {
-            self.parts
-                .iter()
-                .filter(|it| !overlap(&it.ticks, &wait).is_empty())
-        };
-        let share = |own| -> u64 {
-            parts()
-                .filter(|it| clause(it) == Some(own))
-                .map(|it| length(&overlap(&it.ticks, &wait)))
-                .sum()
-        };
-        let mut clauses = Vec::from_iter(parts().filter_map(clause));
-        clauses.sort_unstable();
-        clauses.dedup();
-        clauses
-            .into_iter()
-            .find(|&it| 2 * share(it) > length(&wait))
+        let mut shares = BTreeMap::<_, u64>::new();
+        self.parts.iter().find_map(|part| {
+            let clause = clause(part)?;
+            let share = shares.entry(clause).or_default();
+            *share += length(&overlap(&part.ticks, &wait));
+            (2 * *share > length(&wait)).then_some(clause)
+        })
     }
 
     pub(super) fn setup(&self) -> Vec<String> {

@@ -93,6 +93,21 @@ fn a_fault_takes_no_time_that_it_could_not_cost() {
             "from R0 to C0 was filtered",
             "retries",
         ),
+        (
+            "100.crash.1_100.crash.2_150.send.c0.milk_160.mute.c0-0_700.restart.1_700.restart.2",
+            "mostly without a quorum",
+            "waited while",
+        ),
+        (
+            "150.filter.1to0.Prepare_150.filter.2to0.Prepare_201.send.c0.milk_204.set.loss.1000000_500.set.loss.0",
+            "backoff timer",
+            "waited while",
+        ),
+        (
+            "100.slow.1.400_100.slow.2.400_100.slow.3.400_100.slow.4.400_150.send.c0.milk_150.cut.0-4_420.heal&replicas=5",
+            "were slow",
+            "backoff",
+        ),
     ] {
         assert_account(
             &format!("{quiet}&act={acts}&at=1500"),
@@ -102,6 +117,15 @@ fn a_fault_takes_no_time_that_it_could_not_cost() {
     }
     let far = "v=1&seed=211&load=0&regions=3&region-latency=60&client-regions=3&act=500.send.c0.milk&at=1500";
     assert_account(far, &["lacked a quorum of acks"], &["backoff"]);
+}
+
+#[test]
+fn a_stale_primary_abdicates_after_its_successor_started() {
+    assert_account(
+        "v=1&seed=950054&clients=2&load=0.1&act=206.cut.0c0-12_537.send.c0.milk_739.cut.c0-0_2120.heal&at=2783",
+        &["R1 became primary in view 1", "R0 abdicated"],
+        &["No new view followed"],
+    );
 }
 
 #[test]

@@ -39,7 +39,8 @@ impl Findings<'_> {
             let candidate = Candidate::new(SentenceKind::Result, rank, event.tick, words);
             let is_abdication = matches!(
                 event.decision(),
-                Some((_, ProtocolEvent::PrimaryStalled { .. }))
+                Some((by, ProtocolEvent::PrimaryStalled { .. }))
+                    if self.primary_before(event.tick) == Some(by)
             );
             let has_stayed = is_abdication
                 && self.views().all(|it| it.tick < event.tick)

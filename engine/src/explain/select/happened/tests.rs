@@ -72,7 +72,7 @@ fn a_truncated_write_is_followed_into_its_retry() {
             "“milk” was truncated, but its retry was acknowledged",
             "R0 and C0 were cut off from R1 and R2",
             "sent “milk” to R0",
-            "as op 13, and no backup got it",
+            "as op 13, and no backup stored it",
             "heartbeat from R0",
             "R1 became primary in view 1, without “milk”",
             "The network healed",
