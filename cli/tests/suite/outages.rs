@@ -100,7 +100,7 @@ fn a_plain_run_prints_its_url_once_and_says_how_to_prove_its_cause() {
     let facts = reason
         .strip_suffix("To prove its cause, replay this run with `--prove full`.")
         .unwrap();
-    assert!(facts.contains("got a reply") && !facts.contains("Cause"));
+    assert!(facts.contains("got its reply") && !facts.contains("Cause"));
     let link = report_value(&report, "link");
     let proved = stdout(&run_cli(&format!("replay {link} --prove full")));
     assert!(report_value(&proved, "reason").contains("Cause: R"));

@@ -9,7 +9,7 @@ import { pathToFileURL } from "node:url";
 import { randomOf } from "./generate.mjs";
 import { open } from "./runs.mjs";
 import { wrongRoles, wrongVoters } from "./view-changes.mjs";
-import { durationsIn, replicasIn } from "./what-happened/witness.mjs";
+import { durationsIn, MOMENT_TICKS, range, replicasIn } from "./what-happened/witness.mjs";
 
 /** The share of outages that must have a cause. */
 export const PROVED_MIN = 0.9;
@@ -37,7 +37,9 @@ const FACTS = [
   [/^C(\d) sent a request to R(\d)$/, /^C$1 (sent|resent|requested).* R$2\b/],
   [/^C(\d) got its reply/, /^C$1 got the reply/],
   [/^C(\d) lost its session$/, /^C$1 lost its session/],
-  [/^C(\d) sent its request again, to R(\d) \(attempt (\d+)\)$/, /^C$1 (resent|requested).* R$2 \(attempt $3\)/],
+  [/^C(\d) got a reply in a new session/, /^C$1 got the reply/],
+  [/^C(\d) sent its request #(\d+) again, to R(\d) \(attempt (\d+)\)$/, /^C$1 resent request #$2 to R$3 \(attempt $4\)/],
+  [/^C(\d) sent its (?!request #).* again, to R(\d) \(attempt (\d+)\)$/, /^C$1 requested.* R$2 \(attempt $3\)/],
   [/^C(\d)’s request did not reach R(\d)(?: \((.*)\))?$/, /^C$1 could not deliver Request.* to R$2: $3/],
   [/^R(\d)’s reply did not reach C(\d)(?: \((.*)\))?$/, /^R$1 could not deliver Reply.* to C$2: $3/],
   [/^R(\d) was not serving as primary, and dropped C(\d)’s request$/, /^R$1 dropped .*C$2: (the (next )?primary|this replica)/],
@@ -169,6 +171,10 @@ const asInTrace = (words = "") =>
 
 export function isInTrace({ tick, text }, rows) {
   const plain = text.replace(", the primary,", "");
+  const [, voters, vote] = /^(R\d(?:(?:, | and )R\d)+) (voted .*)/.exec(plain) ?? [];
+  // Votes for one reason within a moment are one fact, at the tick of the first.
+  const hasVoted = (id) => range(tick, tick + MOMENT_TICKS).some((at) => isInTrace({ tick: at, text: `R${id} ${vote}` }, rows));
+  if (voters) return replicasIn(voters).every(hasVoted);
   const clauses = plain.includes("voted") ? [plain] : plain.split("; ");
   const [, names, rest] = /^(R\d(?:(?:, | and )R\d)+) (crashed|restarted|resumed|were killed|were paused)$/.exec(plain) ?? [];
   const singles = names ? replicasIn(names).map((id) => `R${id} ${rest.replace("were", "was")}`) : clauses;
@@ -269,7 +275,7 @@ export class OutageTally {
       this.viewChanges += votes.checked;
       this.roles += roles.checked;
       for (const text of [...votes.wrong, ...roles.wrong]) fail(text);
-      const reply = card.facts.find(({ text }) => text.includes("got its reply"));
+      const reply = card.facts.find(({ text }) => /got (its|a) reply/.test(text));
       if (reply && durationsIn(reply.text)[0] !== reply.tick - card.since) fail(`the wait began at tick ${card.since}: ${reply.text}`);
       const stale = card.facts.find(({ tick, text }) => tick < card.since && /became primary|started view/.test(text));
       if (stale) fail(`a view change was over at tick ${stale.tick}, before the wait`);

@@ -29,8 +29,19 @@ function linkOf(seed, random) {
   return `v=1&seed=${seed}&replicas=${replicas}&clients=${pick([1, 2, 4])}&faults=${profile}${settings}&act=200.${fault}`;
 }
 
-function checkTimeout(run, { lane, from, until, event, view, labels }, where) {
+/** The rows that end the timeouts whose expiry is no moment, by the words of their span. */
+const EXPIRIES = {
+  "its next resend": /^is due to resend unacked Prepares$/,
+  "a part of a snapshot": /^timed out waiting for state transfer$/,
+  "an answer to its probes": /^voted .*: no reply to \d+ probes?$/,
+};
+
+function checkTimeout(run, { lane, from, until, event, view, labels, text }, where) {
   const isOwn = (row) => (lane.startsWith("c") ? `c${row.client}` : `${row.replica}`) === lane;
+  if (until === null && text.includes("its next resend")) {
+    const { of, left } = run.frame().replicas[lane].timers.find(({ timer }) => timer === "prepare-resend");
+    return assert.equal(run.tick() - from, of - left, where);
+  }
   if (until === null) {
     const expiries = run.moments(0, 2 ** 31, "timeout,abdication", false);
     const isExpiry = (moment) => isOwn(moment) && moment.tick > from && moment.view === view && /no heartbeat/.test(moment.text);
@@ -40,6 +51,8 @@ function checkTimeout(run, { lane, from, until, event, view, labels }, where) {
   }
   const [row] = run.events(event, 1);
   assert.deepEqual([row.number, row.tick, isOwn(row)], [event, until, true], where);
+  const expiry = Object.entries(EXPIRIES).find(([words]) => text.includes(words))?.[1];
+  if (expiry) return assert.match(row.text, expiry, where);
   assert.match(row.moment, /^(timeout|abdication|retry)$/, where);
   const [, primary] = /heartbeat from (R\d)/.exec(labels[0]) ?? [];
   if (primary) assert.ok(row.text.includes(`no heartbeat from ${primary} for ${until - from} ticks`), `${where}: ${row.text}`);

@@ -1,5 +1,11 @@
 /** Checks what an outage's facts say of voters and roles, against the trace rows of its group. */
 
+import { MOMENT_TICKS, replicasIn } from "./what-happened/witness.mjs";
+
+/** One fact can have the votes of a whole moment. */
+const tells = ({ tick, text }, vote) =>
+  tick <= vote.tick && vote.tick <= tick + MOMENT_TICKS && replicasIn(/^(.*) voted /.exec(text)?.[1] ?? "").includes(vote.replica);
+
 /** @returns {{ checked: number, wrong: string[] }} for each view change that votes began, whether the facts before it have the votes of a quorum that was counted */
 export function wrongVoters(facts, rows) {
   const wrong = [];
@@ -13,7 +19,7 @@ export function wrongVoters(facts, rows) {
     const isToLeave = (row) => new RegExp(`leave view ${view - 1}\\b`).test(row.text);
     const isCounted = (id) => id === counter || earlier.some((row) => row.replica === counter && row.text.startsWith(`counted R${id}`) && isToLeave(row));
     const votes = earlier.filter((row) => row.text.startsWith("voted") && isToLeave(row));
-    const isTold = (vote) => facts.slice(0, index).some((fact) => fact.tick === vote.tick && fact.text.startsWith(`R${vote.replica} voted`));
+    const isTold = (vote) => facts.slice(0, index).some((fact) => tells(fact, vote));
     const lastVotes = new Map(votes.map((vote) => [vote.replica, vote]));
     const voters = [...lastVotes.values()].filter((vote) => isTold(vote) && isCounted(vote.replica));
     checked += 1;

@@ -85,8 +85,8 @@ test("a wrong name, duration or part of a wait fails the check", async () => {
   assert.match(await failuresOf(TRUNCATED, reword(/R1/, "R2")), /names match: view-start/);
   assert.match(await failuresOf(TRUNCATED, reword(/[\d.]+ s\b/, "9 s")), /a reply has its wait/);
   assert.match(await failuresOf(TRUNCATED, ({ request }) => request.parts.push(request.parts[0])), /the parts are in order/);
-  const rename = ({ request }) => request.parts.map((part) => Object.assign(part, { kind: "retry-timeout" }));
-  assert.match(await failuresOf(TRUNCATED, rename), /a part fits: retry-timeout/);
+  const rename = ({ request }) => request.parts.map((part) => Object.assign(part, { kind: "view-change-timeout" }));
+  assert.match(await failuresOf(TRUNCATED, rename), /a part fits: view-change-timeout/);
 });
 
 test("with the next primary down too, the wait is for its view and not for probes", async () => {
@@ -112,8 +112,8 @@ test("a line with a wrong length, start, replica, timeout, state or shape fails 
     [/which was down/, "which was paused", /R1 paused covers 0 /],
     [/start view 1/, "start view 2", /a line is true: view-change-timeout/],
     [/waited for R1.*/, "probed for the current view, and no primary answered (a recovering replica waits).", /a recovering replica probed/],
-    [/R2, R3 and R4 waited for R1.*/, "R0 and R2 were down.", /R2 down covers 0 /],
-    [/R2, R3 and R4 waited for R1.*/, "R2 was cut off from R3.", /2to3 cut covers 0 /],
+    [/R2, R3 and R4 waited for R1.*/, "there was no quorum: R0 and R2 were down.", /R2 down covers 0 /],
+    [/R2, R3 and R4 waited for R1.*/, "there was no quorum: R2 was cut off from R3.", /2to3 cut covers 0 /],
     [/waited for R1.*/, "were busy.", /a line has a known shape/],
   ];
   for (const [before, after, failure] of rewordings) {
