@@ -26,7 +26,7 @@ test("a lost acknowledged op is shown under the cluster and named in the verdict
   await person.whatHappened.locator("li .harm").waitFor();
   await person.details();
   await person.page.getByText("Acknowledged but lost: op 5 in g0").waitFor();
-  await person.page.getByRole("button", { name: /lost power without having fsynced op 5/ }).waitFor();
+  await person.page.getByRole("button", { name: /crashed without having fsynced op 5/ }).waitFor();
   await person.close();
 });
 

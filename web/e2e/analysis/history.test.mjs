@@ -112,12 +112,12 @@ test("on a phone, a shrunk failure is one press from the skipped rule, and a wri
   await step.waitFor();
 
   const { link: shared } = await person.place();
-  await page.waitForURL((url) => /^\?follow=I\d+$/.test(url.search) && url.hash === `#${shared}`);
+  await page.waitForURL((url) => /^\?follow=I\d+$/.test(url.search) && url.hash.replace(/&subject=run\.\d+$/, "") === `#${shared}`);
   await person.open(shared, new URL(page.url()).search);
   await step.waitFor();
 
   await person.visit("v=1&seed=7&load=0&delay-min=9&delay-mean=9&act=1.send.c0.hello&at=200");
-  const history = (op) => page.getByRole("region", { name: `History of op ${op}` }).getByText(/^R0 prepared/);
+  const history = (op) => page.getByRole("region", { name: `History of op ${op}` }).getByText(/^R0 stored/);
   await person.logOf(0).tap({ position: { x: 15, y: 15 } });
   await history(1).waitFor();
   await person.button("Close the card").tap();

@@ -40,7 +40,7 @@ test("an outage late in a run opens with its facts and proved cause, survives sh
   await person.whatHappened.getByText(/^C\d got its reply/).waitFor();
   const details = await person.details();
   const facts = async () => (await details.getByRole("listitem").allInnerTexts()).join();
-  await poll(facts).toMatch(/\(primary\).*voted.*change to view.*became primary.*got a reply/s);
+  await poll(facts).toMatch(/the primary, crashed.*voted.*change to view.*became primary.*got its reply/s);
   await poll(() => person.place()).toMatchObject({ live: 9000 });
   await isClean(person, "an outage's card");
 
@@ -67,7 +67,7 @@ test("the list has the same spans, removing a fault opens a branch without its o
   await entries.filter({ hasText: "Outage" }).press("Enter");
   await cardOf(person).getByText("Cause: R0 crashed.").waitFor();
   const details = await person.details();
-  await poll(async () => (await details.innerText()).match(/.{8}R3–R4/gs)).toEqual(["Healed: R3–R4"]);
+  await poll(async () => (await details.innerText()).match(/R3.*R4 again|cut off/g)).toEqual(["R3 could reach R4 again"]);
   await person.button("Back to the list").press("Enter");
   await entries.filter({ hasText: "R0 crashed" }).press("Enter");
   await person.button("Remove this fault").press("Enter");

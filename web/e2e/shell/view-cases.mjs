@@ -23,7 +23,7 @@ export const CASES = [
   [`rule=log&expr=veiw&attack=${btoa(RUN)}`, RUN, tab("Write a rule"), ["vsr-rule-input mark", "veiw"], ["li", "exposed the bug"]],
   ["rule=all&review=1&guess=log", RUN, ["vsr-write-rule p", "names the log rule"], ["code", "request - last == 1"]],
   ["view=experiment", RUN, tab("Compare settings")],
-  ["table=logs&ops=2-3&follow=3", RUN, ["vsr-logs", "C0 #2"], ["vsr-entry-card", "R0 prepared"]],
+  ["table=logs&ops=2-3&follow=3", RUN, ["vsr-logs", "C0 #2"], ["vsr-entry-card", "R0 stored"]],
   ["table=view-change", RUN, ["vsr-logs", /new log/i]],
   ["table=disk", RUN, ["vsr-logs", "fsynced"], tab("Disks")],
   ["follow=I4", "v=1&story=a3&mutations=M08&at=700", ["vsr-verdict-card", "R1 skipped rule M08"]],

@@ -455,19 +455,20 @@ impl<'a> Spans<'a> {
             return;
         };
         // An abdication mattered only if it stopped the heartbeats that the deciding vote missed.
-        let slack_ticks =
-            u64::from(self.sim.current_settings().knobs.heartbeat_ticks) + MOMENT_TICKS;
         let is_abdication = |it: &&Timeout| {
             it.kind == TimeoutKind::Commit(turn.view) && it.owner == self.primary(turn).into()
         };
         let abdication = timers.iter().find(is_abdication).filter(|it| {
             deciding.is_some_and(|next| {
-                next.event == it.event || next.from.0.abs_diff(it.due.0) <= slack_ticks
+                next.event == it.event || next.from.0.abs_diff(it.due.0) <= self.heartbeat_slack()
             })
         });
         // A client that is not served waits for what keeps it from the primary.
         let deciding = deciding.filter(|it| !matches!(it.kind, TimeoutKind::Unserved(..)));
         for timeout in abdication.into_iter().chain(&deciding) {
+            let Some(since) = self.counts_from(turn, timeout) else {
+                continue;
+            };
             // A timer that runs out during a pause fires at its end, so it is not known when it began.
             let stops = self
                 .hindrances
@@ -476,11 +477,37 @@ impl<'a> Spans<'a> {
             let from = stops
                 .map(|it| it.ticks.end)
                 .filter(|&it| it <= timeout.due)
-                .fold(timeout.from, Tick::max);
+                .fold(since, Tick::max);
             cover.fill(overlap(&(from..timeout.due), &self.ticks), &|gap| {
                 Some(self.timed(turn, timeout, &timers, gap))
             });
         }
+    }
+
+    /// How long before a fault the last heartbeat may have arrived.
+    fn heartbeat_slack(&self) -> u64 {
+        u64::from(self.sim.current_settings().knobs.heartbeat_ticks) + MOMENT_TICKS
+    }
+
+    /// A heartbeat timer that still runs may never expire. If faults silenced the primary, it counts only from the start
+    /// of those that still do.
+    fn counts_from(&self, turn: &Turn, timeout: &Timeout) -> Option<Tick> {
+        let (primary, ticks) = (self.primary(turn), timeout.from..self.sim.now());
+        let silencing = Vec::from_iter(self.hindrances.iter().filter(|it| {
+            (it.takes_out(primary) || it.target == (primary.into(), timeout.owner))
+                && !overlap(&it.ticks, &ticks).is_empty()
+        }));
+        let is_running =
+            timeout.event.is_none() && timeout.kind == TimeoutKind::Heartbeat(turn.view);
+        if !is_running || silencing.is_empty() || turn.votes.iter().any(|it| it.by == primary) {
+            return Some(timeout.from);
+        }
+        let lasting = silencing.iter().filter(|it| it.ticks.end >= ticks.end);
+        let since = lasting.map(|it| it.ticks.start).min()?;
+        Some(match since.0 > timeout.from.0 + self.heartbeat_slack() {
+            true => since,
+            false => timeout.from,
+        })
     }
 
     fn timed(

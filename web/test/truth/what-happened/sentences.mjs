@@ -81,6 +81,9 @@ const CLAIMS = {
       const at = durationsIn(end).at(-1);
       const hasRestarted = (id) => witness.of("restart").some((row) => row.replica === id && row.tick === at);
       if (/\brestarted\b/.test(end)) return replicasIn(end).every(hasRestarted);
+      // The fault history has no span for a fault that ended in its first tick.
+      const isLifted = (id) => witness.rows.some((row) => row.tick === at && new RegExp(`^\\w+\\.${id}\\.off$`).test(row.act));
+      if (at === tick && replicasIn(end).length > 0 && replicasIn(end).every(isLifted)) return true;
       const ended = witness.spans.filter(({ from, until }) => from <= step.tick && until === at);
       return ended.length > 0 && namesIn(end).every((name) => ended.some(({ label }) => namesIn(label).includes(name)));
     };

@@ -34,6 +34,7 @@ const FAULT_KINDS = {
 };
 
 export const isProbe = ({ text }) => text.startsWith("probed for the current view");
+const isProbesVote = ({ text }) => /^voted .*: no reply to \d+ probe/.test(text);
 const isStop = ({ up }) => up === false;
 
 export class Spans {
@@ -95,12 +96,18 @@ export class Spans {
   /** From a recovering replica's first probe, if it went on to vote for lack of an answer or is still recovering. */
   probing(id) {
     const rows = this.rowsAt(id);
-    return this.recovering(id).flatMap(({ row: restart, until }) => {
+    // It can also probe during a view change that it has joined.
+    const rounds = rows.filter(isProbesVote).map(({ number, tick }) => {
+      const first = rows.findLast((row) => row.number < number && isProbe(row) && !row.text.includes("unanswered"));
+      return { from: first?.tick ?? tick, until: tick };
+    });
+    const recoveries = this.recovering(id).flatMap(({ row: restart, until }) => {
       const since = rows.filter(({ number, tick }) => number > restart.number && tick <= until);
-      const hasVoted = since.some(({ text }) => /^voted .*: no reply to \d+ probe/.test(text));
+      const hasVoted = since.some(isProbesVote);
       const first = since.find(isProbe);
       return first && (hasVoted || until === this.#end) ? [{ from: first.tick, until }] : [];
     });
+    return [...rounds, ...recoveries];
   }
 
   fetching(id) {

@@ -214,9 +214,11 @@ function uncommitted({ witness, told, spans }) {
 
 function awaitedView({ witness }, primary, view) {
   const isIts = (row) => viewNumber(row.view) === view && witness.primaryOf(row.view) === primary;
-  const isAwaited = ({ from, until }) =>
-    witness.of("view-change", "configuration", "start-view").some((row) => isIts(row) && row.tick <= from) &&
-    !witness.of("joined").some((row) => isIts(row) && row.replica === primary && row.tick < until);
+  const isAwaited = ({ from, until }) => {
+    // Each configuration counts its views from the start.
+    const entered = witness.of("view-change", "configuration", "start-view").findLast((row) => isIts(row) && row.tick <= from);
+    return Boolean(entered) && !witness.of("joined").some((row) => row.view === entered.view && row.replica === primary && row.tick < until);
+  };
   return [{ name: `view ${view} being awaited`, whole: isAwaited }];
 }
 
@@ -392,7 +394,7 @@ function checkLine(line, context, judgeAny) {
   judge("a line is over a second", length > SECOND_TICKS);
   const hasEnd = isSum || Math.min(window.until, step.tick) === end;
   const hasStart = isSum || since !== undefined || Math.abs(window.from - previous) <= 2 * MOMENT_TICKS;
-  judge("a line has its start", hasEnd && hasStart && window.from + length <= step.tick + MOMENT_TICKS, `It ends at tick ${end}.`);
+  judge("a line has its start", hasEnd && hasStart && window.from + length <= line.latest, `It ends at tick ${end}.`);
   const wrong = isSum ? unmetInAll(evidence, { ...window, length }) : unmet(evidence, window, witness);
   const holdsIn = (window) => unmet(evidenceOf(text, { ...context, window }), window, witness).length === 0;
   judge(`a line is true: ${evidence.kind}`, wrong.length === 0 || line.readings.slice(1).some(holdsIn), wrong.join("; "));
@@ -424,6 +426,8 @@ function lacksQuorum({ replicas, links, view, effective_quorums: quorums, active
 
 const isIn = (phases) => (frame) => phases.split(" ").includes(frame.diagnosis.phase);
 const isHeartbeatTimeout = ({ moment, text }) => moment === "timeout" && text.includes("no heartbeat");
+/** The diagnosis counts on a clog to end. */
+const isPrimaryClogged = ({ links, view }) => links.some(({ from, clogged }) => clogged && from === String(view.primary));
 const isHeartbeatNotDue = ({ replicas, knobs }) =>
   replicas
     .flatMap(({ timers, paused }) => (paused ? [] : timers))
@@ -431,13 +435,16 @@ const isHeartbeatNotDue = ({ replicas, knobs }) =>
 
 /** A timer can run without holding anyone up, so the diagnosis inside these kinds of part must agree that it did. */
 const DIAGNOSES = {
-  "no-quorum": (frame) => /no-quorum|data-lost|untrusted|undecided/.test(`${frame.diagnosis.phase} ${frame.diagnosis.cause}`) || lacksQuorum(frame),
-  "heartbeat-timeout": (frame, { rows }) => isIn("timeout votes start-view")(frame) || rows.some(isHeartbeatTimeout) || isHeartbeatNotDue(frame),
+  "no-quorum": (frame) =>
+    /no-quorum|data-lost|untrusted|undecided|blocked-disk/.test(`${frame.diagnosis.phase} ${frame.diagnosis.cause}`) || lacksQuorum(frame),
+  "heartbeat-timeout": (frame, { rows }) =>
+    isIn("timeout votes start-view")(frame) || rows.some(isHeartbeatTimeout) || isHeartbeatNotDue(frame) || isPrimaryClogged(frame),
   "view-change-timeout": isIn("recovery votes do-view-change merge start-view"),
-  "abdication-timeout": isIn("start-view normal first-commit timeout votes"),
+  "abdication-timeout": isIn("start-view normal first-commit timeout votes do-view-change"),
   "prepare-timeout": (frame, { hasAbdicated }) => isIn("start-view normal first-commit")(frame) || hasAbdicated,
   "probe-timeout": (frame) => frame.diagnosis.phase !== "no-quorum",
-  "retry-timeout": canServe,
+  // A fault that ends before the retry needs its link costs nothing.
+  "retry-timeout": (frame, facts) => canServe(frame, facts) || facts.isAnsweredAtOnce,
 };
 
 function checkDiagnosis(part, { told, witness }, judge) {
@@ -454,6 +461,7 @@ function checkDiagnosis(part, { told, witness }, judge) {
   const factsAt = ({ tick, replicas }) => ({
     client: told.request.client,
     rows,
+    isAnsweredAtOnce: told.request.is_answered && told.request.until - part.until <= MOMENT_TICKS,
     hasAbdicated: replicas.some(({ id }) => witness.role(id, tick)[0] === "abdicated"),
   });
   const isOdd = (frame) => frame?.hasGroup && !fits(frame, factsAt(frame));

@@ -76,13 +76,14 @@ export function linesOf({ steps, request, until: last }) {
       const [, time, sum, start, text] = /^For ([\d.]+ m?s)( in all)?(?:, from ([\d.]+ s) on)?, (.*)\.$/.exec(line) ?? [];
       if (!text) return { line, step };
       const [[length], [since], previous, end] = [durationsIn(time), durationsIn(start ?? ""), steps[index - 1]?.tick, step.wait_ends[at]];
-      const latest = Math.min(last, step.tick + MOMENT_TICKS);
+      const momentEnd = steps.slice(index).find((it, at, later) => !(later[at + 1]?.tick <= it.tick + MOMENT_TICKS)).tick;
+      const latest = Math.min(last, Math.max(momentEnd, step.tick + MOMENT_TICKS));
       const part = request?.parts.find((it) => it.text === text && end <= it.until && it.until <= latest && end === step.tick);
       const from = since ?? (sum ? Math.max(0, (previous ?? 0) - MOMENT_TICKS) : (part?.until ?? end) - length);
       const window = { from, until: sum ? latest : from + length, text };
       const mayBeLater = !sum && !part && since === undefined && end === step.tick && from < previous && previous + length <= latest;
       const readings = [window, ...(mayBeLater ? [{ from: previous, until: previous + length, text }] : [])];
-      return { line, step, text, length, since, previous, end, isSum: Boolean(sum), window, readings };
+      return { line, step, text, length, since, previous, end, isSum: Boolean(sum), window, readings, latest };
     }),
   );
 }

@@ -120,6 +120,22 @@ fn a_fault_takes_no_time_that_it_could_not_cost() {
 }
 
 #[test]
+fn a_running_heartbeat_timer_takes_no_time_once_its_fault_has_healed() {
+    let url = |at| format!("v=1&seed=3381&replicas=5&load=0.05&act=88.cut.0-1234_468.heal&at={at}");
+    assert_account(&url(460), &["waited for a heartbeat"], &[]);
+    assert_account(&url(496), &["while R0 was cut off"], &["heartbeat"]);
+}
+
+#[test]
+fn a_queued_write_is_not_resent_with_the_registration_before_it() {
+    let url =
+        "v=1&seed=4867&faults=swarm&mutations=M05&act=101.send.c0.eggs_683.send.c0.tea&at=1122";
+    let told = ask(url, "write.1");
+    assert_tells(&told, &["queued “tea”"]);
+    assert!(!told.to_string().contains("“tea” again"), "{told}");
+}
+
+#[test]
 fn a_stale_primary_abdicates_after_its_successor_started() {
     assert_account(
         "v=1&seed=950054&clients=2&load=0.1&act=206.cut.0c0-12_537.send.c0.milk_739.cut.c0-0_2120.heal&at=2783",

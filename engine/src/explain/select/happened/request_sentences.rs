@@ -123,7 +123,10 @@ impl Findings<'_> {
                 request.name()
             });
         let own = self.follow.index.exchanges().filter(|it| {
-            it.request == Some(request.number()) && request.began.event < it.event.number
+            it.request == Some(request.number())
+                && request
+                    .sent
+                    .is_some_and(|sent| sent.at.event <= it.event.number)
         });
         let last_retry = |before: Stamp, to| {
             own.clone().rev().find_map(|it| match it.what {

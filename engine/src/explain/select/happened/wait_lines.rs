@@ -52,15 +52,15 @@ impl Findings<'_> {
         self.subject.wait(self.survey).unwrap_or_default().0
     }
 
-    /// Every part in words. Neighbours with the same words are one.
+    /// Every part in words. Neighbours with the same words are one, unless the subject's wait ends between them.
     pub(super) fn worded_parts(&self) -> Vec<WaitPart> {
-        let mut worded: Vec<WaitPart> = Vec::new();
+        let (mut worded, end) = (Vec::<WaitPart>::new(), self.wait().end);
         for part in &self.parts {
             let text =
                 words::waits::reason(&part.reason, self.follow.index.client.unwrap_or_default());
             match worded
                 .last_mut()
-                .filter(|it| it.until == part.ticks.start && it.text == text)
+                .filter(|it| it.until == part.ticks.start && it.until != end && it.text == text)
             {
                 Some(last) => last.until = part.ticks.end,
                 None => worded.push(WaitPart {
