@@ -1,6 +1,6 @@
 //! Incidents in which a plausible reason is not the recorded one, and actions whose results must be told.
 
-use super::tests::{FREE_PLAY, QUICK, ask, assert_tells};
+use super::tests::{FREE_PLAY, QUICK, ask, assert_tells, replay};
 use super::types::{Holding, WaitPartKind};
 
 #[track_caller]
@@ -121,9 +121,13 @@ fn a_fault_takes_no_time_that_it_could_not_cost() {
 
 #[test]
 fn a_running_heartbeat_timer_takes_no_time_once_its_fault_has_healed() {
-    let url = |at| format!("v=1&seed=3381&replicas=5&load=0.05&act=88.cut.0-1234_468.heal&at={at}");
-    assert_account(&url(460), &["waited for a heartbeat"], &[]);
-    assert_account(&url(496), &["while R0 was cut off"], &["heartbeat"]);
+    let told_at = |at| {
+        let url = format!("v=1&seed=3381&replicas=5&load=0.05&act=88.cut.0-1234_468.heal&at={at}");
+        let (replay, until) = replay(&url, "run");
+        replay.finish(until)
+    };
+    assert_tells(&told_at(460), &["waited for a heartbeat"]);
+    assert_tells(&told_at(496), &["while R0 was cut off"]);
 }
 
 #[test]

@@ -11,7 +11,7 @@ use crate::testing::{hashes, simulate};
 pub(super) const FREE_PLAY: &str = "v=1&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
 const TRUNCATED: &str = "act=272.cut.0c0-12_623.send.c0.milk_797.heal&at=923";
 
-fn replay(url: &str, question: &str) -> (WhatHappenedReplay, Tick) {
+pub(super) fn replay(url: &str, question: &str) -> (WhatHappenedReplay, Tick) {
     let run = decode(url).unwrap();
     let replay = WhatHappenedReplay::new(&run, question, GROUP_PARTITION_0).unwrap();
     (replay, run.at.unwrap().tick)
