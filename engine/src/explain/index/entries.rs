@@ -163,7 +163,7 @@ pub(crate) struct OpFacts {
 }
 
 impl OpFacts {
-    pub(super) fn new(group: GroupId, op: Op) -> Self {
+    pub(crate) fn new(group: GroupId, op: Op) -> Self {
         Self {
             group,
             op,
@@ -181,10 +181,11 @@ impl OpFacts {
         Some(self.versions[fact.version?].checksum)
     }
 
-    /// Returns whether the event, which is of the op's group, is about the op.
-    pub(super) fn observe(&mut self, sim: &Simulation, event: &Event) -> bool {
+    /// Returns whether the event is about the op.
+    pub(crate) fn observe(&mut self, sim: &Simulation, event: &Event) -> bool {
         use ProtocolEvent::{AckCounted, Acked, Executed, HandoverPrepared, Prepared};
         match event.kind {
+            _ if !event.concerns(self.group) => return false,
             EventKind::Noted {
                 replica,
                 note: Prepared { op, checksum, .. } | HandoverPrepared { op, checksum, .. },

@@ -18,7 +18,7 @@ use vsr::ids::{GroupId, Op, Tick};
 use vsr::mutation::Mutation;
 
 use crate::error::InputError;
-use crate::explain::index::Index;
+use crate::explain::index::entries::OpFacts;
 use crate::explain::words::{events, with_curly_apostrophes};
 use crate::oracle::Invariant;
 use crate::run::Simulation;
@@ -107,7 +107,7 @@ impl HistoryLine {
 pub struct HistoryReplay(Subject);
 
 enum Subject {
-    Op(Box<(Replay, Index)>),
+    Op(Box<(Replay, OpFacts)>),
     Violation(Box<ViolationReplay>),
 }
 
@@ -118,9 +118,9 @@ impl HistoryReplay {
     /// If the run is invalid.
     pub fn of_op(run: &Run, group: GroupId, op: Op) -> Result<Self, InputError> {
         run.validate()?;
-        let index = index_of(group, op);
+        let facts = OpFacts::new(group, op);
         let replay = Replay::new(run, Recording::Everything);
-        Ok(Self(Subject::Op(Box::new((replay, index)))))
+        Ok(Self(Subject::Op(Box::new((replay, facts)))))
     }
 
     /// Explains the first violation of an invariant. For convergence, an expected stall that ends
@@ -149,12 +149,12 @@ impl HistoryReplay {
     pub fn advance(&mut self, until: Tick) -> Option<History> {
         match &mut self.0 {
             Subject::Op(subject) => {
-                let (replay, index) = &mut **subject;
+                let (replay, facts) = &mut **subject;
                 let is_done = replay.advance(until);
                 replay.read(&mut |sim, event| {
-                    index.observe(sim, event);
+                    facts.observe(sim, event);
                 });
-                is_done.then(|| Selection::PLAIN.of(&replay.sim, &index.ops[0]))
+                is_done.then(|| Selection::PLAIN.of(&replay.sim, facts))
             }
             Subject::Violation(replay) => replay.advance(until),
         }
@@ -188,17 +188,11 @@ pub fn recent_history(sim: &Simulation, op: Op) -> Option<History> {
     if record.recorder().first_kept() > 0 && first_commit?.0 + pipeline >= op.0 {
         return None;
     }
-    let mut index = index_of(group, op);
+    let mut facts = OpFacts::new(group, op);
     for event in events {
-        index.observe(sim, event);
+        facts.observe(sim, event);
     }
-    Some(Selection::PLAIN.of(sim, &index.ops[0]))
-}
-
-fn index_of(group: GroupId, op: Op) -> Index {
-    let mut index = Index::new(group, None);
-    index.watch(op);
-    index
+    Some(Selection::PLAIN.of(sim, &facts))
 }
 
 /// A simulation whose events are each read once.

@@ -6,6 +6,7 @@ use vsr::events::protocol::ProtocolEvent;
 use vsr::ids::{ClientId, GROUP_PARTITION_0, ReplicaId, View};
 
 use super::*;
+use crate::explain::index::Index;
 use crate::fuzz::{FuzzOptions, FuzzRun, Limit, MUTANTS, Reaches, ShrinkInput, Strategy, shrink};
 use crate::oracle::Violation;
 use crate::run::VerdictKind;
