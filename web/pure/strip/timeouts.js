@@ -85,9 +85,17 @@ export function drawTimeouts(waits, axis, row, bars, solid) {
     taken.push(bar);
     part.labels.push(plate);
     part.targets.push(targetOf(plate, { kind: "wait", wait }, sentence, span));
-    part.arrows += drawArrow(wait, bar, axis);
     const isOnBar = solid.some(({ left, right }) => left <= plate.left && right >= plate.right);
-    if (!isOnBar) part.markup += box(plate, { fill: colours.sheet, stroke: colours.rule, rx: row.height / 2 });
+    if (isOnBar) {
+      // The bar would hide an arrow under it. One over it must keep clear of the labels.
+      const free = Math.max(bar.left, ...covers.filter(({ left }) => left < plate.left).map(({ right }) => right));
+      const before =
+        free < plate.left - PADDING ? drawArrow(wait, { ...bar, left: free, right: plate.left }, axis, colours.on, [free === bar.left, false]) : "";
+      part.markup += before + drawArrow(wait, { ...bar, left: plate.right }, axis, colours.on, [false, true]);
+    } else {
+      part.arrows += drawArrow(wait, bar, axis, colours.ink, [true, true]);
+      part.markup += box(plate, { fill: colours.sheet, stroke: colours.rule, rx: row.height / 2 });
+    }
     part.markup += label(centre, row.y, place.text, size, isOnBar ? colours.on : colours.ink, { "text-anchor": "middle" });
   }
   return part;
@@ -98,9 +106,11 @@ export function drawTimeouts(waits, axis, row, bars, solid) {
  * @param {LaneWait} wait
  * @param {Bar} bar
  * @param {Axis} axis
+ * @param {string} colour
+ * @param {[boolean, boolean]} ends whether `bar` has the timeout's start, and its end
  */
-function drawArrow({ from, until }, { left, right, y }, axis) {
-  const start = from >= axis.from ? `M${round(left + 5)} ${y - 4}l-5 4 5 4` : "";
-  const end = until !== null && until <= axis.until ? `M${round(right - 5)} ${y - 4}l5 4-5 4` : "";
-  return line(`M${round(left)} ${y}H${round(right)}${start}${end}`, axis.colours.ink, 1.2, { class: "timeout" });
+function drawArrow({ from, until }, { left, right, y }, axis, colour, [hasStart, hasEnd]) {
+  const start = hasStart && from >= axis.from ? `M${round(left + 5)} ${y - 4}l-5 4 5 4` : "";
+  const end = hasEnd && until !== null && until <= axis.until ? `M${round(right - 5)} ${y - 4}l5 4-5 4` : "";
+  return line(`M${round(left)} ${y}H${round(right)}${start}${end}`, colour, 1.2, { class: "timeout" });
 }

@@ -69,6 +69,13 @@ test("a failover shows one heartbeat timeout, and its view change and primary zo
   for (const { span } of targets) assert.deepEqual(span, { from: 691, to: 724 });
 });
 
+test("a backoff's arrow is drawn on the primary's bar, in the colour of its text", () => {
+  const drawing = draw(stripOf("load=0.1&act=200.cut.0-12_620.heal", 1200), 1400);
+  assert.ok(labelsOf(drawing).some((text) => text.endsWith("for its next resend")));
+  const arrows = drawing.markup.match(/<path[^>]*class="timeout"[^>]*>/g);
+  assert.ok(arrows.some((arrow) => arrow.includes(`stroke="${colours.on}"`)));
+});
+
 test("no fault hides a primary or a view change, with or without room under the lanes", () => {
   const strip = stripOf("replicas=5&load=0.1&act=66.cut.04-12_300.crash.0_400.slow.1.2", 2500);
   for (const height of [110, 220]) {
