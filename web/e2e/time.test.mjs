@@ -119,6 +119,8 @@ test("the timeline of an opened link is painted with every view that led", async
   const person = await Person.shared(site);
   await person.open(`v=1&seed=7&${QUICK}&act=300.crash.0_500.restart.0_600.crash.1&at=900`);
   await expect(person.timeline.getByText(/^(primary, )?view \d+$/)).toHaveText([/view 0$/, /view 1$/, /view 2$/]);
+  // The steps of What happened come from a replay beside the command queue.
+  await person.timeline.locator(".followed").first().waitFor();
   await person.idle();
   const before = await person.timeline.innerHTML();
   await person.page.keyboard.press("Home");
