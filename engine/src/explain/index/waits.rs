@@ -10,13 +10,12 @@ use vsr::ids::{ClientId, Process, ReplicaId, Tick, View};
 use vsr::quorum::Quorums;
 
 use super::attempts::Step;
-use super::hindrances::{Hindrance, without_moot};
+use super::hindrances::{Cause, Hindrance, without_moot};
 use super::survey::Survey;
 use super::timeouts::running_timeouts;
 use super::views::{Turn, Turns};
 use super::{Index, LONG_TICKS, MOMENT_TICKS};
 use crate::run::Simulation;
-use crate::scenario::fault::FaultKind;
 use crate::trace::EventKind;
 use crate::trace::outage::Wait;
 use crate::trace::timeouts::{Timeout, TimeoutKind};
@@ -67,15 +66,14 @@ pub(crate) enum Phase {
 }
 
 /// A timeout that one or more replicas waited for.
-#[derive(Clone, Copy)]
 pub(crate) struct Timed {
     pub(crate) kind: TimeoutKind,
     pub(crate) owners: ReplicaSet,
     pub(crate) length_ticks: u64,
     pub(crate) members: ReplicaSet,
     pub(crate) primary: ReplicaId,
-    /// The fault that kept that primary from running for all of the time.
-    pub(crate) primary_fault: Option<FaultKind>,
+    /// The stops and recoveries of that primary, in order, if they fill all of the time.
+    pub(crate) primary_absence: Vec<Cause>,
     pub(crate) is_view_started: bool,
 }
 
@@ -246,8 +244,7 @@ impl<'a> Spans<'a> {
                 .during(self.index.group, self.ticks.start, self.ticks.end)
         {
             for it in self.stretches(&(loss.from..loss.until.unwrap_or(self.ticks.end))) {
-                let members = self.members(it.turn);
-                let states = without_moot(it.those(|it| it.is_among(members) && !it.is_slowdown()));
+                let states = self.without_quorum(&it);
                 cover.fill(it.ticks.clone(), &|_| {
                     Some(Reason::NoQuorum(states.clone()))
                 });
@@ -318,6 +315,18 @@ impl<'a> Spans<'a> {
 
     fn primary(&self, turn: &Turn) -> ReplicaId {
         turn.view.primary(self.sim.run().cluster.replicas)
+    }
+
+    /// What hindered the members. If the faults of replicas alone leave too few to commit, the rest makes no difference.
+    fn without_quorum(&self, stretch: &Stretch) -> Vec<Hindrance> {
+        let members = self.members(stretch.turn);
+        let mut all = without_moot(stretch.those(|it| it.is_among(members) && !it.is_slowdown()));
+        let disabled = |it: &Hindrance| it.replica().filter(|_| it.is_total());
+        let left = members.without(all.iter().filter_map(disabled).collect());
+        if left.len() < self.quorums(stretch.turn).replication {
+            all.retain(|it| disabled(it).is_some());
+        }
+        all
     }
 
     fn members(&self, turn: &Turn) -> ReplicaSet {
@@ -528,7 +537,6 @@ impl<'a> Spans<'a> {
                 .iter()
                 .filter(move |it| it.stopped() == Some(id))
         };
-        let stop = stops(primary).find(|it| overlap(&it.ticks, ticks) == *ticks);
         let sharers = peers
             .iter()
             .filter(is_shared)
@@ -541,9 +549,23 @@ impl<'a> Spans<'a> {
             length_ticks,
             members: self.members(turn),
             primary,
-            primary_fault: stop.and_then(Hindrance::fault).map(|it| it.fault.kind),
+            primary_absence: self.absence(primary, ticks).unwrap_or_default(),
             is_view_started: turn.is_started,
         })
+    }
+
+    fn absence(&self, id: ReplicaId, ticks: &Range<Tick>) -> Option<Vec<Cause>> {
+        let (mut causes, mut from) = (Vec::new(), ticks.start);
+        while from < ticks.end {
+            // Faults come before recoveries.
+            let next = self.hindrances.iter().find(|it| {
+                let is_absent = it.stopped().is_some() || matches!(it.cause, Cause::Recovering);
+                is_absent && it.replica() == Some(id) && it.ticks.contains(&from)
+            })?;
+            causes.push(next.cause);
+            from = next.ticks.end;
+        }
+        Some(causes)
     }
 
     /// The replicas that the client tried in these ticks, each once.

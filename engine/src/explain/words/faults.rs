@@ -268,7 +268,16 @@ fn link_fault(incident: &Incident, fault: Fault, extent: Extent) -> String {
             .group
             .map(|it| format!(" in {}", group_label(it)))
             .unwrap_or_default();
-        let mut kinds = Vec::from_iter(fault.messages.iter());
+        // A span has the message types of all ops.
+        let (kinds, op) = match incident.origins.first().map(|it| it.action.verb) {
+            Some(Verb::Filter(_, kinds, Some(op)) | Verb::Hold(_, kinds, Some(op)))
+                if !kinds.is_empty() =>
+            {
+                (kinds, format!(" for op {op}"))
+            }
+            _ => (fault.messages, String::new()),
+        };
+        let mut kinds = Vec::from_iter(kinds.iter());
         sort_by_key(&mut kinds, |it| {
             !matches!(it, MessageKind::Prepare | MessageKind::Commit)
         });
@@ -286,7 +295,7 @@ fn link_fault(incident: &Incident, fault: Fault, extent: Extent) -> String {
             ),
             _ => format!("{} messages", join_with_and(&names)),
         };
-        format!("the network began to {fate} {messages} from {from} to {to}{back}{place}")
+        format!("the network began to {fate} {messages}{op} from {from} to {to}{back}{place}")
     };
     let links = links_were(extent);
     match fault.kind {

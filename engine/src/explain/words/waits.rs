@@ -1,5 +1,7 @@
 //! The words for what a part of a wait was spent on.
 
+use std::mem::discriminant;
+
 use vsr::ReplicaSet;
 use vsr::ids::{ClientId, ReplicaId};
 
@@ -91,13 +93,13 @@ fn timeout(timed: &Timed) -> String {
             format!("waited for the change to view {view} to finish")
         }
         TimeoutKind::ViewChange(view) => {
-            let state = timed
-                .primary_fault
-                .map(|it| format!(", which was {},", it.description().state));
-            format!(
-                "waited for R{primary}{} to start view {view}",
-                state.unwrap_or_default()
-            )
+            let mut states = Vec::from_iter(timed.primary_absence.iter().map(|it| it.state()));
+            states.dedup();
+            let absence = match states.is_empty() {
+                true => String::new(),
+                false => format!(", which was {},", states.join(" and then ")),
+            };
+            format!("waited for R{primary}{absence} to start view {view}")
         }
         TimeoutKind::Commit(_) if owners.contains(primary) => {
             "could not commit, and waited to abdicate".into()
@@ -122,15 +124,18 @@ fn timeout(timed: &Timed) -> String {
     )
 }
 
+impl Cause {
+    fn state(self) -> &'static str {
+        match self {
+            Self::Fault(span) => span.fault.kind.description().state,
+            Self::Recovering => "recovering",
+            Self::FetchingSnapshot => "fetching a snapshot",
+        }
+    }
+}
+
 /// Such as `R0 and R1 were down; R2’s disk was slow`.
 fn states(hindrances: &[Hindrance]) -> String {
-    let those = |is_wanted: fn(Cause) -> bool| -> ReplicaSet {
-        hindrances
-            .iter()
-            .filter(|it| is_wanted(it.cause))
-            .filter_map(Hindrance::replica)
-            .collect()
-    };
     let mut clauses = state_words(
         hindrances
             .iter()
@@ -138,17 +143,13 @@ fn states(hindrances: &[Hindrance]) -> String {
             .copied()
             .collect(),
     );
-    for (replicas, state) in [
-        (
-            those(|it| matches!(it, Cause::Recovering)),
-            "{was} recovering",
-        ),
-        (
-            those(|it| matches!(it, Cause::FetchingSnapshot)),
-            "{was} fetching a snapshot",
-        ),
-    ] {
-        clauses.extend((!replicas.is_empty()).then(|| Words::about(replicas, state)));
+    for cause in [Cause::Recovering, Cause::FetchingSnapshot] {
+        let those = hindrances
+            .iter()
+            .filter(|it| discriminant(&it.cause) == discriminant(&cause));
+        let replicas: ReplicaSet = those.filter_map(Hindrance::replica).collect();
+        let state = format!("{{was}} {}", cause.state());
+        clauses.extend((!replicas.is_empty()).then(|| Words::about(replicas, &state)));
     }
     Vec::from_iter(clauses.iter().map(|it| it.clause(None))).join("; ")
 }

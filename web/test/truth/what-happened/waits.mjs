@@ -73,6 +73,17 @@ function onLinks({ spans }, senders, receivers, isTwoWay, state) {
 }
 
 const isRecovering = ({ status }) => /^(booting|recovering|rebuilding)/.test(status);
+const recovering = ({ spans }, id) => ({ name: `R${id} recovering`, spans: spans.recovering(id), frame: (it) => isRecovering(it.replicas[id]) });
+
+/** Together the states fill the time, and each has a part of it, in this order. */
+function absence(context, id, states) {
+  const all = states.map((state) => (state === "recovering" ? recovering(context, id) : inState(context, id, state)));
+  const areInOrder = ({ from, until }) =>
+    all.reduce((tick, { spans }) => spans.find((it) => it.from <= tick && tick < it.until && tick < until)?.until ?? NaN, from) > from;
+  const spans = all.flatMap((it) => it.spans);
+  return [{ name: `R${id} ${states}`, spans, frame: (frame) => all.some((it) => it.frame(frame)), whole: areInOrder }];
+}
+
 const each = (names, requirement) => replicasIn(names).map(requirement);
 
 const CLAUSES = [
@@ -85,10 +96,7 @@ const CLAUSES = [
   ["the links? from NAMES to NAMES(, and back,)? (?:was|were) STATE", onLinks],
   ["the link between ([RC]\\d+) and ([RC]\\d+) was STATE", (it, from, to, state) => onLinks(it, from, to, true, state)],
   ["NAMES (?:was|were) fetching a snapshot", ({ spans }, names) => each(names, (id) => ({ name: `R${id} fetching`, spans: spans.fetching(id) }))],
-  [
-    "NAMES (?:was|were) recovering",
-    ({ spans }, names) => each(names, (id) => ({ name: `R${id} recovering`, spans: spans.recovering(id), frame: (it) => isRecovering(it.replicas[id]) })),
-  ],
+  ["NAMES (?:was|were) recovering", (it, names) => each(names, (id) => recovering(it, id))],
 ].map(([text, read]) => [shape(text), read]);
 
 /** @returns {object[] | undefined} nothing if a clause is of no known shape */
@@ -240,11 +248,11 @@ const SHAPES = [
   ],
   [
     "view-change-timeout",
-    "WHO waited for REPLICA(?:, which was (down|paused),)? to start VIEW TIMEOUT",
+    "WHO waited for REPLICA(?:, which was ((?:down|paused|recovering| and then )+),)? to start VIEW TIMEOUT",
     (it, who, primary, state, view, length) => {
       const starts = it.witness.of("start-view").filter((row) => viewNumber(row.view) === view && row.replica === primary);
       const hasNotStarted = { name: `view ${view} not having started`, whole: ({ until }) => !starts.some(({ tick }) => tick < until) };
-      return [...viewChangeTimers(it, who, view, length, primary), hasNotStarted, ...(state ? [inState(it, primary, state)] : [])];
+      return [...viewChangeTimers(it, who, view, length, primary), hasNotStarted, ...(state ? absence(it, primary, state.split(" and then ")) : [])];
     },
   ],
   ["view-change-timeout", "WHO waited for the change to VIEW to finish TIMEOUT", viewChangeTimers],

@@ -188,7 +188,7 @@ impl Findings<'_> {
         };
         let has_line = self.parts.iter().any(|part| {
             let is_timeout =
-                matches!(part.reason, Reason::Timeout(it) if it.kind != TimeoutKind::Probes);
+                matches!(&part.reason, Reason::Timeout(it) if it.kind != TimeoutKind::Probes);
             is_timeout
                 && length(&part.ticks) > LONG_TICKS
                 && part.ticks.end.0.abs_diff(vote.at.tick.0) <= LONG_TICKS

@@ -8,6 +8,7 @@ use super::types::SentenceKind;
 use crate::explain::footprint::Footprint;
 use crate::explain::index::LONG_TICKS;
 use crate::explain::index::faults::is_scripted;
+use crate::explain::index::hindrances::Cause;
 use crate::explain::index::waits::{Reason, length, overlap};
 use crate::explain::words::Words;
 use crate::explain::words::faults::{duration_clause, ending_words};
@@ -245,7 +246,7 @@ fn waiting_overlap(findings: &Findings, incident: &Incident) -> u64 {
             }
             Reason::Timeout(timed)
                 if matches!(timed.kind, TimeoutKind::Heartbeat(_))
-                    || timed.primary_fault.is_some() =>
+                    || matches!(timed.primary_absence[..], [Cause::Fault(_), ..]) =>
             {
                 is_on(Some(timed.primary.into()))
             }

@@ -120,6 +120,35 @@ fn a_fault_takes_no_time_that_it_could_not_cost() {
 }
 
 #[test]
+fn a_lost_quorum_lists_no_link_if_too_few_replicas_are_left_anyway() {
+    assert_account(
+        &format!("{FREE_PLAY}&act=200.hang.0_200.pause.1_400.clog.2to0.300&at=1000"),
+        &["there was no quorum: R0’s disk was hung; R1 was paused."],
+        &["paused; the link"],
+    );
+}
+
+#[test]
+fn a_next_primary_that_restarts_is_told_as_recovering() {
+    assert_account(
+        &format!(
+            "{FREE_PLAY}&replicas=5&act=200.crash.0_200.crash.1_900.cut.1-0234_900.restart.1&at=1500"
+        ),
+        &["waited for R1, which was down and then recovering, to start view 1"],
+        &[],
+    );
+}
+
+#[test]
+fn a_filter_of_one_op_names_it() {
+    assert_account(
+        "v=1&load=0&act=1.send.c0.a_100.filter.0to12.Prepare.op3_110.send.c0.b&at=900",
+        &["began to drop Prepare messages for op 3 from R0"],
+        &[],
+    );
+}
+
+#[test]
 fn a_running_heartbeat_timer_takes_no_time_once_its_fault_has_healed() {
     let told_at = |at| {
         let url = format!("v=1&seed=3381&replicas=5&load=0.05&act=88.cut.0-1234_468.heal&at={at}");

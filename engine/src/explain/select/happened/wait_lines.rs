@@ -20,7 +20,7 @@ const GAP_TICKS_MAX: u64 = 60;
 const LINES_MAX: usize = 4;
 
 fn kind_of(part: &Part) -> WaitPartKind {
-    match part.reason {
+    match &part.reason {
         Reason::NoQuorum(_) => WaitPartKind::NoQuorum,
         Reason::Timeout(timed) => match timed.kind {
             TimeoutKind::Heartbeat(_) => WaitPartKind::HeartbeatTimeout,
