@@ -18,6 +18,7 @@ pub(crate) mod waits;
 
 use std::ops::Range;
 
+use vsr::collections::VecMap;
 use vsr::events::protocol::{Ignored, ProtocolEvent};
 use vsr::ids::{ClientId, GroupId, Op, ReplicaId, Tick};
 use vsr::kind::MessageKind;
@@ -26,7 +27,7 @@ use crate::run::Simulation;
 use crate::scenario::Verb;
 use crate::sim::faults::spans::Target;
 use crate::trace::facts::Scope;
-use crate::trace::timeouts::Timeouts;
+use crate::trace::timeouts::{TimeoutKind, Timeouts};
 use crate::trace::{Actor, Event, EventKind, PacketOutcome};
 use entries::OpFacts;
 
@@ -46,11 +47,13 @@ pub(crate) struct Index {
     pub(crate) also_keeps: fn(&EventKind) -> bool,
     /// In order.
     pub(crate) events: Vec<Event>,
-    /// When a backup lost or ignored a Prepare, or its ack was lost.
-    pub(crate) failed_prepares: Vec<(Tick, ReplicaId)>,
+    /// When a backup lost or ignored a primary's Prepare, or its ack was lost.
+    pub(crate) failed_prepares: Vec<FailedPrepare>,
     /// When a filter dropped a message that a request needs, and on which link.
     pub(crate) filtered: Vec<(Tick, Target)>,
     pub(crate) timeouts: Timeouts,
+    /// The first op that was resent after each backoff, by the event that ended it.
+    pub(crate) resent: VecMap<u64, Op>,
     pub(crate) ops: Vec<OpFacts>,
 }
 
@@ -65,6 +68,7 @@ impl Index {
             failed_prepares: Vec::new(),
             filtered: Vec::new(),
             timeouts: Timeouts::default(),
+            resent: VecMap::default(),
             ops: Vec::new(),
         }
     }
@@ -84,11 +88,27 @@ impl Index {
         if let EventKind::Noted { .. } = event.kind {
             self.timeouts.observe(event);
         }
+        if let EventKind::Sent { ref frame, .. } = event.kind
+            && frame.message.kind() == MessageKind::Prepare
+            && let Some(backoff) = (self.timeouts.expired.iter().rev())
+                .take_while(|it| it.due == event.tick)
+                .find(|it| (it.owner, it.kind) == (frame.from, TimeoutKind::Prepare))
+            && let Some((number, op)) = backoff.event.zip(frame.message.op())
+            && self.resent.get(&number).is_none()
+        {
+            self.resent.insert(number, op);
+        }
         if self.is_kept(event) || (self.also_keeps)(&event.kind) {
             self.events.push(event.clone());
         }
-        if let Some(backup) = failed_prepare(&event.kind).filter(|_| self.client.is_some()) {
-            self.failed_prepares.push((event.tick, backup));
+        if let Some((primary, backup)) =
+            failed_prepare(&event.kind).filter(|_| self.client.is_some())
+        {
+            self.failed_prepares.push(FailedPrepare {
+                tick: event.tick,
+                primary,
+                backup,
+            });
         }
         if let EventKind::Ended {
             from,
@@ -151,7 +171,14 @@ impl Index {
     }
 }
 
-fn failed_prepare(kind: &EventKind) -> Option<ReplicaId> {
+pub(crate) struct FailedPrepare {
+    pub(crate) tick: Tick,
+    pub(crate) primary: ReplicaId,
+    pub(crate) backup: ReplicaId,
+}
+
+/// Its primary and its backup.
+fn failed_prepare(kind: &EventKind) -> Option<(ReplicaId, ReplicaId)> {
     use MessageKind::{Prepare, PrepareOk};
     match *kind {
         EventKind::Ended {
@@ -160,24 +187,26 @@ fn failed_prepare(kind: &EventKind) -> Option<ReplicaId> {
         } => None,
         EventKind::Ended {
             kind: Prepare,
+            from: primary,
             to: backup,
             ..
         }
         | EventKind::Ended {
             kind: PrepareOk,
             from: backup,
+            to: primary,
             ..
-        } => backup.replica(),
+        } => primary.replica().zip(backup.replica()),
         EventKind::Noted {
             replica,
             note:
                 ProtocolEvent::MessageIgnored {
                     kind: Prepare,
+                    from: Some(primary),
                     reason,
-                    ..
                 },
             ..
-        } => (!matches!(reason, Ignored::Duplicate { .. })).then_some(replica),
+        } => (!matches!(reason, Ignored::Duplicate { .. })).then_some((primary, replica)),
         _ => None,
     }
 }

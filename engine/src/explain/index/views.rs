@@ -28,6 +28,8 @@ pub(crate) struct Turn {
     pub(crate) stopped_at: Option<Tick>,
     /// The votes to leave it that were not withdrawn, oldest first.
     pub(crate) votes: Vec<Vote>,
+    /// When each replica first voted to leave it or a later view, or entered one. One that did so earlier has its start.
+    pub(crate) first_votes: [Option<Tick>; REPLICAS_MAX as usize],
     /// Whether those votes ended it.
     pub(crate) is_voted_out: bool,
 }
@@ -47,6 +49,7 @@ impl Turn {
             serves_from: None,
             stopped_at: None,
             votes: Vec::new(),
+            first_votes: [None; _],
             is_voted_out: false,
         }
     }
@@ -73,6 +76,7 @@ impl Turns {
 impl Index {
     pub(crate) fn turns(&self, run: &Run) -> Turns {
         let (mut turns, mut entered) = (Vec::new(), [View(0); REPLICAS_MAX as usize]);
+        let mut sought = entered;
         let mut turn = Turn {
             is_started: true,
             serves_from: Some(Tick(0)),
@@ -110,6 +114,15 @@ impl Index {
             };
             if let Some(view) = next.filter(|&it| it > turn.view) {
                 turns.push(std::mem::replace(&mut turn, Turn::new(view, event.tick)));
+            }
+            if let ProtocolEvent::LeaveVoted { view, .. } = *note {
+                let sought = &mut sought[usize::from(by.0)];
+                *sought = view.next().max(*sought);
+            }
+            for (id, first) in turn.first_votes.iter_mut().enumerate() {
+                if sought[id].max(entered[id]) > turn.view {
+                    first.get_or_insert(event.tick);
+                }
             }
             match *note {
                 ProtocolEvent::LeaveVoted { view, cause } if view == turn.view => {

@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use vsr::ReplicaSet;
 use vsr::events::protocol::{ProtocolEvent, RequestDropped};
-use vsr::ids::{ClientId, Process, ReplicaId, Tick, View};
+use vsr::ids::{ClientId, Op, Process, ReplicaId, Tick, View};
 use vsr::quorum::Quorums;
 
 use super::attempts::Step;
@@ -16,6 +16,7 @@ use super::timeouts::running_timeouts;
 use super::views::{Turn, Turns};
 use super::{Index, LONG_TICKS, MOMENT_TICKS};
 use crate::run::Simulation;
+use crate::scenario::fault::Impact;
 use crate::trace::EventKind;
 use crate::trace::outage::Wait;
 use crate::trace::timeouts::{Timeout, TimeoutKind};
@@ -59,21 +60,24 @@ pub(crate) enum Reason {
 pub(crate) enum Phase {
     /// A primary was serving, or the hindrances are on the client's links.
     Other,
-    /// This primary could not serve, and no quorum had left its view.
-    Unreplaced(ReplicaId),
+    /// This primary could not serve, and no quorum had left its view. These running backups had yet to time out.
+    Unreplaced(ReplicaId, ReplicaSet),
     /// This replica had yet to serve as the primary of this view.
     Changing(ReplicaId, View),
 }
 
 /// A timeout that one or more replicas waited for.
+#[derive(Clone, Copy)]
 pub(crate) struct Timed {
     pub(crate) kind: TimeoutKind,
     pub(crate) owners: ReplicaSet,
     pub(crate) length_ticks: u64,
     pub(crate) members: ReplicaSet,
     pub(crate) primary: ReplicaId,
-    /// The stops and recoveries of that primary, in order, if they fill all of the time.
-    pub(crate) primary_absence: Vec<Cause>,
+    /// That primary's stop or recovery, if it lasted for all of the time.
+    pub(crate) primary_absence: Option<Cause>,
+    /// The first op that was resent after a backoff.
+    pub(crate) resent: Option<Op>,
     pub(crate) is_view_started: bool,
 }
 
@@ -146,6 +150,8 @@ struct Stretch<'a> {
     primary: ReplicaId,
     /// Whether that primary had the client's request, uncommitted. The client's links cost it nothing then.
     is_held: bool,
+    /// The running backups that had not voted to leave this view.
+    unexpired: ReplicaSet,
     active: Vec<&'a Hindrance>,
 }
 
@@ -160,7 +166,7 @@ impl Stretch<'_> {
         } else if self.is_changing() {
             Phase::Changing(self.primary, self.turn.view)
         } else if hindrances.iter().any(|it| it.takes_out(self.primary)) {
-            Phase::Unreplaced(self.primary)
+            Phase::Unreplaced(self.primary, self.unexpired)
         } else {
             Phase::Other
         }
@@ -259,12 +265,18 @@ impl<'a> Spans<'a> {
         if let Some(other) = other {
             let ticks = overlap(&(other.from..other.until()), &self.ticks);
             let stretches = self.stretches(&ticks);
+            cover.hinder(other.client, &stretches, &|it| self.stopping(it));
             cover.hinder(other.client, &stretches, &|it| {
-                self.holding_up(it, Hindrance::is_total)
+                it.those(|own| {
+                    own.is_total() && own.peer_of(it.primary.into()) == Some(other.client.into())
+                })
             });
             self.cover_resends(&mut cover, &ticks);
             cover.hinder(other.client, &stretches, &|it| {
                 self.holding_up(it, |_| true)
+            });
+            cover.hinder(other.client, &stretches, &|it| {
+                it.those(|own| own.is_total() && own.replica() == Some(it.primary))
             });
         }
         cover.parts
@@ -285,9 +297,7 @@ impl<'a> Spans<'a> {
         wait: &Range<Tick>,
     ) {
         let uncommitted = self.index.uncommitted();
-        cover.hinder(client, stretches, &|it| {
-            self.holding_up(it, Hindrance::is_total)
-        });
+        cover.hinder(client, stretches, &|it| self.stopping(it));
         cover.hinder(client, stretches, &|it| {
             self.on_client_link(it, Hindrance::is_total)
         });
@@ -358,16 +368,22 @@ impl<'a> Spans<'a> {
         let mut edges = Vec::from_iter(changes.chain([ticks.start, ticks.end]));
         edges.sort_unstable();
         edges.dedup();
-        let stretch = |&[from, until]: &[Tick; 2]| Stretch {
-            ticks: from..until,
-            turn: self.turns.at(from),
-            primary: self.primary(self.turns.at(from)),
-            is_held: self.held.iter().any(|it| it.contains(&from)),
-            active: near
-                .iter()
-                .copied()
-                .filter(|it| it.ticks.contains(&from))
-                .collect(),
+        let stretch = |&[from, until]: &[Tick; 2]| {
+            let (turn, mut active) = (self.turns.at(from), near.clone());
+            active.retain(|it| it.ticks.contains(&from));
+            let primary = self.primary(turn);
+            let is_unexpired = |&id: &ReplicaId| {
+                let has_left = turn.first_votes[usize::from(id.0)].is_some_and(|it| it < until);
+                id != primary && !has_left && !active.iter().any(|it| it.takes_out(id))
+            };
+            Stretch {
+                ticks: from..until,
+                turn,
+                primary,
+                is_held: self.held.iter().any(|it| it.contains(&from)),
+                unexpired: self.members(turn).iter().filter(is_unexpired).collect(),
+                active,
+            }
         };
         edges.array_windows().map(stretch).collect()
     }
@@ -397,8 +413,21 @@ impl<'a> Spans<'a> {
                 stretch.those(|it| is_counted(it) && it.is_among(members) && victim(it).is_some());
             return leave_too_few(counted, quorums.replication).unwrap_or_default();
         }
-        let of_replicas = stretch.those(|it| it.is_among(members) && it.replica().is_some());
+        let of_replicas = stretch.those(|it| {
+            it.is_among(members)
+                && it.replica().is_some()
+                && (!it.is_slowdown() || stretch.is_changing())
+        });
         leave_too_few(of_replicas, quorums.view_change).unwrap_or(stopping)
+    }
+
+    /// What holds the primary up entirely. A view change needs other messages than a request does, and a write on
+    /// each disk, so every hindrance then counts.
+    fn stopping(&self, stretch: &Stretch) -> Vec<Hindrance> {
+        match self.holding_up(stretch, Hindrance::is_total) {
+            total if total.is_empty() || !stretch.is_changing() => total,
+            _ => self.holding_up(stretch, |_| true),
+        }
     }
 
     fn on_client_link(
@@ -487,9 +516,44 @@ impl<'a> Spans<'a> {
                 .map(|it| it.ticks.end)
                 .filter(|&it| it <= timeout.due)
                 .fold(since, Tick::max);
-            cover.fill(overlap(&(from..timeout.due), &self.ticks), &|gap| {
-                Some(self.timed(turn, timeout, &timers, gap))
-            });
+            for ticks in self.times_of(turn, timeout, overlap(&(from..timeout.due), &self.ticks)) {
+                cover.fill(ticks, &|gap| Some(self.timed(turn, timeout, &timers, gap)));
+            }
+        }
+    }
+
+    /// The parts of these ticks that a timeout takes, in order of precedence.
+    fn times_of(&self, turn: &Turn, timeout: &Timeout, ticks: Range<Tick>) -> Vec<Range<Tick>> {
+        let primary = self.primary(turn);
+        match timeout.kind {
+            TimeoutKind::ViewChange(_) if !turn.is_started => {
+                let absences = self.absences(primary).map(|it| overlap(&it.ticks, &ticks));
+                absences.chain([ticks.clone()]).collect()
+            }
+            // An abdication stops the heartbeats, which changes nothing while a quorum of backups gets none.
+            TimeoutKind::Commit(_) => {
+                let is_heard = |stretch: &Stretch| {
+                    let blocking = stretch.active.iter().filter(|it| {
+                        it.target.0 == primary.into()
+                            && it.replica().is_none()
+                            && it
+                                .fault()
+                                .is_some_and(|it| it.fault.kind.impact() == Impact::Disconnects)
+                    });
+                    let deaf: ReplicaSet =
+                        blocking.filter_map(|it| it.target.1.replica()).collect();
+                    deaf.intersection(self.members(turn)).len() < self.quorums(turn).view_change
+                };
+                let mut heard = Vec::<Range<Tick>>::new();
+                for it in self.stretches(&ticks).into_iter().filter(is_heard) {
+                    match heard.last_mut().filter(|last| last.end == it.ticks.start) {
+                        Some(last) => last.end = it.ticks.end,
+                        None => heard.push(it.ticks),
+                    }
+                }
+                heard
+            }
+            _ => vec![ticks],
         }
     }
 
@@ -549,23 +613,23 @@ impl<'a> Spans<'a> {
             length_ticks,
             members: self.members(turn),
             primary,
-            primary_absence: self.absence(primary, ticks).unwrap_or_default(),
+            primary_absence: self
+                .absences(primary)
+                .find(|it| overlap(&it.ticks, ticks) == *ticks)
+                .map(|it| it.cause),
+            resent: timeout
+                .event
+                .and_then(|it| self.index.resent.get(&it).copied()),
             is_view_started: turn.is_started,
         })
     }
 
-    fn absence(&self, id: ReplicaId, ticks: &Range<Tick>) -> Option<Vec<Cause>> {
-        let (mut causes, mut from) = (Vec::new(), ticks.start);
-        while from < ticks.end {
-            // Faults come before recoveries.
-            let next = self.hindrances.iter().find(|it| {
-                let is_absent = it.stopped().is_some() || matches!(it.cause, Cause::Recovering);
-                is_absent && it.replica() == Some(id) && it.ticks.contains(&from)
-            })?;
-            causes.push(next.cause);
-            from = next.ticks.end;
-        }
-        Some(causes)
+    /// A replica's stops, and then its recoveries.
+    fn absences(&self, id: ReplicaId) -> impl Iterator<Item = &Hindrance> {
+        self.hindrances.iter().filter(move |it| {
+            it.replica() == Some(id)
+                && (it.stopped().is_some() || matches!(it.cause, Cause::Recovering))
+        })
     }
 
     /// The replicas that the client tried in these ticks, each once.
@@ -649,9 +713,10 @@ impl<'a> Spans<'a> {
     /// Whether a Prepare or its ack failed during a backoff, at a backup that the quorum needed and the resend could reach.
     fn needed_resend(&self, turn: &Turn, timeout: &Timeout) -> bool {
         let failures = &self.index.failed_prepares;
-        let during = failures[failures.partition_point(|it| it.0 < timeout.from)..]
+        let during = failures[failures.partition_point(|it| it.tick < timeout.from)..]
             .iter()
-            .take_while(|it| it.0 < timeout.due);
+            .take_while(|it| it.tick < timeout.due)
+            .filter(|it| timeout.owner == it.primary.into());
         let blocking = self
             .hindrances
             .iter()
@@ -661,7 +726,7 @@ impl<'a> Spans<'a> {
                 .or_else(|| it.peer_of(timeout.owner)?.replica())
         });
         let reachable = self.members(turn).without(unreachable.collect());
-        let served = reachable.without(during.map(|it| it.1).collect());
+        let served = reachable.without(during.map(|it| it.backup).collect());
         served != reachable && served.len() < self.quorums(turn).replication
     }
 

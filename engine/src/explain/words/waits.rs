@@ -24,7 +24,10 @@ pub(crate) fn reason(reason: &Reason, client: ClientId) -> String {
             let states = states(hindrances);
             match phase {
                 Phase::Other => format!("C{client} waited while {states}"),
-                Phase::Unreplaced(primary) => format!(
+                Phase::Unreplaced(primary, backups) if !backups.is_empty() => format!(
+                    "{backups} had yet to time out and vote to replace R{primary}, and C{client} waited while {states}"
+                ),
+                Phase::Unreplaced(primary, _) => format!(
                     "R{primary} had not been replaced as primary, and C{client} waited while {states}"
                 ),
                 Phase::Changing(primary, view) => format!(
@@ -93,16 +96,16 @@ fn timeout(timed: &Timed) -> String {
             format!("waited for the change to view {view} to finish")
         }
         TimeoutKind::ViewChange(view) => {
-            let mut states = Vec::from_iter(timed.primary_absence.iter().map(|it| it.state()));
-            states.dedup();
-            let absence = match states.is_empty() {
-                true => String::new(),
-                false => format!(", which was {},", states.join(" and then ")),
-            };
-            format!("waited for R{primary}{absence} to start view {view}")
+            let state = timed
+                .primary_absence
+                .map(|it| format!(", which was {},", it.state()));
+            format!(
+                "waited for R{primary}{} to start view {view}",
+                state.unwrap_or_default()
+            )
         }
         TimeoutKind::Commit(_) if owners.contains(primary) => {
-            "could not commit, and waited to abdicate".into()
+            "committed nothing, and waited to abdicate".into()
         }
         TimeoutKind::Commit(_) => format!("saw R{primary} commit nothing, and waited to vote"),
         TimeoutKind::Unserved(..) | TimeoutKind::Retry(_) | TimeoutKind::Snapshot => {
@@ -110,11 +113,17 @@ fn timeout(timed: &Timed) -> String {
         }
         TimeoutKind::Probes => {
             let rule = "a recovering replica joins a view change only once its probes time out";
-            return format!("{who} probed for the current view, and no primary answered ({rule})");
+            return format!(
+                "{owners} probed for the current view, and no primary answered ({rule})"
+            );
         }
         TimeoutKind::Prepare => {
+            let op = timed
+                .resent
+                .map(|it| format!(" for op {it}"))
+                .unwrap_or_default();
             return format!(
-                "{who} lacked acks, and waited for its backoff timer to resend the Prepare"
+                "{who} lacked acks, and waited for its backoff timer to resend the Prepare{op}"
             );
         }
     };

@@ -25,6 +25,8 @@ const INCIDENTS = [
   ["load=0&act=100.cut.2-01_200.send.c0.a_300.read-local.c0.to2", 500],
   ["load=0.2&act=200.crash.2_300.step-down.0_300.crash.1_1000.restart.2", 2000],
   ["replicas=7&regions=aaabbcc&load=0.2&act=200.cut.012-34", 6000],
+  ["load=0&act=1.send.c0.a_100.filter.0to12.Prepare.op3_110.send.c0.b", 900],
+  ["replicas=5&load=0.1&act=200.crash.0_200.crash.1_900.cut.1-0234_900.restart.1", 1500],
   ["seed=2361&replicas=3&clients=1&faults=swarm-4&mutations=M03", 1669],
 ];
 

@@ -60,7 +60,8 @@ const EVENTS = {
 
 /** The verb that a word for a fault needs. */
 const VERBS = [
-  [/\b(crashed|lost power)\b/, /^crash\./],
+  [/\bcrashed\b/, /^crash\./],
+  [/\blost power\b/, /^(crash|fail-region)\./],
   [/\bkilled\b/, /^kill\./],
   [/\bpaused\b/, /^pause\./],
   [/\bcut off\b/, /^(cut|mute)\./],
@@ -90,6 +91,8 @@ const CLAIMS = {
     judge("a fault has its end", ends.length > 0 ? ends.every(hasEnded) : null);
     const areAll = (verb) => rows.every(({ act }) => verb.test(act));
     for (const [word, verb] of VERBS) claim(word, "a fault is of its kind", () => areAll(verb));
+    const ops = numbersIn(text, /messages for op (\d+)/g);
+    judge("a filter has its op", ops.length > 0 ? ops.every((op) => rows.some(({ act }) => act?.includes(`.op${op}`))) : null);
     const [first] = replicasIn(text);
     claim(/\bthe primary\b/, "a fault hit the primary", () => witness.role(first, tick - 1)[0] === "primary");
     const begun = witness.spans.filter(({ from, until }) => from >= tick && from <= step.tick && until !== null);

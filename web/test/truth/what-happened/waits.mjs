@@ -75,15 +75,6 @@ function onLinks({ spans }, senders, receivers, isTwoWay, state) {
 const isRecovering = ({ status }) => /^(booting|recovering|rebuilding)/.test(status);
 const recovering = ({ spans }, id) => ({ name: `R${id} recovering`, spans: spans.recovering(id), frame: (it) => isRecovering(it.replicas[id]) });
 
-/** Together the states fill the time, and each has a part of it, in this order. */
-function absence(context, id, states) {
-  const all = states.map((state) => (state === "recovering" ? recovering(context, id) : inState(context, id, state)));
-  const areInOrder = ({ from, until }) =>
-    all.reduce((tick, { spans }) => spans.find((it) => it.from <= tick && tick < it.until && tick < until)?.until ?? NaN, from) > from;
-  const spans = all.flatMap((it) => it.spans);
-  return [{ name: `R${id} ${states}`, spans, frame: (frame) => all.some((it) => it.frame(frame)), whole: areInOrder }];
-}
-
 const each = (names, requirement) => replicasIn(names).map(requirement);
 
 const CLAUSES = [
@@ -199,6 +190,29 @@ function probes(context, who) {
   ]);
 }
 
+/** The op of the first Prepare after the expiry that ends this time. */
+function firstResent({ witness, told }, id, { until }) {
+  const expiry = witness.resends.find(({ replica, tick }) => replica === id && tick >= until);
+  return witness.rows.find(
+    (row) => row.number > expiry?.number && row.group === told.group && row.kind === "Prepare" && row.from === String(id) && row.fate === null,
+  )?.op;
+}
+
+const newestView = ({ witness }, { until }) => Math.max(0, ...witness.of("start-view").flatMap(({ tick, view }) => (tick < until ? view : [])));
+
+function unreplaced(context, primary, client, text) {
+  const isPrimary = (window) => context.witness.primaryOf(newestView(context, window)) === primary;
+  return waitedWhile(context, client, text)?.concat({ name: `R${primary} not being replaced`, whole: isPrimary });
+}
+
+/** A running replica that has cast no vote to leave the newest view, or a later one. */
+function yetToVote(context, id, primary) {
+  const votes = context.spans.rowsAt(id).filter(({ text }) => text.startsWith("voted"));
+  const hasVoted = (window) => votes.some(({ tick, view }) => tick < window.until && view >= newestView(context, window));
+  const isRunning = ({ replicas }) => id !== primary && replicas[id].up && !replicas[id].paused && !isRecovering(replicas[id]);
+  return { name: `R${id} not having voted`, frame: isRunning, whole: (window) => !hasVoted(window) };
+}
+
 /** The timer may run for another client's op. A client that has restarted waits for its newest one. */
 function clientLacksAcks({ witness, told }, id) {
   const ofClient = (moment) => witness.of(moment).filter((row) => row.replica === id && row.client === told.request?.client);
@@ -248,17 +262,17 @@ const SHAPES = [
   ],
   [
     "view-change-timeout",
-    "WHO waited for REPLICA(?:, which was ((?:down|paused|recovering| and then )+),)? to start VIEW TIMEOUT",
+    "WHO waited for REPLICA(?:, which was (down|paused|recovering),)? to start VIEW TIMEOUT",
     (it, who, primary, state, view, length) => {
       const starts = it.witness.of("start-view").filter((row) => viewNumber(row.view) === view && row.replica === primary);
       const hasNotStarted = { name: `view ${view} not having started`, whole: ({ until }) => !starts.some(({ tick }) => tick < until) };
-      return [...viewChangeTimers(it, who, view, length, primary), hasNotStarted, ...(state ? absence(it, primary, state.split(" and then ")) : [])];
+      return [...viewChangeTimers(it, who, view, length, primary), hasNotStarted, ...(state ? states(it, `R${primary} was ${state}`) : [])];
     },
   ],
   ["view-change-timeout", "WHO waited for the change to VIEW to finish TIMEOUT", viewChangeTimers],
   [
     "abdication-timeout",
-    "REPLICA could not commit, and waited to abdicate TIMEOUT",
+    "REPLICA committed nothing, and waited to abdicate TIMEOUT",
     (it, id, length) => [timer(it, id, "abdicate", length, ({ view }) => it.witness.primaryOf(view) === id), never(`no commit at R${id}`, commitsAt(it, id))],
   ],
   [
@@ -271,11 +285,12 @@ const SHAPES = [
         return { ...timer(it, id, "abdicate", length, isIts), frame: undefined };
       }),
   ],
-  ["probe-timeout", "WHO probed for the current view, and no primary answered \\(a recovering replica .*\\)", probes],
+  ["probe-timeout", "NAMES probed for the current view, and no primary answered \\(a recovering replica .*\\)", probes],
   [
     "prepare-timeout",
-    "REPLICA lacked acks, and waited for its backoff timer to resend the Prepare",
-    (it, id) => [
+    "REPLICA lacked acks, and waited for its backoff timer to resend the Prepare(?: for op NUMBER)?",
+    (it, id, op) => [
+      { name: `the resend of op ${op}`, whole: (window) => firstResent(it, id, window) === op },
       asPrimary(it, id),
       clientLacksAcks(it, id),
       {
@@ -330,16 +345,11 @@ const SHAPES = [
   ],
   ["acks", "a primary had the request, and lacked a quorum of acks", uncommitted],
   ["fault", "CLIENT waited while (.*)", waitedWhile],
+  ["fault", "REPLICA had not been replaced as primary, and CLIENT waited while (.*)", unreplaced],
   [
     "fault",
-    "REPLICA had not been replaced as primary, and CLIENT waited while (.*)",
-    (it, primary, client, text) => {
-      const newest = ({ until }) => Math.max(0, ...it.witness.of("start-view").flatMap(({ tick, view }) => (tick < until ? view : [])));
-      return waitedWhile(it, client, text)?.concat({
-        name: `R${primary} not being replaced`,
-        whole: (window) => it.witness.primaryOf(newest(window)) === primary,
-      });
-    },
+    "NAMES had yet to time out and vote to replace REPLICA, and CLIENT waited while (.*)",
+    (it, names, primary, client, text) => unreplaced(it, primary, client, text)?.concat(each(names, (id) => yetToVote(it, id, primary))),
   ],
   [
     "fault",

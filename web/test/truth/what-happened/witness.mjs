@@ -1,6 +1,7 @@
 /** The facts that a narrative is checked against: the trace and the frames of separate simulations of its run. */
 
-const SLICE_TICKS = 50;
+/** The event log drops its oldest rows, so a slice must not have more than it keeps. */
+const SLICE_TICKS = 5;
 /** A line without a time starts at most this far from the step before it. */
 export const MOMENT_TICKS = 15;
 

@@ -17,7 +17,7 @@ pub(super) struct ReplicaState {
     pub(super) view: View,
     pub(super) is_paused: bool,
     pub(super) is_cut_off: bool,
-    /// Whether it lacks ops that were committed a while ago.
+    /// Whether it lacks ops that were committed a while ago. It then stays so until it has every op that it knows to be committed.
     pub(super) is_behind: bool,
     pub(super) held: Option<Held>,
 }
@@ -69,7 +69,9 @@ impl Followed {
             is_paused: node.paused,
             is_cut_off,
             is_behind: role != Role::Spare
-                && progress.lag(replica.complete_through(), sim.now()) > 0,
+                && (progress.lag(replica.complete_through(), sim.now()) > 0
+                    || before.is_some_and(|it| it.is_behind)
+                        && replica.complete_through() < replica.commit_max()),
             held: self.find(sim, &|index| {
                 // A log that has jumped ahead for a state transfer has no header of a copy that is still on disk.
                 let (entry, log) = (self.entries[index].entry, replica.log());

@@ -246,7 +246,7 @@ fn waiting_overlap(findings: &Findings, incident: &Incident) -> u64 {
             }
             Reason::Timeout(timed)
                 if matches!(timed.kind, TimeoutKind::Heartbeat(_))
-                    || matches!(timed.primary_absence[..], [Cause::Fault(_), ..]) =>
+                    || matches!(timed.primary_absence, Some(Cause::Fault(_))) =>
             {
                 is_on(Some(timed.primary.into()))
             }

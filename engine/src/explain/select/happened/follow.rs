@@ -5,6 +5,7 @@ use std::ops::Range;
 use vsr::ReplicaSet;
 use vsr::events::protocol::{MergeOutcome, ProtocolEvent};
 use vsr::ids::{ReplicaId, Tick};
+use vsr::kind::MessageKind;
 use vsr::written::RuleName;
 
 use super::cells::{Followed, ReplicaHistory};
@@ -273,7 +274,7 @@ impl SubjectReplay {
 
 fn is_followed(kind: &EventKind) -> bool {
     match kind {
-        EventKind::Sent { .. } => false,
+        EventKind::Sent { frame, .. } => frame.message.kind() == MessageKind::Prepare,
         EventKind::Ended { fate, .. } => *fate != PacketOutcome::Delivered,
         _ => true,
     }

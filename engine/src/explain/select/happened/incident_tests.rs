@@ -134,8 +134,86 @@ fn a_next_primary_that_restarts_is_told_as_recovering() {
         &format!(
             "{FREE_PLAY}&replicas=5&act=200.crash.0_200.crash.1_900.cut.1-0234_900.restart.1&at=1500"
         ),
-        &["waited for R1, which was down and then recovering, to start view 1"],
+        &[
+            "R1, which was down, to start view 1",
+            "R1, which was recovering, to start view 1",
+        ],
         &[],
+    );
+}
+
+#[test]
+fn a_wait_names_the_op_the_disk_or_the_vote_that_it_was_for() {
+    let by_hand = "clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
+    for (url, fact, falsehood) in [
+        (
+            format!("seed=970044&{by_hand}&act=125.send.c0.milk_129.clog.c0to1.1000_179.clog.c0to2.1000_193.crash.0_631.restart.0_867.crash.0_867.mute.02-1_1199.cut.1c0-02_1227.send.c0.eggs_1231.heal&at=2099"),
+            "to resend the Prepare for op 21",
+            "Prepare for op 22",
+        ),
+        (
+            format!("seed=970009&{by_hand}&act=93.crash.0_252.send.c0.milk_448.mute.1-02_507.restart.0_828.slow.2.100&at=1524"),
+            "in view 1, while R2’s disk was slow",
+            "in view 1, while R1",
+        ),
+        (
+            "seed=970023&load=0.1&retry=50&act=194.slow.1.20_194.crash.0_459.send.c0.milk_464.restart.0&at=866".into(),
+            "R1 and R2 had yet to time out and vote to replace R0",
+            "R0 was down; R1’s disk was slow",
+        ),
+        (
+            "seed=970015&clients=2&load=0.1&act=200.hang.1_200.mute.12-0_205.send.c0.milk_756.heal_839.crash.0_926.restart.0_1183.hang.1.off_1335.slow.2.100_1335.cut.1-02_1733.send.c0.eggs_1761.pause.0_2058.heal_2766.resume.0&at=2780".into(),
+            "waited while R1 was cut off from R0 and R2",
+            "from 13.34 s on, R1 committed nothing",
+        ),
+        (
+            "seed=970049&replicas=5&load=0.1&retry=50&act=970.hang.0_1095.send.c0.eggs_2649.hang.0.off&at=3626".into(),
+            "C0 waited while R0’s disk was hung",
+            "no quorum",
+        ),
+        (
+            "load=0.1&retry=50&act=100.slow.2.2_200.crash.0_200.filter.2to1.DoViewChange_1100.heal&at=1600".into(),
+            "the link from R2 to R1 was filtered",
+            "no quorum",
+        ),
+        (
+            "load=0.1&retry=50&act=200.filter.12to0.PrepareOk_1000.clog.0to1.20&at=2200".into(),
+            "For 10 s",
+            "no quorum",
+        ),
+        (
+            "clients=2&load=0.1&retry=50&act=100.slow.0.2_200.cut.c1-012_900.heal_1000.send.c0.x&at=1300".into(),
+            "C1 waited while C1 was cut off from R0",
+            "while R0’s disk was slow",
+        ),
+        (
+            format!("seed=980056&{by_hand}&act=175.send.c0.eggs_179.slow.1.100_179.slow.2.20_182.cut.0-12_200.crash.1_225.restart.1_385.send.c0.milk&at=2523"),
+            "while the disks of R1 and R2 were slow",
+            "backoff",
+        ),
+        (
+            "seed=980043&clients=2&load=0.1&act=239.send.c0.milk_400.crash.1_400.crash.2_2060.restart.2&at=3003".into(),
+            "No new view followed",
+            "became primary",
+        ),
+    ] {
+        assert_account(&format!("v=1&{url}"), &[fact], &[falsehood]);
+    }
+}
+
+#[test]
+fn a_replica_has_not_caught_up_while_it_repairs_the_ops_after_its_snapshot() {
+    let url = "v=1&seed=970036&clients=2&load=0.1&act=57.crash.0_96.crash.1_434.restart.1_1827.restart.0&at=2325";
+    let told = ask(url, "run");
+    let mut sentences = told.steps.iter().flat_map(|it| &it.sentences);
+    assert!(
+        !sentences.any(|it| it.text.contains("R0 caught up") && it.tick.0 < 1922),
+        "{told}"
+    );
+    assert_eq!(
+        told.to_string().matches("began to fetch").count(),
+        1,
+        "{told}"
     );
 }
 

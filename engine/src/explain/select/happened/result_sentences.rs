@@ -7,8 +7,8 @@ use vsr::ids::{ReplicaId, Tick};
 
 use super::candidate::{Candidate, Findings, Rank, count_repeats, merged};
 use super::types::SentenceKind;
-use crate::explain::index::LONG_TICKS;
 use crate::explain::index::waits::length;
+use crate::explain::index::{LONG_TICKS, MOMENT_TICKS};
 use crate::explain::words::{Words, events};
 use crate::scenario::Verb;
 use crate::sim::record::transfers::TransferSeries;
@@ -36,6 +36,13 @@ impl Findings<'_> {
                 told.push(condition);
             }
             let words = events::event(&self.follow.sim, event);
+            let mut recent = candidates
+                .iter()
+                .rev()
+                .take_while(|it| it.tick.0 + MOMENT_TICKS >= event.tick.0);
+            if event.decision().is_some() && recent.any(|it| it.words == words) {
+                continue;
+            }
             let candidate = Candidate::new(SentenceKind::Result, rank, event.tick, words);
             let is_abdication = matches!(
                 event.decision(),
@@ -44,7 +51,9 @@ impl Findings<'_> {
             );
             let has_stayed = is_abdication
                 && self.views().all(|it| it.tick < event.tick)
-                && self.follow.commits().any(|it| it.at.tick > event.tick);
+                && self.follow.index.between(&(event.tick..self.horizon)).iter().any(|it| {
+                    matches!(it.decision(), Some((who, ProtocolEvent::VoteWithdrawn { .. })) if event.decision().is_some_and(|it| it.0 == who))
+                });
             candidates.push(Candidate {
                 remark: if has_stayed {
                     " No new view followed."
