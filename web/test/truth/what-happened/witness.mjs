@@ -243,15 +243,18 @@ export class Witness {
 
   /** Whether a replica's WAL or snapshot has an entry that no event has truncated since the replica last stored it. */
   keeps(id, entry, tick) {
-    const { copies, logs, disks } = this.at(tick);
+    const { copies, logs, disks, replicas } = this.at(tick);
     const { in_snapshot: isInSnapshot, in_wal: isInWal } = copies.get(entry.op)[id];
     const executions = this.of("executed").filter((row) => row.op === entry.op && row.tick <= tick);
     // A block of the WAL is never read again once a snapshot covers its op.
     if (isInSnapshot && executions.length > 0) return executions.every(({ checksum }) => checksum === entry.checksum);
+    // An installed snapshot replaces the entry before the superblock names it.
+    if (replicas[id].commit_min >= entry.op && executions.length > 0 && executions.every(({ checksum }) => checksum !== entry.checksum)) return false;
     const listed = logs[id].find(({ op, label, checksum }) => op === entry.op && (label || (checksum && checksum !== entry.checksum)));
     const isBlock = ({ op, view }) => op === entry.op && view === entry.view;
     if (!isInWal || !(listed ? listed.checksum === entry.checksum : disks[id].wal.some(isBlock))) return false;
-    const isHere = (row) => row.replica === id && row.op === entry.op && row.tick <= tick;
+    // The start of a state transfer empties only the log in memory.
+    const isHere = (row) => row.replica === id && row.op === entry.op && row.tick <= tick && !row.text.startsWith("started state transfer");
     const last = this.of("prepared", "handover", "stored", "truncation").findLast(isHere);
     // A boot can end the log before an entry whose block is still in the WAL.
     const isCutOff = (row) => row.replica === id && row.number > last?.number && row.tick <= tick && bootHead(row) < entry.op;
