@@ -27,6 +27,11 @@ const INCIDENTS = [
   ["replicas=7&regions=aaabbcc&load=0.2&act=200.cut.012-34", 6000],
   ["load=0&act=1.send.c0.a_100.filter.0to12.Prepare.op3_110.send.c0.b", 900],
   ["replicas=5&load=0.1&act=200.crash.0_200.crash.1_900.cut.1-0234_900.restart.1", 1500],
+  // R3 stores the write in view 0 after view 1 has started.
+  [
+    "seed=21938&replicas=5&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes&act=110.cut.0-1234_124.cut.3-0124_607.cut.c1-1_607.crash.2_731.send.c0.milk_1074.restart.2_1747.heal",
+    1958,
+  ],
   ["seed=2361&replicas=3&clients=1&faults=swarm-4&mutations=M03", 1669],
 ];
 

@@ -183,7 +183,12 @@ function noQuorum(context, text) {
 
 function probes(context, who) {
   const { spans, witness, told } = context;
-  const isAnswer = (id) => (row) => row.group === told.group && row.kind === "StartView" && row.fate === "delivered" && row.replica === id;
+  const isFromBackup = ({ text, from }) => {
+    const view = /StartView for view (\d+) \(/.exec(text)?.[1];
+    return view !== undefined && String(witness.primaryOf(Number(view))) !== from;
+  };
+  const isAnswer = (id) => (row) =>
+    row.group === told.group && row.kind === "StartView" && row.fate === "delivered" && row.replica === id && !isFromBackup(row);
   return named(context, who).flatMap((id) => [
     { name: `R${id}’s probes`, spans: spans.probing(id), share: TIMER_SHARE },
     never(`no StartView reaching R${id}`, witness.rows.filter(isAnswer(id))),

@@ -64,7 +64,11 @@ impl Findings<'_> {
                 .map_or(self.horizon, |it| it.tick)
                 .min(self.horizon);
             let copies = Vec::from_iter(self.received().filter(|it| it.entry == index));
-            let has_spread = copies.iter().any(|it| it.at.tick <= end);
+            // A backup that has not learnt of the next view can still store it.
+            let has_spread = copies.iter().any(|it| {
+                let history = &self.follow.histories[usize::from(it.by.0)];
+                it.at.tick <= end || history.at(it.at.tick).view == entry.view
+            });
             let is_alone = !has_spread
                 && end.0 > entry.at.tick.0 + LONG_TICKS
                 && self.follow.histories.len() > 1;
