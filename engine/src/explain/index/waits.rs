@@ -512,8 +512,12 @@ impl<'a> Spans<'a> {
                 .hindrances
                 .iter()
                 .filter(|it| it.stopped() == timeout.owner.replica());
+            // Nor did a request wait for a timer that still runs after its execution.
+            let executions = (self.index.exchanges())
+                .filter(|it| it.what == Step::Executed && timeout.event.is_none());
             let from = stops
                 .map(|it| it.ticks.end)
+                .chain(executions.map(|it| it.event.tick))
                 .filter(|&it| it <= timeout.due)
                 .fold(since, Tick::max);
             for ticks in self.times_of(turn, timeout, overlap(&(from..timeout.due), &self.ticks)) {

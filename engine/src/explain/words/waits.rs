@@ -114,7 +114,7 @@ fn timeout(timed: &Timed) -> String {
         TimeoutKind::Probes => {
             let rule = "a recovering replica joins a view change only once its probes time out";
             return format!(
-                "{owners} probed for the current view, and no primary answered ({rule})"
+                "{owners} probed for the current view, and no current primary answered ({rule})"
             );
         }
         TimeoutKind::Prepare => {

@@ -32,6 +32,8 @@ const INCIDENTS = [
     "seed=21938&replicas=5&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes&act=110.cut.0-1234_124.cut.3-0124_607.cut.c1-1_607.crash.2_731.send.c0.milk_1074.restart.2_1747.heal",
     1958,
   ],
+  // The cut-off primary commits alone while the backups' heartbeat timers run.
+  ["seed=11024&faults=heavy&load=1&partitions=2&durability=replicated&mutations=M01&act=38.profile.none_178.cut.21-0", 609],
   ["seed=2361&replicas=3&clients=1&faults=swarm-4&mutations=M03", 1669],
 ];
 
@@ -119,7 +121,7 @@ test("a line with a wrong length, start, replica, timeout, state or shape fails 
     [/timeout of 5 s/, "timeout of 6 s", /a line is true: view-change-timeout/],
     [/which was down/, "which was paused", /R1 paused covers 0 /],
     [/start view 1/, "start view 2", /a line is true: view-change-timeout/],
-    [/waited for R1.*/, "probed for the current view, and no primary answered (a recovering replica waits).", /a recovering replica probed/],
+    [/waited for R1.*/, "probed for the current view, and no current primary answered (a recovering replica waits).", /a recovering replica probed/],
     [/R2, R3 and R4 waited for R1.*/, "there was no quorum: R0 and R2 were down.", /R2 down covers 0 /],
     [/R2, R3 and R4 waited for R1.*/, "there was no quorum: R2 was cut off from R3.", /2to3 cut covers 0 /],
     [/waited for R1.*/, "were busy.", /a line has a known shape/],

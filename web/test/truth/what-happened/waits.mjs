@@ -183,12 +183,13 @@ function noQuorum(context, text) {
 
 function probes(context, who) {
   const { spans, witness, told } = context;
-  const isFromBackup = ({ text, from }) => {
-    const view = /StartView for view (\d+) \(/.exec(text)?.[1];
-    return view !== undefined && String(witness.primaryOf(Number(view))) !== from;
+  const isFromOther = ({ packet, from, replica, number }) => {
+    const sent = witness.rows.find((row) => row.packet === packet);
+    const view = /StartView for view (\d+) \(/.exec(sent.text)?.[1];
+    const known = /last known: view (\d+)[;)]/.exec(spans.rowsAt(replica).findLast((row) => row.number < number && isProbe(row))?.text)?.[1];
+    return view !== undefined && (String(witness.primaryOf(Number(view))) !== from || Number(view) < Number(known));
   };
-  const isAnswer = (id) => (row) =>
-    row.group === told.group && row.kind === "StartView" && row.fate === "delivered" && row.replica === id && !isFromBackup(row);
+  const isAnswer = (id) => (row) => row.group === told.group && row.kind === "StartView" && row.fate === "delivered" && row.replica === id && !isFromOther(row);
   return named(context, who).flatMap((id) => [
     { name: `R${id}’s probes`, spans: spans.probing(id), share: TIMER_SHARE },
     never(`no StartView reaching R${id}`, witness.rows.filter(isAnswer(id))),
@@ -290,7 +291,7 @@ const SHAPES = [
         return { ...timer(it, id, "abdicate", length, isIts), frame: undefined };
       }),
   ],
-  ["probe-timeout", "NAMES probed for the current view, and no primary answered \\(a recovering replica .*\\)", probes],
+  ["probe-timeout", "NAMES probed for the current view, and no current primary answered \\(a recovering replica .*\\)", probes],
   [
     "prepare-timeout",
     "REPLICA lacked acks, and waited for its backoff timer to resend the Prepare(?: for op NUMBER)?",

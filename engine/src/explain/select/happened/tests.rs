@@ -597,7 +597,7 @@ fn a_restart_says_why_a_committed_copy_is_only_stored_again() {
             "survived a restart of every replica",
             "restarted",
             "on disk, and had to learn again",
-            "no primary answered",
+            "no current primary answered",
         ],
     );
 }
