@@ -7,6 +7,7 @@
 //! A call that documents no errors fails only if serialization does.
 
 mod details;
+mod edit;
 mod experiment;
 mod history;
 mod judge;
@@ -40,8 +41,8 @@ const RESERVE_BYTES: usize = 8 << 20;
 /// Grows wasm memory up front and leaves the space to the allocator. The page rewinds by restoring
 /// a memory snapshot, whose allocator knows nothing of later growth. Without this reserve, memory
 /// would grow again after every rewind.
-fn reserve_memory() {
-    let reserve: Vec<u8> = Vec::with_capacity(RESERVE_BYTES);
+fn reserve_memory(bytes: usize) {
+    let reserve: Vec<u8> = Vec::with_capacity(bytes);
     std::hint::black_box(&reserve);
 }
 
@@ -55,6 +56,28 @@ pub struct Playground {
     trial_run: Option<TrialRun>,
 }
 
+impl Playground {
+    fn start(
+        link: &str,
+        reserved_bytes: usize,
+        simulate: impl FnOnce(Run) -> Result<Simulation, engine::InputError>,
+    ) -> Result<Self, JsError> {
+        console_error_panic_hook::set_once();
+        let run = decode(link)?;
+        // Allocate the table of JavaScript values now. A memory snapshot taken before that would
+        // allocate it again on every restore.
+        drop(JsValue::from_str(""));
+        reserve_memory(reserved_bytes);
+        Ok(Self {
+            sim: simulate(run)?,
+            until: None,
+            card_stops: None,
+            lookahead: None,
+            trial_run: None,
+        })
+    }
+}
+
 #[wasm_bindgen]
 impl Playground {
     /// Starts the run in a share link, with or without its `#`, at tick 0.
@@ -63,20 +86,8 @@ impl Playground {
     /// If the link is invalid.
     #[wasm_bindgen(constructor)]
     pub fn new(link: &str) -> Result<Playground, JsError> {
-        console_error_panic_hook::set_once();
-        let run = decode(link)?;
-        // Allocate the table of JavaScript values now. A memory snapshot taken before that would
-        // allocate it again on every restore.
-        drop(JsValue::from_str(""));
-        reserve_memory();
         let recorder = Recorder::new(Recording::Everything, EVENTS_KEPT);
-        Ok(Self {
-            sim: Simulation::new(run, recorder)?,
-            until: None,
-            card_stops: None,
-            lookahead: None,
-            trial_run: None,
-        })
+        Self::start(link, RESERVE_BYTES, |run| Simulation::new(run, recorder))
     }
 
     pub fn advance_ticks(&mut self, ticks: u32) {

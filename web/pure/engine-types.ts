@@ -657,6 +657,20 @@ export type DiskWait = "write"
 export type Durability = "persisted"
   | "replicated";
 
+/** A run after an edit. */
+export type Edited = {
+  /** All of its actions, in script syntax. */
+  acts: string,
+  /** The first tick in which it differs. Null if the edit changed nothing. */
+  start: Tick | null,
+  /** Names the edit, for Undo. */
+  words: string,
+  /** Null once it is removed. */
+  fault: FaultHandle | null,
+  /** What kept the fault from going as far as was asked, as a sentence. */
+  stop: string | null,
+};
+
 /** The request in a log entry. */
 export type EntryLabel = {
   kind: string,
@@ -743,6 +757,29 @@ export type ExperimentTable = {
   /** The index of that result's row. */
   lead: number,
   rows: Array<ExperimentRow>,
+};
+
+/** A fault of the user, or another action that can be moved, as its actions describe it. */
+export type FaultHandle = {
+  /** The actions that begin it, with their ticks. Any of them names it. */
+  acts: Array<string>,
+  /** Such as `Crash R0`. */
+  label: string,
+  /** Such as `crash`. */
+  verb: string,
+  from: Tick,
+  /** Null if it never ends, or has no length. */
+  until: Tick | null,
+  has_length: boolean,
+  is_partition: boolean,
+  /** The replica that it acts on, unless it acts on links or a client. */
+  replicas: ReplicaSet,
+  /** Whether it can be repeated on each replica in turn. */
+  can_rotate: boolean,
+  /** The time that the cluster needs to replace its primary. */
+  failover_ticks: number,
+  /** Why it cannot be edited. */
+  lock: string | null,
 };
 
 /** The kinds of fault that look different on the run strip. */
@@ -2562,6 +2599,21 @@ export type RulingOutcome = "solved"
   | "changed-setup"
   | "invalid-challenge";
 
+/** What a run has come to so far. The view changes are those of the selected group. */
+export type RunOutcome = {
+  /** The longest that any client waited for a reply, in ticks. */
+  wait: number,
+  /** Whether that wait has not ended. */
+  is_waiting: boolean,
+  /** The acknowledged writes. */
+  writes: number,
+  /** The acknowledged ops that faults destroyed. Null after a violation, which reports its own loss. */
+  lost_ops: number | null,
+  view_changes: number,
+  /** The code of the first violated invariant. */
+  violation: string | null,
+};
+
 /** One run in the distribution of a metric. */
 export type RunPoint = {
   /** The run's seed minus the first seed. */
@@ -3119,6 +3171,25 @@ export type Strip = {
   faults: Array<StripFault>,
   /** Those that overlap an outage and are wide enough to be seen, and loops of state transfers. */
   timeouts: Array<LaneWait>,
+  /** The user's typed writes, and those of their actions that were refused. */
+  actions: Array<StripAction>,
+  /** The tick of the run's first violation. */
+  violation: Tick | null,
+};
+
+/** An action of the user that is no fault of the strip. */
+export type StripAction = {
+  tick: Tick,
+  /** In script syntax, with its tick. */
+  act: string,
+  /** Such as `C0 sends “hello”`. */
+  label: string,
+  /** The text of a typed write. */
+  text: string | null,
+  /** Why it had no effect. */
+  refusal: string | null,
+  /** The lane on which it is drawn. Null for the clients'. */
+  replica: ReplicaId | null,
 };
 
 /** A fault, or another action that can cause an outage. */
@@ -3144,6 +3215,8 @@ export type StripFault = {
   by: Actor | null,
   /** The verb that injected it, whose tool says what it does. Empty if a replica stopped by itself. */
   verb: string,
+  /** The user's action that began it, with its tick. */
+  act: string | null,
 };
 
 /** The totals of the whole run. */

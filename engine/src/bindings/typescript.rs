@@ -30,6 +30,8 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<super::ActionFacts>();
     types.visit::<crate::explain::account::AccountLine>();
     types.visit::<crate::explain::strip::ClientTotals>();
+    types.visit::<crate::explain::edit::Edited>();
+    types.visit::<crate::explain::edit::outcome::Outcome>();
     types.visit::<crate::explain::proof::cause::OutageCard>();
     types.visit::<crate::explain::lanes::Sequence>();
     types.visit::<crate::explain::strip::Strip>();

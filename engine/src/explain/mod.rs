@@ -4,6 +4,7 @@
 pub mod account;
 #[cfg(test)]
 mod diagnosis_tests;
+pub mod edit;
 mod footprint;
 mod index;
 pub mod lanes;

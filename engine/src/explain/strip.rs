@@ -13,14 +13,15 @@ use super::lanes::{LaneWait, timeouts, transfer_loops};
 use super::outage::{shared_outages, tenths};
 use crate::run::Simulation;
 use crate::scenario::fault::{FaultKind, Impact};
+use crate::scenario::{TimedAction, Verb};
 use crate::sim::faults::incidents::Incident;
 use crate::sim::requests::RequestState;
 pub use crate::sim::roles::Role;
 use crate::sim::roles::RoleSpan;
-use crate::trace::Actor;
 use crate::trace::activity::sampling_step;
 use crate::trace::labels::capitalised;
 use crate::trace::labels::count;
+use crate::trace::{Actor, action_summary};
 
 /// Of more outages or faults than this, only the longest are listed.
 const SPANS_MAX: usize = 300;
@@ -53,6 +54,27 @@ pub struct Strip {
     pub faults: Vec<StripFault>,
     /// Those that overlap an outage and are wide enough to be seen, and loops of state transfers.
     timeouts: Vec<LaneWait>,
+    /// The user's typed writes, and those of their actions that were refused.
+    actions: Vec<StripAction>,
+    /// The tick of the run's first violation.
+    violation: Option<Tick>,
+}
+
+/// An action of the user that is no fault of the strip.
+#[derive(Debug, Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+struct StripAction {
+    tick: Tick,
+    /// In script syntax, with its tick.
+    act: String,
+    /// Such as `C0 sends “hello”`.
+    label: String,
+    /// The text of a typed write.
+    text: Option<String>,
+    /// Why it had no effect.
+    refusal: Option<String>,
+    /// The lane on which it is drawn. Null for the clients'.
+    replica: Option<ReplicaId>,
 }
 
 /// The totals of the whole run.
@@ -133,6 +155,8 @@ pub struct StripFault {
     by: Option<Actor>,
     /// The verb that injected it, whose tool says what it does. Empty if a replica stopped by itself.
     verb: String,
+    /// The user's action that began it, with its tick.
+    act: Option<String>,
 }
 
 impl StripFault {
@@ -147,9 +171,9 @@ impl StripFault {
 #[derive(Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS))]
 pub struct ClientTotals {
-    writes: u64,
+    pub(super) writes: u64,
     /// Null after a violation, which reports its own loss.
-    lost_ops: Option<u64>,
+    pub(super) lost_ops: Option<u64>,
     /// The ticks that the latest reply took.
     latency: Option<u64>,
 }
@@ -289,7 +313,42 @@ pub fn strip(sim: &Simulation, ticks: Range<Tick>, columns: u32) -> Strip {
             .iter()
             .map(|it| fault(it, replicas, now))
             .collect(),
+        actions: actions(sim, from, until.min(now)),
+        violation: record.oracles.violations().first().map(|it| it.tick),
     }
+}
+
+fn actions(sim: &Simulation, from: Tick, until: Tick) -> Vec<StripAction> {
+    let record = sim.record();
+    let refused = record
+        .refusals
+        .iter()
+        .filter(|it| it.1.act.by == Actor::Person);
+    let refused = refused.map(|(tick, it)| (*tick, it.act.action, Some(it.because.to_string())));
+    let refused = Vec::from_iter(refused);
+    let is_refused = |act: &TimedAction| {
+        refused
+            .iter()
+            .any(|it| (it.0, it.1) == (act.tick, act.action))
+    };
+    let writes = (sim.run().acts.iter())
+        .filter(|it| matches!(it.action.verb, Verb::Send(..)) && !is_refused(it));
+    let all = writes
+        .map(|it| (it.tick, it.action, None))
+        .chain(refused.clone());
+    let shown = all.filter(|it| (from..=until).contains(&it.0));
+    let actions = shown.map(|(tick, action, refusal)| StripAction {
+        tick,
+        act: TimedAction { tick, action }.to_string(),
+        label: capitalised(action_summary(action)),
+        text: match action.verb {
+            Verb::Send(_, text) => Some(text.as_str().into()),
+            _ => None,
+        },
+        refusal,
+        replica: action.verb.victim(),
+    });
+    actions.take(SPANS_MAX).collect()
 }
 
 /// Returns the others.
@@ -332,6 +391,7 @@ fn fault(incident: &Incident, replicas: u8, now: Tick) -> StripFault {
         label: capitalised(label(incident)),
         by: incident.by(),
         verb: action.split('.').next().unwrap_or_default().into(),
+        act: (incident.by() == Some(Actor::Person)).then(|| format!("{}.{action}", incident.from)),
     }
 }
 

@@ -99,6 +99,8 @@ pub(crate) struct OutageTracker {
     open: Vec<Wait>,
     /// The outages that have ended, in that order.
     ended: Vec<Wait>,
+    /// The ticks of the longest wait that has ended, even if it was no outage.
+    longest_ended: u64,
 }
 
 impl OutageTracker {
@@ -107,6 +109,7 @@ impl OutageTracker {
             threshold_ticks: threshold_ticks(values),
             open: Vec::new(),
             ended: Vec::new(),
+            longest_ended: 0,
         }
     }
 
@@ -215,6 +218,7 @@ impl OutageTracker {
                 }
             }
         }
+        self.longest_ended = self.longest_ended.max(ended.map_or(0, |it| it.ticks));
         let outage = ended.filter(|it| self.is_outage(it));
         self.ended.extend(outage);
         ended
@@ -229,6 +233,12 @@ impl OutageTracker {
                 ..wait
             },
         })
+    }
+
+    /// The ticks of the longest wait up to `now`, and whether it goes on.
+    pub(crate) fn longest_wait(&self, now: Tick) -> (u64, bool) {
+        let open = self.open_waits(now).map(|it| (it.ticks, !it.is_answered));
+        open.fold((self.longest_ended, false), Ord::max)
     }
 
     /// When the oldest unanswered wait began.
