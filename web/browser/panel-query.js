@@ -1,5 +1,7 @@
 /** The open panels and the selection, as the `panels` and `select` keys of a shared URL. */
 
+import { recordedParts } from "../pure/fault-edit/handle.js";
+import { faultEntry } from "../pure/strip/spans.js";
 import { LOGS } from "../pure/table/choice.js";
 import { PANEL_NAMES } from "../pure/routes.js";
 import { nodeNames } from "../pure/stage/sides.js";
@@ -8,7 +10,7 @@ import { inspectedOf, showsTable } from "../state/store.js";
 /** @param {Readonly<import("../state/store.js").State>} state @param {URLSearchParams} query */
 export function writePanels(state, query) {
   const { target: selection } = state.selection;
-  const span = inspectedOf(state);
+  const span = inspectedOf(state) ?? editedSpan(state);
   const panels = [
     span && `${span.kind}-${span.id}-${span.tick}`,
     selection.kind === "verdict" && "invariants",
@@ -23,6 +25,12 @@ export function writePanels(state, query) {
   if (selection.kind === "client") query.set("select", `c${selection.id}`);
   if (selection.kind === "wire") query.set("select", `${selection.a}-${selection.b}`);
   if (selection.kind === "packet") query.set("select", selection.key);
+}
+
+/** The recipient gets the fault's ordinary card, which does not show the future. @param {Readonly<import("../state/store.js").State>} state */
+function editedSpan({ faultEdit: { session }, run }) {
+  const [part] = session?.preview ? recordedParts(session.preview.strip, session.preview.fault) : [];
+  return part ? faultEntry(part, Math.max(part.from, run.shown.tick)).inspected : null;
 }
 
 /** Ignores what the page or the run does not have. @param {import("../state/store.js").Store} store @param {URLSearchParams} query */

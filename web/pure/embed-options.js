@@ -8,6 +8,9 @@ import { queryForm } from "./share/url-forms.js";
 /** The default controls. Any tool of the engine can be named too. */
 export const CONTROLS = /** @type {const} */ (["crash", "restart", "partition", "clog", "heal", "send", "reset"]);
 
+/** An embed that lacks one of these limits the tools, so its faults cannot be edited. */
+export const EDITING_CONTROLS = ["crash", "restart", "partition", "clog", "heal"];
+
 /** By the option that implies each. */
 const IMPLIED_VIEWS = { poll: "executor", vary: "experiment", bug: "bug", rule: "rule" };
 

@@ -114,9 +114,11 @@ export function clusterOf(link) {
  * @returns {string[]} the person's acts, `731.crash.2`
  */
 export function actsOf(link) {
-  const acts = valueIn(link, "act");
-  return acts === null || acts === "" ? [] : acts.split("_");
+  return actsIn(valueIn(link, "act") ?? "");
 }
+
+/** @param {string} script actions joined by `_` */
+export const actsIn = (script) => (script === "" ? [] : script.split("_"));
 
 /**
  * @param {string} act

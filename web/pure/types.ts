@@ -70,6 +70,12 @@ export type Packet = {
   group: string;
 };
 
+/** The request of a curve's job. Each variant has all actions of the run, and differs from it only after tick `shared`. */
+export type CurveOrder = { kind: "curve"; run: string; shared: number; horizon: number; group: string; variants: { value: number; acts: string }[] };
+/** A start or a length, in ticks. It has no outcome if the fault has no room for it. */
+export type CurvePoint = { value: number; outcome: Engine.RunOutcome | null };
+export type CurveReport = { kind: "curve-point"; point: CurvePoint } | Extract<Engine.Report, { kind: "over" | "refused" }>;
+
 /** The request that starts a worker job. The engine validates it. */
 export type Order =
   | { kind: "sweep"; run: string; first: number; last: number; step: number; ticks: number; isAll?: boolean; isSingle: boolean; reportsSurvival?: boolean }
@@ -90,6 +96,18 @@ export type ExperimentResults = {
   points(metric: Engine.Metric): Engine.RunPoint[][];
   summaries(): Engine.VariantSummary[];
   table(): Engine.ExperimentTable;
+};
+
+/** The methods of `RunEditor` in `sim-wasm`. */
+export type RunEditor = {
+  add(action: string, anchor: number, to: number): Engine.Edited;
+  end_at(name: string, end: number | null | undefined): Engine.Edited;
+  fault(name: string): Engine.FaultHandle | null;
+  free(): void;
+  move_to(name: string, start: number): Engine.Edited;
+  remove(name: string): Engine.Edited;
+  repeat(name: string, times: number, every: number, in_turn: boolean): Engine.Edited;
+  start_at(name: string, start: number): Engine.Edited;
 };
 
 /** The methods of `Playground` in `sim-wasm`. */
@@ -113,6 +131,7 @@ export type Playground = {
   events(from: number, max: number): Engine.LogRow[];
   frame_tables(): Engine.FrameTables;
   fault_history(since: number): Engine.FaultSpan[];
+  fault_named(name: string): Engine.FaultHandle | null;
   frame(): Engine.Frame;
   free(): void;
   hash(): string;
@@ -145,6 +164,7 @@ export type Playground = {
   packets(): Float64Array;
   plan(acts: string): void;
   recent_changes(): Engine.RecentChanges;
+  run_outcome(group: string): Engine.RunOutcome;
   select_group(name: string): void;
   series(): Engine.Series;
   set_card_stops(stops: string): void;

@@ -23,7 +23,10 @@ import { sumsOf } from "./sums.js";
 /**
  * @typedef {object} Glue what wasm-bindgen makes of the engine
  * @property {(how: { module_or_path: WebAssembly.Module }) => Promise<{ memory: WebAssembly.Memory }>} default
- * @property {new (link: string) => Playground} Playground
+ * @property {(new (link: string) => Playground) & { preview: (link: string) => Playground }} Playground
+ * @property {new (link: string) => import("../pure/types.js").RunEditor} RunEditor
+ * @property {(what: string, text: string) => number} read_seconds
+ * @property {(what: string, text: string) => number} read_count
  * @property {(text: string) => import("../pure/types.js").FoundLink} read_link
  * @property {new (fields: string, setup: string, attempt: string) => import("../pure/story/challenge.js").Judge} Judge
  * @property {new (link: string, vary: string, seeds: string, ticks: string) => import("../pure/types.js").ExperimentResults} ExperimentResults
@@ -166,6 +169,11 @@ export class Engine {
     }
   }
 
+  /** For a job that calls the instance itself. */
+  get instance() {
+    return { glue: this.#glue, memory: this.#memory };
+  }
+
   /** @returns {number} runs of this epoch are played exactly */
   get epoch() {
     return Number(valueIn(this.defaultLink, "epoch"));
@@ -281,7 +289,16 @@ export class Engine {
    * @returns {Sim}
    */
   start(link) {
-    const handle = guard(() => new this.#glue.Playground(link));
+    return this.#hold(guard(() => new this.#glue.Playground(link)));
+  }
+
+  /** Like `start`, for a run that records only what Overview and `runOutcome` need. @param {string} link */
+  preview(link) {
+    return this.#hold(guard(() => this.#glue.Playground.preview(link)));
+  }
+
+  /** @param {Playground} handle */
+  #hold(handle) {
     if (runMebibytes !== null) handle.set_memory_limit(runMebibytes);
     return new Sim(handle, this.#memory);
   }
@@ -407,6 +424,16 @@ export class Sim {
   /** @param {number} id a fault of the strip */
   withoutFault(id) {
     return this.#call(() => this.#handle.without_fault(id));
+  }
+
+  /** @param {string} name an action that begins a fault, with its tick */
+  faultNamed(name) {
+    return this.#call(() => this.#handle.fault_named(name));
+  }
+
+  /** Also selects the group. @param {string} group */
+  runOutcome(group) {
+    return this.#call(() => this.#handle.run_outcome(group));
   }
 
   /** Describes throughput and latency before and during a fault. @param {number} id a fault of the strip */
@@ -712,6 +739,12 @@ export class Sim {
     // One that took long once, as when the browser cleans up, is no reason for a gap.
     this.#costMs = Math.min(tookMs, this.#tookMs);
     this.#tookMs = tookMs;
+  }
+
+  /** Drops the checkpoints that each of these branches has after its tick. @param {Ancestor[]} branches */
+  dropCheckpoints(branches) {
+    const limits = new Map(branches.map(({ branch, until }) => [branch, until]));
+    for (const entry of this.#table.entries.filter(({ branch, tick }) => tick > (limits.get(branch) ?? Infinity))) this.#table.remove(entry);
   }
 
   /**

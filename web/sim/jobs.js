@@ -2,6 +2,7 @@
 
 import { Engine, EngineTrap, openWorker } from "./engine.js";
 import { nextSlice, SLICE_MS } from "./replay.js";
+import { replayVariants } from "./variants.js";
 
 /** @import { Heartbeat } from "../pure/engine-types.js" */
 
@@ -10,7 +11,7 @@ import { nextSlice, SLICE_MS } from "./replay.js";
  * The engine crashed or hung. It is a job's last report.
  * @typedef {{ kind: "trapped", isHang?: boolean, position?: Position | undefined }} Trap
  */
-/** @typedef {import("../pure/types.js").Report | Trap} Report */
+/** @typedef {import("../pure/types.js").Report | import("../pure/types.js").CurveReport | Trap} Report */
 /** @typedef {{ worker: Worker | null, watchdog?: ReturnType<typeof setInterval> }} Job */
 
 const WORKERS_MAX = 8;
@@ -44,7 +45,7 @@ export class WorkerPool {
     return this.#jobs.size > 0;
   }
 
-  /** @param {import("../pure/types.js").Order} order @param {(report: Report) => void} onReport never called after `cancel` */
+  /** @param {import("../pure/types.js").Order | import("../pure/types.js").CurveOrder} order @param {(report: Report) => void} onReport never called after `cancel` */
   start(order, onReport) {
     /** @type {Job} */
     const job = { worker: null };
@@ -60,6 +61,14 @@ export class WorkerPool {
       if (job.worker) {
         job.watchdog = watch(job.worker, deliver);
         return job.worker.postMessage(order);
+      }
+      if (order.kind === "curve") {
+        for await (const report of replayVariants(order, async () => (await Engine.make()).instance)) {
+          if (!this.#jobs.has(job)) return;
+          if (report) deliver(report);
+          else await nextSlice();
+        }
+        return;
       }
       const advance = (await Engine.make()).errand(order);
       while (this.#jobs.has(job) && !advance(SLICE_MS, deliver)) await nextSlice();
@@ -96,7 +105,8 @@ function watch(worker, deliver) {
     isLinearizing = data.kind === "linearizing";
     if (data.kind === "linearizing") return;
     if (data.kind !== "ticking") return deliver(data);
-    position = { seed: data.seed, tick: data.tick, link: data.link ?? position?.link ?? null };
+    // A curve has no seed of its own to name.
+    if (data.seed) position = { seed: data.seed, tick: data.tick, link: data.link ?? position?.link ?? null };
   };
   worker.onerror = (event) => {
     event.preventDefault();

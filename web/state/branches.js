@@ -19,6 +19,7 @@ import { withSource } from "../pure/story/url.js";
  * @property {import("./run/stored-branches.js").StoredStory | null} [storedStory] after a reload, stands for
  *   `telling` until that is loaded
  * @property {number | null} parent
+ * @property {boolean} [isEdit] it is a later version of its parent, and is listed in its place
  * @property {Position} fork where it left its parent
  * @property {string[]} acts all of them, from the start of the run
  * @property {Position} live the farthest place reached
@@ -106,13 +107,25 @@ export function branchWith(branches, id) {
 export function pathTo(branches, id) {
   /** @type {Branch[]} */
   const path = [];
-  let next = branches.find((branch) => branch.id === id);
-  while (next) {
-    path.unshift(next);
-    const parent = next.parent;
-    next = parent === null ? undefined : branches.find((branch) => branch.id === parent);
-  }
-  return path;
+  // A parent is listed before its children.
+  for (const branch of branches.toReversed()) if (branch.id === (path.length === 0 ? id : path.at(-1)?.parent)) path.push(branch);
+  return path.reverse();
+}
+
+/**
+ * @param {Branch[]} branches
+ * @param {number} shown
+ * @returns {Branch[]} without the other versions of the shown one. Of any other edited branch, it has the newest version,
+ *   and the one from which the shown branch was forked
+ */
+export function listedBranches(branches, shown) {
+  /** @type {Map<number | null, number>} */
+  const originals = new Map();
+  for (const { id, parent, isEdit } of branches) originals.set(id, (isEdit && originals.get(parent)) || id);
+  const lastOfEach = (/** @type {Branch[]} */ list) => new Map(list.map(({ id }) => [originals.get(id), id]));
+  const [newest, onPath] = [lastOfEach(branches), lastOfEach(pathTo(branches, shown))];
+  newest.delete(originals.get(shown));
+  return branches.filter(({ id }) => [newest, onPath].some((chosen) => chosen.get(originals.get(id)) === id));
 }
 
 /**

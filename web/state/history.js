@@ -44,11 +44,18 @@ export class History {
     this.#undone = [];
   }
 
-  /** @param {Branch} branch @param {Position} shown @param {Describe} describe @returns {Step | undefined} */
-  toUndo(branch, shown, describe) {
-    if (branch.acts.length === 0) return undefined;
+  /**
+   * An edit can lead to the actions of another branch, so only the steps on the way to this one count.
+   * @param {Branch[]} path from the root to the shown branch
+   * @param {Position} shown
+   * @param {Describe} describe
+   * @returns {Step | undefined}
+   */
+  toUndo(path, shown, describe) {
+    const branch = path[path.length - 1];
     const result = branch.acts.join();
-    return this.#done.findLast((step) => step.result.join() === result) ?? lastOfUrl(branch, shown, describe);
+    const step = this.#done.findLast((it) => it.result.join() === result && path.some(({ id }) => id === it.branch));
+    return step ?? lastOfUrl(branch, shown, describe);
   }
 
   /** @param {Branch} branch @returns {Undone | undefined} */

@@ -1,6 +1,6 @@
 /** The time axis shared by the timeline and the charts. */
 
-import { pathTo } from "./branches.js";
+import { listedBranches, pathTo } from "./branches.js";
 import { liveOf } from "./store.js";
 import { stepTicks } from "./what-happened/shown.js";
 
@@ -15,9 +15,9 @@ export const RAILS_MAX = 3;
 
 /**
  * @param {import("./store.js").State} state
- * @returns {number} the last tick that has been played, or the last step of What happened if that is later
+ * @returns {number} the last tick that has been played, or if later, the last step of What happened or the horizon of an edit
  */
-export const reachOf = (state) => Math.max(liveOf(state).tick, ...stepTicks(state));
+export const reachOf = (state) => Math.max(liveOf(state).tick, state.faultEdit.session?.horizon ?? 0, ...stepTicks(state));
 
 /**
  * @param {import("./store.js").State} state
@@ -39,7 +39,7 @@ export function endOf(state) {
 export function railsOf(branches, shown) {
   const path = pathTo(branches, shown);
   const run = path[0]?.run;
-  return branches
+  return listedBranches(branches, shown)
     .filter((other) => other.id !== shown && other.run === run)
     .map((other) => {
       const place = path.indexOf(other);

@@ -5,6 +5,7 @@ import { isPictureCue, pictureCueAt, showCueAt } from "../pure/story/picture-cue
 import { isReaderLed, markedAt } from "../pure/story/playback.js";
 import { AUTOMATIC, cuedTable, isNarrating, tableCues } from "../pure/table/choice.js";
 import { linkOf } from "./branches.js";
+import { FaultEditSlice } from "./slices/fault-edit.js";
 import { JobsSlice } from "./slices/jobs.js";
 import { NotesSlice, receivedNote } from "./slices/notes.js";
 import { NoticesSlice } from "./slices/notices.js";
@@ -27,6 +28,7 @@ import { WhatHappenedSlice } from "./slices/what-happened.js";
  * @property {RouteSlice["value"]} route
  * @property {SelectionSlice["value"]} selection
  * @property {WhatHappenedSlice["value"]} whatHappened
+ * @property {FaultEditSlice["value"]} faultEdit
  * @property {JobsSlice["value"]} jobs
  * @property {NoticesSlice["value"]} notices
  * @property {PreferencesSlice["value"]} preferences
@@ -56,6 +58,7 @@ export class Store {
   /** @type {SelectionSlice} */
   selection = new SelectionSlice(this.#changed, this);
   whatHappened = new WhatHappenedSlice(this.#changed);
+  faultEdit = new FaultEditSlice(this.#changed);
   jobs = new JobsSlice(this.#changed);
   notices = new NoticesSlice(this.#changed);
   preferences = new PreferencesSlice(this.#changed);
@@ -70,6 +73,7 @@ export class Store {
       route: this.route.value,
       selection: this.selection.value,
       whatHappened: this.whatHappened.value,
+      faultEdit: this.faultEdit.value,
       jobs: this.jobs.value,
       notices: this.notices.value,
       preferences: this.preferences.value,
@@ -137,6 +141,11 @@ export function openCard(state) {
  */
 export function challengeOf(state) {
   return state.story.caption?.step === "challenge" ? (branchOf(state)?.telling?.challenge ?? null) : null;
+}
+
+/** @param {State} state @returns {boolean} whether faults can be edited on the timeline */
+export function mayEdit({ preferences, story, run, playback }) {
+  return preferences.allowsEditing && story.caption === null && run.beside === null && !playback.figure && !run.trap;
 }
 
 /** @param {State} state @returns the plan of that challenge, if it is a “Break it, fix it, check it” lesson */

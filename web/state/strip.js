@@ -9,7 +9,7 @@
  * @typedef {{ from: number, columns: number, until: number, event: number, strip: Strip, continued?: Strip }} Reading
  */
 
-const WHOLE_COLUMNS = 700;
+export const WHOLE_COLUMNS = 700;
 /** During playback, a long run's summary is read again once it has grown by this share, so that its cost per frame stays the same. */
 const GROWTH = 1 / 300;
 /** Up to this length, the summary of the whole run is as fine as a window's. */
@@ -18,7 +18,7 @@ const FINE_TICKS = 6000;
 /** @type {WeakMap<object, { scope: string, whole?: Reading | undefined, window?: Reading | undefined }>} */
 const kept = new WeakMap();
 
-/** @param {Source} source */
+/** @param {Pick<Source, "store">} source */
 function keptFor({ store }) {
   const { branch, frame } = store.state.run;
   const [scope, known] = [`${branch} ${frame?.group}`, kept.get(store)];
@@ -27,6 +27,12 @@ function keptFor({ store }) {
   const fresh = { scope };
   kept.set(store, fresh);
   return fresh;
+}
+
+/** Keeps a summary of the whole shown run that another instance has made. @param {Source["store"]} store @param {Strip} strip */
+export function keepStrip(store, strip) {
+  const known = keptFor({ store });
+  if (strip.now > (known.whole?.strip.now ?? 0)) known.whole = { from: 0, until: strip.now, columns: WHOLE_COLUMNS, event: Infinity, strip };
 }
 
 /** @param {Source} source @param {number} from @param {number} until @param {number} columns @returns {Reading | undefined} nothing while seeking */

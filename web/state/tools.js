@@ -16,7 +16,7 @@ import { actOrAdvance } from "./story/moves.js";
 /**
  * @typedef {import("../pure/stage/sides.js").Split} Split
  * @typedef {import("../pure/stage/tools.js").ReplicaFault} ReplicaFault
- * @typedef {{ kind: "link", name: string, from: string | null, isOneWay: boolean, clogTicks: number }} LinkTool from: the end that was picked first
+ * @typedef {{ kind: "link", name: string, action: string, from: string | null, isOneWay: boolean, clogTicks: number }} LinkTool from: the end that was picked first
  * @typedef {{ kind: "replica", name: string, fault: ReplicaFault } | LinkTool | { kind: "partition", name: "partition", draft: Split }} Tool
  */
 
@@ -70,6 +70,7 @@ export class Tools {
       return {
         kind: "link",
         name,
+        action: fault.action,
         from: null,
         isOneWay: false,
         clogTicks: Number(askedTicks ?? clogTicksFor({ ...this.#store.state.playback, frame })),
@@ -184,7 +185,7 @@ export class Tools {
     if (!tool) this.#store.selection.selectWire(from, to);
     if (tool?.kind !== "link") return;
     const lanes = tool.isOneWay ? [`${from}to${to}`] : [`${from}to${to}`, `${to}to${from}`];
-    const action = tool.name === "clog" ? `clog.#.${tool.clogTicks}` : (this.describe(tool.name)?.action ?? "");
+    const action = tool.name === "clog" ? `clog.#.${tool.clogTicks}` : tool.action;
     this.#finish(tool.name === "cut" ? [`${tool.isOneWay ? "mute" : "cut"}.${from}-${to}`] : lanes.map((lane) => action.replace("#", lane)));
   }
 

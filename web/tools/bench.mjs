@@ -13,6 +13,7 @@ import { measureSearch } from "./bug-search.mjs";
 import { measureCards, printCards } from "./cards/bench.mjs";
 import { measureCauses } from "./causes.mjs";
 import { advance } from "./facade.mjs";
+import { measureEditing, printEditing } from "./fault-edit/bench.mjs";
 import { measureArticles, printArticles } from "./figures/bench.mjs";
 import { measureLoading, printLoading } from "./figures/loading.mjs";
 import { measureFrames } from "./frames.mjs";
@@ -59,6 +60,7 @@ const causes = await measureCauses(site);
 const told = await measureWhatHappened(site);
 const cards = await measureCards(site);
 const timeline = await measureTimeline(site);
+const editing = await measureEditing(site);
 const searches = await measureSearch(site);
 const rules = await measureRules(site);
 const visits = await measureVisit(site);
@@ -68,7 +70,7 @@ const loading = await measureLoading();
 const sizes = await weigh(dist);
 
 if (isJson) {
-  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...told, ...cards, ...Object.values(timeline).flat(), ...searches, ...rules, ...visits, ...articles, ...loading, ...sizes]) console.log(JSON.stringify(entry));
+  for (const entry of [...speeds, ...frames, ...threads, ...seeks, ...causes, ...told, ...cards, ...Object.values(timeline).flat(), ...Object.values(editing).flat(), ...searches, ...rules, ...visits, ...articles, ...loading, ...sizes]) console.log(JSON.stringify(entry));
 } else {
   console.log(`${"case".padEnd(24)} ${"where".padEnd(9)} ${"ticks/s".padStart(12)} ${"messages/s".padStart(12)}`);
   for (const entry of speeds) {
@@ -92,6 +94,7 @@ if (isJson) {
   printWhatHappened(told);
   printCards(cards);
   printTimeline(timeline);
+  printEditing(editing);
   printRules(rules);
   console.log(`\n${"planted bugs".padEnd(28)} ${"seeds".padStart(12)} ${"failed".padStart(10)} ${"seconds".padStart(10)}`);
   for (const { search, seeds, failed, seconds } of searches) {

@@ -3,7 +3,7 @@
 import { LEVELS, parseView } from "../../pure/routes.js";
 import { parseFollow } from "../../pure/analysis/history.js";
 import { parseTable } from "../../pure/table/choice.js";
-import { FIGURE_THEME, isOn, optionsOf } from "../../pure/embed-options.js";
+import { controlsIn, EDITING_CONTROLS, FIGURE_THEME, isOn, optionsOf } from "../../pure/embed-options.js";
 import { VIEWS } from "../../pure/share/embed-views.js";
 import { figureOf } from "../../pure/share/figure.js";
 import { embedViews, outlineOf } from "../../pure/share/story-embed.js";
@@ -293,6 +293,8 @@ export class EmbedController {
       return false;
     }
     beside.close();
+    const controls = controlsIn(this.options.get("controls"), true);
+    store.preferences.allowEditing(EDITING_CONTROLS.every((name) => controls.includes(name)));
     store.playback.setSpeed(speedIn(this.options));
     const { earlier } = store.state.run;
     const { theme } = store.state.preferences;

@@ -1,6 +1,7 @@
 /** Defines every card, and the frames around them. They are small and share much, so they download together. */
 
 import "../data/write-card.js";
+import "../fault-edit/edit-card.js";
 import "../history/entry-card.js";
 import "../history/latency-card.js";
 import "../history/span-card.js";

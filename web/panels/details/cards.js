@@ -28,6 +28,7 @@ export const CARDS = {
   write: card("vsr-write-card"),
 
   entry: card("vsr-entry-card"),
+  edit: card("vsr-edit-card"),
   fault: span,
   outage: span,
   view: span,

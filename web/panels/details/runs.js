@@ -9,6 +9,7 @@ import { proofText } from "../../pure/proof.js";
 import { withoutMembers } from "../../pure/views.js";
 import { branchOf } from "../../state/store.js";
 import { hasEndedStory, isStoryRunning } from "../../state/story/exit.js";
+import { listedBranches } from "../../state/branches.js";
 import { wholeStrip } from "../../state/strip.js";
 import { wide } from "../controls/sizes.js";
 import "../controls/term.js";
@@ -114,9 +115,9 @@ export class Runs extends Panel {
 
   /** @override */
   render() {
-    const { frame, branches } = this.state.run;
+    const { frame, branches, branch: shown } = this.state.run;
     if (!frame) return nothing;
-    return html`<ul>${branches.map((branch) => this.#branch(branch))}</ul>
+    return html`<ul>${listedBranches(branches, shown).map((branch) => this.#branch(branch))}</ul>
       ${this.#script(frame)} ${this.#totals(frame)} ${this.#openForm()}`;
   }
 

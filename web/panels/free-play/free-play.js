@@ -69,6 +69,7 @@ export class FreePlay extends Screen {
       screen: true,
       "with-card": hasCard,
       "with-given-card": this.#side.isBesideCard,
+      editing: openCard(state) === "edit",
       "with-pair": state.run.beside !== null,
       "with-lanes": this.#time.hasLanes,
       "with-charts": state.route.charts,

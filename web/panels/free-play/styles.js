@@ -355,6 +355,25 @@ export const freePlayStyles = css`
     vsr-sheet[side="bottom"] {
       padding-top: 44px;
     }
+    /* A fault's card and its lanes fit one screen, so that a slider and the bar that it moves are both in sight. */
+    @media (height < 800px) {
+      .screen.editing {
+        --scene-height: 236px;
+        grid-template: "picture picture" var(--picture-row) "time time" auto "tools tools" 52px / auto minmax(0, 1fr);
+        :is(vsr-headline, .goals, vsr-narration, .status, .pictures, vsr-undo, .send) {
+          display: none;
+        }
+        vsr-sheet {
+          padding-top: 0;
+        }
+        @media (height < 660px) {
+          grid-template-rows: var(--picture-row) auto 0;
+          vsr-fault-tools {
+            display: none;
+          }
+        }
+      }
+    }
     /* What a card covers must not take the focus. */
     .with-card .goals,
     .screen:has(> [side="bottom"]) :is(vsr-narration, .status, .pictures, vsr-undo, .send) {

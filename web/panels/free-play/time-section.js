@@ -49,13 +49,15 @@ export class TimeSection {
   }
 
   get hasLanes() {
-    return this.#screen.size === "wide" || this.#isOpened || this.#isDetailed;
+    return this.#screen.size === "wide" || this.#isOpened || this.#isDetailed || this.#screen.state.selection.target.kind === "edit";
   }
 
   #toggle = () => {
     const { store } = this.#screen.app;
     store.batch(() => {
       this.#isOpened = !this.hasLanes;
+      // A fault is edited on its lanes.
+      if (store.state.selection.target.kind === "edit") store.selection.clear();
       store.route.setLevel("overview");
       store.route.setCharts(false);
     });

@@ -3,6 +3,7 @@
 import { css, html, nothing } from "lit";
 import { capitalised } from "../../pure/format.js";
 import { GOALS, hintOf } from "../../pure/help/goals.js";
+import { branchOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 
 /** @import { GoalText } from "../../pure/help/goals.js" */
@@ -118,24 +119,31 @@ export class TryThis extends Panel {
     this.compact = false;
   }
 
+  /** @returns {GoalText["id"][]} */
+  get #reached() {
+    const { run, faultEdit } = this.state;
+    const goals = run.frame?.goals ?? [];
+    return faultEdit.shorterHurtIn === branchOf(this.state)?.run ? [...goals, "shorter-partition"] : goals;
+  }
+
   /** @override @param {Readonly<State>} state */
   watched({ run: { frame } }) {
-    return [frame?.goals.join(), frame && this.#open && hintOf(this.#open, frame)];
+    return [this.#reached.join(), frame && this.#open && hintOf(this.#open, frame)];
   }
 
   /** @override */
   render() {
     const { frame } = this.state.run;
     if (!frame) return nothing;
-    const latest = GOALS.find(({ id }) => id === frame.goals.at(-1));
+    const latest = GOALS.find(({ id }) => id === this.#reached.at(-1));
     return html`${this.compact ? this.#line(frame) : this.#list(frame)}
       <p class="unseen" aria-live="polite">${latest ? `Goal reached: ${latest.title}.` : ""}</p>`;
   }
 
   /** @param {Frame} frame */
   #line(frame) {
-    const next = GOALS.find(({ id }) => !frame.goals.includes(id));
-    const progress = frame.goals.length > 0 ? ` (${frame.goals.length} of ${GOALS.length} done)` : "";
+    const next = GOALS.find(({ id }) => !this.#reached.includes(id));
+    const progress = this.#reached.length > 0 ? ` (${this.#reached.length} of ${GOALS.length} done)` : "";
     return html`<button class="quiet line" popovertarget="goals" @click=${() => this.#show(next)}>
         Try this${progress}${next ? `: ${next.title}` : ""} <span aria-hidden="true">›</span>
       </button>
@@ -149,7 +157,7 @@ export class TryThis extends Panel {
     return html`<section aria-label="Try this">
       <header>
         <h2 class=${this.compact ? "" : "unseen"}>Try this</h2>
-        <span class="soft num">${frame.goals.length} of ${GOALS.length}${this.compact ? "" : " goals reached"}</span>
+        <span class="soft num">${this.#reached.length} of ${GOALS.length}${this.compact ? "" : " goals reached"}</span>
         ${this.compact ? close : nothing}
       </header>
       <ul>${GOALS.map((goal) => this.#goal(goal, frame))}</ul>
@@ -159,7 +167,7 @@ export class TryThis extends Panel {
 
   /** @param {GoalText} goal @param {Frame} frame */
   #goal(goal, frame) {
-    const isReached = frame.goals.includes(goal.id);
+    const isReached = this.#reached.includes(goal.id);
     const isOpen = goal === this.#open;
     return html`<li class=${isReached ? "reached" : ""}>
       <button class="quiet" aria-label="${isReached ? "Reached" : "Goal"}: ${goal.title}" aria-expanded=${isOpen}
@@ -167,7 +175,7 @@ export class TryThis extends Panel {
         <svg viewBox="0 0 22 22" aria-hidden="true"><circle cx="11" cy="11" r="10" /><path d="m6.5 11.5 3 3 6-7" /></svg>
         ${capitalised(goal.title)}
       </button>
-      ${isOpen ? html`<p class="soft">${hintOf(goal, frame)}</p>` : nothing}
+      ${isOpen ? html`<p class="soft">${hintOf(goal, frame, isReached)}</p>` : nothing}
     </li>`;
   }
 

@@ -4,17 +4,19 @@ import { html, nothing } from "lit";
 import { isEmbed } from "../../browser/host.js";
 import { capitalised, durationText, secondsText } from "../../pure/format.js";
 import { faultEffect } from "../../pure/help/fault-effects.js";
-import { lengthText, listOf, viewChangeRange, viewsOf } from "../../pure/strip/spans.js";
+import { lengthText, viewChangeRange, viewsOf } from "../../pure/strip/spans.js";
 import { inquire, removeFault, showOutageGroup, watchBoth } from "../../state/analysis/inquiry.js";
-import { branchOf, challengeOf, inspectedOf, liveOf } from "../../state/store.js";
+import { editorOf } from "../../state/fault-edit/editor.js";
+import { branchOf, challengeOf, inspectedOf, liveOf, mayEdit } from "../../state/store.js";
 import { wholeStrip } from "../../state/strip.js";
 import { DetailsCard } from "../details/card.js";
-import { momentList, subjectList } from "../details/parts.js";
+import { momentList } from "../details/parts.js";
+import { faultMessages, meanwhile, WATCH_BOTH } from "./fault-parts.js";
 import { toneOf } from "./history-card.js";
 import { showMessages } from "../details/zoom.js";
 import { detailsSection, whatHappened } from "../what-happened/in-card.js";
 
-/** @import { Entry, Inspected, ViewChange } from "../../pure/strip/spans.js" */
+/** @import { Inspected, ViewChange } from "../../pure/strip/spans.js" */
 /** @import { Actor, OutageCard, Removal, Strip, StripFault } from "../../pure/types.js" */
 /** @import { Findings } from "../../state/analysis/inquiry.js" */
 /** @import { Content } from "../details/card.js" */
@@ -29,16 +31,14 @@ const ACTORS = {
 };
 const VIEW_CHANGE =
   "In a view change, a quorum votes to replace the primary. " + "The next replica in turn collects their logs, and starts the view with the newest.";
-/** A fault without a duration is shown with the messages of this many ticks after it. */
-const AFTERMATH_TICKS = 50;
-/** How many outages and new primaries a fault's card lists. */
-const MEANWHILE_MAX = 6;
 
 export class SpanCard extends DetailsCard {
   /** @type {Findings} */
   #findings = {};
   /** What the findings are about. @type {{ inspected: Inspected | null, acts: unknown }} */
   #asked = { inspected: null, acts: null };
+  /** It stays the same while a span grows. */
+  #subject = "";
 
   /** @override */
   disconnectedCallback() {
@@ -54,6 +54,15 @@ export class SpanCard extends DetailsCard {
   /** @override @param {Readonly<State>} state */
   watched(state) {
     return [...super.watched(state), state.playback.isPlaying];
+  }
+
+  /** @override */
+  subjectChanged() {
+    super.subjectChanged();
+    const inspected = inspectedOf(this.state);
+    const subject = `${inspected?.kind} ${inspected?.id}`;
+    if (subject !== this.#subject) this.renderRoot.querySelector(".content")?.scrollTo(0, 0);
+    this.#subject = subject;
   }
 
   /** Asks again when the subject or the run's actions change. @override */
@@ -138,6 +147,7 @@ export class SpanCard extends DetailsCard {
     if (!fault && !removal) return { title: name, text: isBusy ? "Replaying…" : "No action injected this, so it cannot be removed.", isBusy };
     const { frame } = this.state.run;
     const active = frame?.active_faults.filter(({ incident }) => incident === id) ?? [];
+    const { reason, button } = fault ? this.#editing(fault) : {};
     return {
       name,
       isBusy,
@@ -146,15 +156,10 @@ export class SpanCard extends DetailsCard {
       headline: fault && faultEffect(fault.verb, frame?.tools ?? []),
       text: fault && originText(fault),
       faults: active,
-      body: html`${fault && strip ? this.#meanwhile(strip, fault) : nothing} ${service ? html`<p class="num">${service}</p>` : nothing}`,
-      actions: [fault && this.#showFault(fault), removal && [this.#remove(removal), this.#watchBoth(removal)]],
+      body: html`${fault && strip ? meanwhile(this.app, strip, fault) : nothing} ${service ? html`<p class="num">${service}</p>` : nothing}
+        ${reason ? html`<p class="soft">${reason}</p>` : nothing}`,
+      actions: [button, fault && faultMessages(this.app, fault), removal && [this.#remove(removal), this.#watchBoth(removal)]],
     };
-  }
-
-  /** @param {StripFault} fault */
-  #showFault({ from, until }) {
-    const live = liveOf(this.state).tick;
-    return showMessages(this.app, { from, to: Math.min(live, Math.max(until ?? live, from + AFTERMATH_TICKS)) });
   }
 
   /** @returns {Content} */
@@ -176,19 +181,13 @@ export class SpanCard extends DetailsCard {
     };
   }
 
-  /** What was seen while a fault lasted. Only an outage's own card proves a cause. @param {Strip} strip @param {StripFault} fault */
-  #meanwhile(strip, fault) {
-    const end = fault.until ?? strip.now;
-    const overlaps = (/** @type {Entry} */ { from, inspected }) => from <= end && Math.max(from, inspected.tick) > fault.from;
-    const entries = listOf(strip).filter((entry) => !["fault", "view-change"].includes(entry.kind) && overlaps(entry));
-    if (entries.length === 0 || end === fault.from) return nothing;
-    // An embed has no list to lead to.
-    const shown = isEmbed ? entries : entries.slice(0, MEANWHILE_MAX);
-    const more = entries.length - shown.length;
-    return html`<div>
-      ${this.#entries(shown)}
-      ${more > 0 ? html`<button class="link soft" @click=${this.#showList}>Show ${more} more</button>` : nothing}
-    </div>`;
+  /** Offers to edit a fault, or says why it has no grips. @param {StripFault} fault */
+  #editing({ act, by }) {
+    const { handle } = this.#findings;
+    if (!mayEdit(this.state) || by === null) return {};
+    if (act === null) return { reason: "Only your own faults can be moved." };
+    if (handle?.lock) return { reason: `It cannot be moved. ${handle.lock}` };
+    return { button: handle && html`<button title="Move, resize or repeat it" @click=${() => editorOf(this.app).open(act)}>Edit</button>` };
   }
 
   /** @param {Removal} removal */
@@ -201,26 +200,7 @@ export class SpanCard extends DetailsCard {
 
   /** @param {Removal} removal */
   #watchBoth(removal, look = "") {
-    return html`<button class=${look} @click=${() => watchBoth(this.app, removal)}>Watch both runs</button>`;
-  }
-
-  #showList() {
-    this.app.store.route.setLevel("overview");
-    this.app.store.route.showPanel("list");
-  }
-
-  /** @param {Entry[]} entries */
-  #entries(entries) {
-    const subjects = entries.map(({ from, text, inspected }) => {
-      return { text, note: secondsText(from), open: () => this.#open(inspected) };
-    });
-    return subjectList("Meanwhile", subjects);
-  }
-
-  /** @param {Inspected} inspected */
-  #open(inspected) {
-    this.renderRoot.querySelector(".content")?.scrollTo(0, 0);
-    this.app.store.selection.inspect(inspected);
+    return html`<button class=${look} title=${WATCH_BOTH} @click=${() => watchBoth(this.app, removal)}>Watch both runs</button>`;
   }
 }
 

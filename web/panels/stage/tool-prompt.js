@@ -4,10 +4,13 @@
  */
 
 import { css, html, nothing } from "lit";
+import { isEmbed } from "../../browser/host.js";
 import { isValidSplit, partitionPresets } from "../../pure/faults.js";
 import { durationText } from "../../pure/format.js";
 import { clogTicksFor } from "../../pure/speed.js";
 import { nodeLabel, nodeNames } from "../../pure/stage/sides.js";
+import { laneAction } from "../../pure/stage/tools.js";
+import { mayEdit } from "../../state/store.js";
 import "../controls/strip.js";
 import { Panel, shared } from "../panel.js";
 import { controlStyles, icon } from "./controls.js";
@@ -124,6 +127,13 @@ export class ToolPrompt extends Panel {
     return sentences.join(" ");
   }
 
+  /** @param {string} text shown if the tool can be dragged on the timeline */
+  #laneHint(text) {
+    const { selection, run, route } = this.state;
+    const isOffered = !isEmbed && route.level === "overview" && mayEdit(this.state);
+    return isOffered && laneAction(selection.tool, 0, run.frame?.replica_count ?? 0) ? html`<span class="lane">${text}</span>` : nothing;
+  }
+
   #hasTarget() {
     return nodeNames(this.state.run.frame?.replica_count ?? 0).some((node) => this.app.tools.accepts(node));
   }
@@ -138,7 +148,7 @@ export class ToolPrompt extends Panel {
     const { label, hint } = tool.fault;
     return html`<div class="bar">
       <p role="status" class="purpose"><span>${label}: ${this.#hasTarget() ? "pick a replica" : "it applies to no replica now"}</span>
-        <small>${hint}. <b>${this.#notes()}</b></small></p>
+        <small>${hint}. ${this.#laneHint("Or drag along its lane in the timeline.")} <b>${this.#notes()}</b></small></p>
       ${cancel}
     </div>`;
   }
@@ -153,7 +163,8 @@ export class ToolPrompt extends Panel {
     ];
     const setDuration = (/** @type {Event} */ event) => tools.configure({ clogTicks: Number(/** @type {HTMLSelectElement} */ (event.target).value) });
     return html`<div class="bar">
-      <p role="status">${from === null ? first : `From ${nodeLabel(from)}: now pick the other end`}</p>
+      <p role="status">${from === null ? first : `From ${nodeLabel(from)}: now pick the other end`}
+        <small>${from === null ? this.#laneHint(name === "cut" ? "Or drag along a lane, for all its links." : "Or drag along a lane, for its outgoing links.") : nothing}</small></p>
       <div class="group end">
         <div class="group">
           <label class="check"><input type="checkbox" .checked=${isOneWay} @change=${() => tools.configure({ isOneWay: !isOneWay })} />One-way</label>
@@ -176,7 +187,7 @@ export class ToolPrompt extends Panel {
     // Recomputed on click, because the primary may have changed since the render.
     const presets = () => (this.state.run.frame ? partitionPresets(this.state.run.frame) : []);
     return html`<div class="bar" role="group" aria-label="Partition builder">
-      <p class="hint">Pick replicas or clients to change their side, then Apply</p>
+      <p class="hint">Pick replicas or clients to change their side, then Apply <small>${this.#laneHint("Or drag along a replica’s lane to isolate it.")}</small></p>
       <vsr-strip role="group" aria-label="Presets">
         <span class="soft">Presets</span>
         ${presets().map(({ label, hint, split }, index) => html`<button title=${hint} @click=${() => tools.partition(presets()[index]?.split ?? split)}>${label}</button>`)}

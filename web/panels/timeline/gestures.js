@@ -3,9 +3,10 @@
 /** @import { Point } from "../../pure/timeline/types.js" */
 
 /**
+ * @typedef {{ move: (x: number) => void, end?: (isCancelled: boolean) => void }} Follower
  * @typedef {object} Handlers points are in the element's own pixels
  * @property {(point: Point, reach: number, event: PointerEvent) => void} tap
- * @property {(start: Point, reach: number) => (x: number) => void} drag returns what follows the pointer
+ * @property {(start: Point, reach: number) => Follower} drag
  * @property {(factor: number, x: number) => void} [pinch] a factor below 1 zooms in
  */
 
@@ -28,7 +29,7 @@ export class Gestures {
   #pointers = new Map();
   /** Where a pointer went down that may still be tapping. @type {Point | null} */
   #start = null;
-  /** @type {((x: number) => void) | null} */
+  /** @type {Follower | null} */
   #follow = null;
 
   /** @param {Handlers} handlers */
@@ -44,6 +45,13 @@ export class Gestures {
     if (event.type === "pointermove") return this.#move(event, pointer);
     if (this.#start && event.type === "pointerup") this.#handlers.tap(this.#start, pointer.reach, event);
     this.#pointers.clear();
+    this.#endDrag(event.type === "pointercancel");
+  }
+
+  /** @param {boolean} isCancelled */
+  #endDrag(isCancelled) {
+    this.#follow?.end?.(isCancelled);
+    this.#follow = null;
   }
 
   /** @param {PointerEvent} event */
@@ -53,7 +61,7 @@ export class Gestures {
     /** @type {Element} */ (event.currentTarget).setPointerCapture(event.pointerId);
     this.#pointers.set(event.pointerId, pointOf(event));
     this.#start = event.isPrimary ? pointOf(event) : null;
-    this.#follow = null;
+    this.#endDrag(true);
   }
 
   /** @param {PointerEvent} event @param {typeof MOUSE} pointer */
@@ -67,7 +75,7 @@ export class Gestures {
       this.#start = null;
       if (dx > dy || pointer === MOUSE) this.#follow = this.#handlers.drag(start, pointer.reach);
     }
-    this.#follow?.(point.x);
+    this.#follow?.move(point.x);
   }
 
   #spread() {

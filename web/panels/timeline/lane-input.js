@@ -60,6 +60,7 @@ export class LaneInput {
       void last.done.then(() => viewport.zoomInto(last.target, point.x));
       return;
     }
+    if (this.#host.editor.isOnHandle(point)) return;
     const target = targetAt(this.#targets, point, reach);
     this.#key = target?.key ?? "";
     if (target) viewport.press(target);
@@ -77,17 +78,17 @@ export class LaneInput {
   }
 
   /**
-   * Overview scrubs. A detailed level pans, unless the drag begins on the playhead.
+   * Overview edits a fault, or else scrubs. A detailed level pans, unless the drag begins on the playhead.
    * @param {Point} start
    * @param {number} reach
-   * @returns {(x: number) => void}
+   * @returns {import("./gestures.js").Follower}
    */
   #drag(start, reach) {
     const { state, viewport } = this.#host;
     const isOnPlayhead = !viewport.isAway && Math.abs((viewport.drawing?.xOf(state.run.shown) ?? 0) - start.x) <= reach;
-    if (viewport.name === "overview" || isOnPlayhead) return (x) => this.#scrub(x);
+    if (viewport.name === "overview" || isOnPlayhead) return this.#host.editor.drag(start) ?? { move: (x) => this.#scrub(x) };
     const pan = viewport.beginPan();
-    return (x) => pan(start.x - x);
+    return { move: (x) => pan(start.x - x) };
   }
 
   /** A gesture ends at the next level, or it would rush through that too. @param {number} factor @param {number} x */

@@ -5,15 +5,16 @@ import { gutterOf } from "../../pure/strip/bar.js";
 import { drawOverview, lanesHeight, overviewHeight } from "../../pure/strip/draw.js";
 import { KEY_HEIGHT } from "../../pure/strip/key.js";
 import { outageRows } from "../../pure/strip/outages.js";
-import { windowStart, windowTicks } from "../../pure/strip/time.js";
-import { CloseUp, wholeSeries } from "../../state/analysis/overview.js";
+import { editWindow, windowStart, windowTicks } from "../../pure/strip/time.js";
+import { CloseUp, completeStrip, wholeSeries } from "../../state/analysis/overview.js";
 import { endOf } from "../../state/scale.js";
-import { liveOf, openCard } from "../../state/store.js";
+import { liveOf, mayEdit, openCard } from "../../state/store.js";
 import { wholeStrip, windowStrip } from "../../state/strip.js";
 import { followedTicks, violationTicks } from "./slider.js";
 
 /** @import { Run } from "../../pure/strip/draw.js" */
 /** @import { Drawing, Form, Range } from "../../pure/timeline/types.js" */
+/** @import { Session } from "../../state/slices/fault-edit.js" */
 /** @import { App } from "../panel.js" */
 
 /** The wanted height of a lane, and the share of the window's height that all lanes aim for. */
@@ -24,6 +25,8 @@ export class Level {
   #onChange;
   #closeUp;
   #hasCharts = false;
+  /** The most that the edited run has needed. */
+  #outageRows = 0;
   /** @type {Drawing | null} */
   #drawing = null;
   /** @type {unknown[]} */
@@ -43,6 +46,10 @@ export class Level {
     const { width, height, colours } = form;
     this.#hasCharts = Boolean(form.charts);
     if (width <= gutterOf(width)) return this.#drawing;
+    const { session } = state.faultEdit;
+    if (session && !session.failure) return this.#drawEdited(session, form);
+    this.#outageRows = 0;
+    void completeStrip(this.#app, this.#onChange);
     const range = form.range ?? this.#window(width);
     const columns = Math.ceil(width / 2);
     const runs = this.#runs((source) => windowStrip(source, range.from, range.to, columns));
@@ -54,13 +61,37 @@ export class Level {
     const followed = followedTicks(state);
     const selected = openCard(state) === null ? undefined : state.selection.target;
     const ofRuns = [runs.length, ...runs.flatMap(Object.values)];
-    const inputs = [width, height, range.from, range.to, live, branches, followed.join(), selected, ...ofRuns];
-    if (inputs.every((value, index) => value === this.#inputs[index])) return this.#drawing;
-    const violations = violationTicks(state);
-    runs[0] = { ...runs[0], live, branch, violations, followed };
-    this.#inputs = inputs;
+    const inputs = [width, height, range.from, range.to, live, branches, followed.join(), selected, mayEdit(state), ...ofRuns];
+    if (this.#isDrawn(inputs)) return this.#drawing;
+    // The preview of an edit reaches beyond what has been played.
+    const violations = [...new Set([runs[0].whole?.violation ?? [], violationTicks(state)].flat())];
+    runs[0] = { ...runs[0], live, branch, violations, followed, ...(mayEdit(state) && { edited: [] }) };
     this.#drawing = drawOverview({ runs, range }, { width, height, colours, selected });
     return this.#drawing;
+  }
+
+  /** Draws the preview of an edit. The axis and the lanes stay where they are in a drag. @param {Session} session @param {Form} form */
+  #drawEdited({ preview, fault, horizon, dragged }, { width, height, colours, range: chosen }) {
+    if (!preview) return this.#drawing;
+    const { state } = this.#app.store;
+    const { strip } = preview;
+    const previous = this.#drawing?.range;
+    const range = (dragged && previous) || chosen || editWindow(fault, horizon, windowTicks(width), previous);
+    const series = this.#hasCharts ? wholeSeries(this.#app, state.playback.isPlaying) : undefined;
+    if (this.#isDrawn([width, height, range.from, range.to, preview, state.run.branch, series, dragged])) return this.#drawing;
+    if (!dragged) this.#outageRows = Math.max(this.#outageRows, outageRows(strip));
+    const violations = strip.violation === null ? [] : [strip.violation];
+    const rows = this.#outageRows || outageRows(strip);
+    const run = { strip, series, rows, branch: state.run.branch, violations, edited: preview.fault.acts };
+    this.#drawing = drawOverview({ runs: [run], range }, { width, height, colours });
+    return this.#drawing;
+  }
+
+  /** Notes them for the next call. @param {unknown[]} inputs */
+  #isDrawn(inputs) {
+    const known = this.#inputs;
+    this.#inputs = inputs;
+    return inputs.length === known.length && inputs.every((value, index) => value === known[index]);
   }
 
   /** @param {Range | null} span */

@@ -72,7 +72,7 @@ export class RunBar extends Panel {
   });
   #gestures = new Gestures({
     tap: ({ x }, reach) => this.#tap(x, reach),
-    drag: ({ x }, reach) => this.#drag(x, reach),
+    drag: ({ x }, reach) => ({ move: this.#drag(x, reach) }),
   });
 
   constructor() {

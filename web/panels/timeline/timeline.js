@@ -8,6 +8,7 @@ import { gutterOf, PAGE_COLOURS } from "../../pure/strip/bar.js";
 import { hasPlayhead, WHOLE_RUN } from "../../pure/timeline/range.js";
 import { endOf } from "../../state/scale.js";
 import { liveOf } from "../../state/store.js";
+import { LaneEditor, laneEditorStyles } from "../fault-edit/lane-editor.js";
 import { loadFailure } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
 import { drawn } from "./drawn.js";
@@ -37,7 +38,9 @@ export class Timeline extends Panel {
   };
 
   /** @override */
-  static styles = [shared, timelineStyles, railStyles];
+  static styles = [shared, timelineStyles, railStyles, laneEditorStyles];
+
+  editor = new LaneEditor(this);
 
   /** @type {Viewport | null} */
   #viewport = null;
@@ -109,9 +112,9 @@ export class Timeline extends Panel {
   }
 
   /** @override @param {Readonly<State>} state */
-  watched({ run, route, selection, whatHappened, playback, story }) {
+  watched({ run, route, selection, whatHappened, playback, story, faultEdit }) {
     const ofRun = [run.shown, run.frame, run.branches, run.branch, run.beside, run.seeking === null];
-    return [...ofRun, route, selection, whatHappened.answer, playback.isPlaying, playback.figure, story.caption];
+    return [...ofRun, route, selection, whatHappened.answer, playback.isPlaying, playback.figure, story.caption, faultEdit.session];
   }
 
   /** @override */
@@ -138,18 +141,20 @@ export class Timeline extends Panel {
     if (state.run.frame) viewport.draw({ ...this.#size, colours: PAGE_COLOURS, charts });
     const { pointer, wheel, hover, zoomKey } = this.#input;
     const { drawing, name } = viewport;
-    const picture = html`<svg aria-hidden="true"><g class="drawing" .innerHTML=${drawing?.markup ?? ""}></g></svg>
+    const layers = drawing?.layers ?? [drawing?.markup ?? ""];
+    const picture = html`<svg aria-hidden="true"><g class="drawing">${layers.map((markup) => svg`<g .innerHTML=${markup}></g>`)}</g></svg>
       <svg aria-hidden="true">${drawing && !state.playback.figure ? this.#playhead(drawing) : nothing}</svg>`;
     return html`<section class=${name} aria-label=${this.charts ? "Charts" : LEVELS[name].label} @keydown=${zoomKey}>
       ${state.playback.figure ? nothing : this.#head()}
       <div class="lanes">
-        <div class="surface" @wheel=${wheel} @mousemove=${hover} @touchend=${suppressClick}
+        <div class="surface ${this.editor.isAdding ? "adding" : ""}" @wheel=${wheel} @mousemove=${hover} @touchend=${suppressClick}
           @pointerdown=${pointer} @pointermove=${pointer} @pointerup=${pointer} @pointercancel=${pointer}>
           ${name === "overview" && this.hasBar ? slider(app, picture) : picture} ${this.#targets()}
+          ${this.editor.handle(this.#size.width)}
         </div>
         ${this.#progress()}
       </div>
-      ${viewport.isAway ? this.#wayBack() : nothing} ${this.hasBar ? this.#rails() : nothing}
+      ${viewport.isAway ? this.#wayBack() : nothing} ${this.editor.hint()} ${this.hasBar ? this.#rails() : nothing}
     </section>`;
   }
 

@@ -4,8 +4,9 @@ import { comparePositions } from "../../pure/link.js";
 import { gutterOf } from "../../pure/strip/bar.js";
 import { hasPlayhead, shifted } from "../../pure/timeline/range.js";
 import { fitted, following, LIMITS, zoomed } from "../../pure/timeline/zoom.js";
+import { editorOf } from "../../state/fault-edit/editor.js";
 import { endOf } from "../../state/scale.js";
-import { liveOf } from "../../state/store.js";
+import { liveOf, mayEdit } from "../../state/store.js";
 import { LOAD_LEVEL } from "./levels.js";
 
 /** @import { Level as LevelName } from "../../pure/routes.js" */
@@ -144,7 +145,9 @@ export class Viewport {
     tools.cancel();
     store.takeOver();
     this.hold();
-    store.selection.select(target.selection);
+    const select = () => (target.selection.kind === "none" ? store.notices.notify(`${target.text}.`) : store.selection.select(target.selection));
+    if (target.act && mayEdit(store.state)) void editorOf(this.#app).open(target.act, select);
+    else select();
   }
 
   /** @param {number} factor below 1 zooms in @param {number} [x] stays in place; by default, the playhead does */

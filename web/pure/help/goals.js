@@ -1,11 +1,11 @@
-/** The titles and hints of “Try this”. The engine judges the goals. */
+/** The titles and hints of “Try this”. The engine judges the goals of one run, and the fault editor that of two. */
 
 /** @import { FreePlayGoal } from "../engine-types.js" */
 /** @import { Frame } from "../types.js" */
 
 /**
  * @typedef {object} GoalText
- * @property {FreePlayGoal} id
+ * @property {FreePlayGoal | "shorter-partition"} id
  * @property {string} title
  * @property {(frame: Frame) => string} hint
  * @property {string} lesson replaces the hint once the goal is reached
@@ -43,6 +43,12 @@ export const GOALS = [
     hint: ({ knobs }) => `A WAL keeps ${knobs.journal_slots} ops. Crash a backup, and heal once it has missed more.`,
     lesson: "That was a state transfer. The log alone could not bring the replica up to date.",
   },
+  {
+    id: "shorter-partition",
+    title: "make a shorter partition hurt more",
+    hint: ({ diagnosis }) => `Partition R${diagnosis.primary}. Press that fault on the timeline, drag its end, and watch the longest wait.`,
+    lesson: "A client waited longer under the shorter partition. The outage’s card says which timers it waited for.",
+  },
 ];
 
 /** @param {Frame} frame */
@@ -53,9 +59,9 @@ function truncationHint({ diagnosis, data }) {
   return `Partition R${diagnosis.primary} and your client from the rest, and send a word. Heal after the failover.`;
 }
 
-/** @param {GoalText} goal @param {Frame} frame @returns {string} what pressing the goal shows */
-export function hintOf({ id, hint, lesson }, frame) {
-  if (frame.goals.includes(id)) return lesson;
+/** @param {GoalText} goal @param {Frame} frame @param {boolean} isReached @returns {string} what pressing the goal shows */
+export function hintOf({ id, hint, lesson }, frame, isReached = frame.goals.some((goal) => goal === id)) {
+  if (isReached) return lesson;
   const { members } = frame.membership;
   if (id !== "stall" && members.length < 3) return "This cluster cannot spare a replica. Settings can add more.";
   const down = members.find((member) => !frame.replicas[member].up);

@@ -23,6 +23,24 @@ export function controlName({ aliases }, name) {
   return GROUPS[verb] ?? verb;
 }
 
+/**
+ * @param {import("../../state/tools.js").Tool | null} tool the armed one
+ * @param {number} id a replica
+ * @param {number} count the number of replicas
+ * @returns {string | null} the fault that a drag along its lane adds: on itself, or on its links to all others
+ */
+export function laneAction(tool, id, count) {
+  const others = restOf([id], count).join("");
+  if (tool?.kind === "replica") {
+    const { name, needs, action } = tool.fault;
+    // These need the replica's state at their tick.
+    return needs === "down" || DAMAGE.includes(name) || action.includes("*") ? null : action.replace("#", String(id));
+  }
+  if (!tool || others === "") return null;
+  if (tool.kind === "partition" || tool.name === "cut") return `${tool.kind === "link" && tool.isOneWay ? "mute" : "cut"}.${id}-${others}`;
+  return tool.action.replace("#", `${id}to${others}`);
+}
+
 /** @param {number} count the number of replicas */
 const wrongSize = (count) => (count < REPLICAS_MAX ? count + 1 : count - 1);
 

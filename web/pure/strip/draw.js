@@ -5,11 +5,12 @@
 
 import { round } from "../stage/geometry.js";
 import { BOLD, line, tag, textWidth } from "../draw/svg.js";
+import { drawActions } from "./actions.js";
 import { isBand, isOnLane, TAG_ROW } from "./bands.js";
 import { gutterOf } from "./bar.js";
 import { chartScale, drawCharts } from "./charts.js";
 import { drawKey, KEY_HEIGHT, keyRows } from "./key.js";
-import { drawLane, isPrimary, isShown } from "./lane.js";
+import { barOf, drawLane, isPrimary, isShown } from "./lane.js";
 import { BRIEF_FAULTS, box, label } from "./marks.js";
 import { drawOutages, outageRows } from "./outages.js";
 import { faultEntry, roleEntry, viewsOf } from "./spans.js";
@@ -17,7 +18,7 @@ import { entryTarget, keyOf, targetOf } from "./targets.js";
 import { axisTicks } from "./time.js";
 import { distinctTimeouts, drawTimeouts } from "./timeouts.js";
 
-/** @import { Drawing, Range, Target } from "../timeline/types.js" */
+/** @import { Drawing, LanePlace, Range, Target } from "../timeline/types.js" */
 /** @import { Series, Strip } from "../types.js" */
 /** @import { Axis, LaneRow, Row } from "./lane.js" */
 /** @import { Bar, Colours } from "./marks.js" */
@@ -33,6 +34,8 @@ import { distinctTimeouts, drawTimeouts } from "./timeouts.js";
  * @property {number[]} [violations] their ticks
  * @property {number[]} [followed] the ticks of the steps of What happened, or of the followed op's history
  * @property {number} [branch] only a run with a branch can be pressed
+ * @property {string[]} [edited] the actions of a fault that is left out, because its handle is drawn instead. Only a run
+ *   that has this shows typed writes and refused actions
  * @typedef {{ runs: Run[], range: Range }} Overview
  * @typedef {object} Form
  * @property {number} width
@@ -41,7 +44,7 @@ import { distinctTimeouts, drawTimeouts } from "./timeouts.js";
  * @property {boolean} [hasKey] by default, only if there is room
  * @property {Target["selection"] | undefined} [selected]
  * @typedef {Axis & { branch: number | undefined }} RunAxis
- * @typedef {{ markup: string, targets: Target[] }} Part
+ * @typedef {{ markup: string, targets: Target[], lanes?: LanePlace[] }} Part
  * @typedef {{ lane: number, chart: number, key: number, tag: number }} Heights
  */
 
@@ -54,6 +57,7 @@ const CHART_HEIGHT_MAX = 170;
 const HEIGHTS = { name: 20, briefFaults: 7, axis: 15 };
 /** Half the width of a violation's marker. */
 const MARKER = 6;
+const GRIP_ROOM = 10;
 
 /** @param {Run} run */
 const rowsOf = (run) => run.rows ?? outageRows(run.strip);
@@ -139,10 +143,12 @@ export function drawOverview({ runs, range }, form) {
   ];
   return {
     markup: markup.join(""),
+    layers: markup,
     height: totalHeight(runs, heights),
     bottom,
     range,
     targets,
+    lanes: parts.flatMap((part) => part.lanes ?? []),
     xOf: ({ tick }) => x(tick),
     positionAt: (place) => ({ tick: Math.round(clamp(range.from + (place - gutter) / pixelsPerTick)), step: 0 }),
   };
@@ -210,14 +216,38 @@ function drawRun(run, strip, axis, top, { lane, tag: tagRow }) {
   const steps = followed.map((tick) => markerBar(tick, axis, clients));
   const dot = { class: "followed", r: 4, fill: colours.sheet, stroke: colours.ink, "stroke-width": 1.8 };
   const views = viewsOf(run.strip);
+  const isDrawn = (/** @type {{ act: string | null }} */ { act }) => !run.edited?.includes(act ?? "");
+  const drawn = { ...strip, faults: strip.faults.filter(isDrawn) };
+  const actions = run.edited ? strip.actions.filter((action) => isDrawn(action) && isOnAxis(action.tick, axis)) : [];
+  // Labels avoid a handle that is drawn in their lane, and its grips.
+  const handles = (/** @type {number} */ id, /** @type {LaneRow} */ row) =>
+    strip.faults
+      .filter((fault) => !isDrawn(fault) && isOnLane(fault, id) && !(row.hasTagRow && isBand(fault)))
+      .map((fault) => barOf(fault, axis, row))
+      .map((bar) => ({ ...bar, left: bar.left - GRIP_ROOM, right: bar.right + GRIP_ROOM }));
+  const lanes = [clients, ...replicas].map((row, index) => placeOf(index === 0 ? null : index - 1, row, lane));
   return [
     drawOutages(strip.outages, axis, bands, bottom, violations.bars),
-    plain(background.join("")),
-    drawRow(strip, views, null, axis, clients, [...violations.bars, ...steps]),
-    ...replicas.map((row, id) => drawRow(strip, views, id, axis, row, violations.bars)),
+    { ...plain(background.join("")), lanes },
+    drawRow(drawn, views, null, axis, clients, [...violations.bars, ...steps]),
+    ...replicas.map((row, id) => drawRow(drawn, views, id, axis, row, [...violations.bars, ...handles(id, row)])),
     violations,
     plain(steps.map(({ left, y }) => tag("circle", { cx: left + MARKER, cy: y, ...dot })).join("")),
+    ...lanes.map(({ id, role }) =>
+      drawActions(
+        actions.filter(({ replica }) => replica === id),
+        axis,
+        role,
+      ),
+    ),
   ];
+}
+
+/** @param {number | null} id @param {LaneRow} row @param {number} lane its height without the tags @returns {LanePlace} */
+function placeOf(id, { y, height, hasTagRow }, lane) {
+  const role = { y, height };
+  const band = hasTagRow ? { y: y + height / 2 + 1 + TAG_ROW / 2, height: TAG_ROW } : role;
+  return { id, top: y - lane / 2, bottom: y + lane / 2 + (hasTagRow ? TAG_ROW : 0), role, band };
 }
 
 /**
@@ -241,7 +271,7 @@ function drawRow(strip, views, id, axis, row, covers) {
   const lane = timeouts.labels.length > 0 ? drawLane(strip, id, axis, row, [...covers, ...timeouts.labels]) : bare;
   const targets = [
     ...[...primaries, ...changes].map(({ span, bar }) => entryTarget(roleEntry(span, views, axis.live), bar, axis)),
-    ...lane.faults.map(({ span, bar }) => entryTarget(faultEntry(span, axis.live), bar, axis)),
+    ...lane.faults.map(({ span, bar }) => ({ ...entryTarget(faultEntry(span, axis.live), bar, axis), act: span.act })),
     ...timeouts.targets,
   ];
   return { markup: timeouts.arrows + lane.markup + timeouts.markup, targets };
@@ -307,7 +337,7 @@ function drawViolations(violations, axis, top, bottom) {
 function drawSelection(targets, { selected, colours }) {
   const key = selected && keyOf(selected);
   // A frame would only clutter the charts and the violations.
-  if (key === "latency" || key === "verdict") return "";
+  if (key === "latency" || key === "verdict" || key === "none") return "";
   const outline = { class: "selected", fill: "none", stroke: colours.ink, "stroke-width": 2 };
   const frame = (/** @type {Target} */ { left, right, top, bottom }) =>
     box({ left: left - 1, right: right + 1, y: (top + bottom) / 2, height: bottom - top + 2 }, outline);

@@ -3,6 +3,8 @@
 /** The distances between labels, in ticks. */
 const STEPS = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 50_000];
 const LABEL_WIDTH = 62;
+/** Up to this horizon, even a phone shows all of a run that is being edited. */
+const EDIT_TICKS = 4500;
 
 /** @param {number} width in pixels @returns {number} how many ticks the strip shows while it follows the playhead */
 export const windowTicks = (width) => (width < 600 ? 2000 : 6000);
@@ -18,6 +20,21 @@ export function windowStart({ end, live, shown }, length, previous) {
   const isInside = shown >= previous && shown <= previous + length;
   const from = shown >= live ? live - length : isInside ? previous : shown - length / 2;
   return Math.max(0, Math.min(end - length, from));
+}
+
+/**
+ * @param {{ from: number, until: number | null }} fault that is being edited
+ * @param {number} horizon
+ * @param {number} length of a window
+ * @param {{ from: number, to: number } | undefined} previous it stays if it has the fault, and room after it
+ * @returns {{ from: number, to: number }}
+ */
+export function editWindow({ from, until }, horizon, length, previous) {
+  if (horizon <= Math.max(length, EDIT_TICKS)) return { from: 0, to: horizon };
+  const needed = Math.min(horizon, (until ?? from) + length / 4);
+  if (previous && previous.to - previous.from >= length && previous.from <= from && previous.to >= needed) return previous;
+  const to = Math.min(horizon, Math.max(length, needed, from + 0.75 * length));
+  return { from: Math.max(0, Math.min(to - length, from - length / 4)), to };
 }
 
 /** @param {number} from @param {number} until @param {number} width @returns {{ tick: number, text: string }[]} */

@@ -2,6 +2,7 @@
 
 import type { Selection } from "../../state/slices/selection.js";
 import type { Position } from "../link.js";
+import type { Row } from "../strip/lane.js";
 import type { Colours } from "../strip/marks.js";
 
 /** In ticks. */
@@ -21,15 +22,22 @@ export type Target = {
   position: Position;
   /** A press opens its card. */
   selection: Selection;
+  /** The visitor's action that began it, with its tick. Where faults can be edited, a press edits that instead. */
+  act?: string | null;
   /** Its sentence in the list. */
   text: string;
   /** What zooming in on it shows. */
   span?: Range;
 };
 
+/** A lane of Overview, with the rows of its roles and of the faults under them. */
+export type LanePlace = { id: number | null; top: number; bottom: number; role: Row; band: Row };
+
 /** x = 0 is the left edge, and the lanes' names are in a gutter of `gutterOf(width)`. */
 export type Drawing = {
   markup: string;
+  /** The markup in parts, so that the page replaces only those that changed. */
+  layers?: string[];
   /** More than the form's height scrolls. */
   height: number;
   range: Range;
@@ -37,6 +45,8 @@ export type Drawing = {
   targets: Target[];
   /** Where the playhead and the dimming end, above the axis and the key. */
   bottom?: number;
+  /** Only Overview has them. The clients' lane has no id. */
+  lanes?: LanePlace[];
   /** What to scroll into view when it changes. */
   focus?: { top: number; bottom: number } | null | undefined;
   xOf(position: Position): number;

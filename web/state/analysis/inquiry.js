@@ -1,6 +1,6 @@
 /** Finds out what the card of an outage, a fault or a view says, from copies of the run, and opens the run without a fault. */
 
-import { actsAfter } from "../../pure/link.js";
+import { actsAfter, actsIn } from "../../pure/link.js";
 import { viewsOf } from "../../pure/strip/spans.js";
 import { EngineTrap, RunTooLarge } from "../../sim/engine.js";
 import { inSlices } from "../../sim/replay.js";
@@ -14,6 +14,7 @@ import { liveOf } from "../store.js";
  * @property {import("../../pure/types.js").OutageCard | null} [outage] null if the run has no such outage
  * @property {import("../../pure/types.js").StripFault | undefined} [fault]
  * @property {Removal | null} [removal] the run without that fault
+ * @property {import("../../pure/types.js").FaultHandle | null} [handle] null unless it is the visitor's
  * @property {string | undefined} [service] throughput and latency before and during that fault
  * @property {import("../../pure/strip/spans.js").ViewChange | null} [change] null if the run has no such view
  * @property {import("../../pure/types.js").Moment[]} [steps] of that view change
@@ -40,15 +41,12 @@ export async function inquire({ copies }, { kind, id, tick }, isWanted, report) 
   }
 }
 
-/** @param {Removal} removal */
-const actsIn = ({ acts }) => (acts === "" ? [] : acts.split("_"));
-
 /** @param {Sim} run after the fault @param {number} id a fault of the strip @returns {Findings} */
 function findFault(run, id) {
   const removal = run.withoutFault(id);
   const at = removal?.start ?? run.tick();
   const fault = run.strip(at, at, 1).faults.find((fault) => fault.id === id);
-  return { fault, removal, service: run.serviceDuring(id) };
+  return { fault, removal, service: run.serviceDuring(id), handle: fault?.act ? run.faultNamed(fault.act) : null };
 }
 
 /** @param {Sim} run after the view change @param {number} view @returns {Findings} */
@@ -85,7 +83,7 @@ async function proveOutage(copies, run, from, isWanted, report) {
     const { removal } = outage.trial;
     copy = await copies.at(removal.start - 1, isWanted, copy);
     if (!copy) return;
-    copy.plan(actsAfter(actsIn(removal), copy.tick()));
+    copy.plan(actsAfter(actsIn(removal.acts), copy.tick()));
     const advance = copy.beginTrial(outage.trial);
     const result = await inSlices(() => {
       const left = advance();
@@ -114,7 +112,7 @@ export function watchBoth({ store, beside }, removal) {
 /** Opens the run without the faults as a branch, at the same length. @param {App} app @param {Removal} removal */
 export function removeFault({ store, commands }, removal) {
   const { branch } = store.state.run;
-  const acts = actsIn(removal);
+  const acts = actsIn(removal.acts);
   store.selection.inspect(null);
   const continuation = { parent: branch, at: { tick: removal.start - 1, step: 0 }, acts, name: nameOf(removal) };
   const end = { tick: liveOf(store.state).tick, step: 0 };

@@ -5,7 +5,7 @@
 
 import { ignoreTrap } from "../../sim/replay.js";
 import { liveOf } from "../store.js";
-import { continued, wholeStrip } from "../strip.js";
+import { continued, keepStrip, WHOLE_COLUMNS, wholeStrip } from "../strip.js";
 
 /** @import { Range } from "../../pure/timeline/types.js" */
 /** @import { Breakdown, Series, SlowReply, Strip } from "../../pure/types.js" */
@@ -35,6 +35,33 @@ export function wholeSeries({ store, now }, isPlaying) {
   const series = now.series();
   if (series) longest.set(store, { branch, tick: shown.tick, readAt, series });
   return series ?? known?.series;
+}
+
+/** What `completeStrip` last replayed, by store. @type {WeakMap<object, string>} */
+const completed = new WeakMap();
+
+/**
+ * An edit and its Undo leave the playhead in the past of a run that was never played to its end, so a copy goes there.
+ * @param {App} app
+ * @param {() => void} onLoad
+ */
+export async function completeStrip(app, onLoad) {
+  const { store, commands, copies } = app;
+  const { branches, branch, frame } = store.state.run;
+  const live = liveOf(store.state).tick;
+  const key = `${branch} ${frame?.group} ${live}`;
+  const isEdited = branches.some(({ id, parent, isEdit }) => isEdit && (id === branch || parent === branch));
+  if (!isEdited || store.state.run.shown.tick >= live || (wholeStrip(app)?.now ?? 0) >= live || completed.get(store) === key) return;
+  completed.set(store, key);
+  const isWanted = () => completed.get(store) === key && store.state.run.branch === branch && store.state.run.frame?.group === frame?.group;
+  await commands.idle();
+  const run = await copies.at(live, isWanted).catch(ignoreTrap);
+  if (completed.get(store) === key && (run || !isWanted())) {
+    if (run) keepStrip(store, run.strip(0, live, WHOLE_COLUMNS));
+    // A run that stops at its memory limit would be replayed again and again.
+    if (!run || run.tick() >= live) completed.delete(store);
+    onLoad();
+  }
 }
 
 /** @param {App} app @param {SlowReply} reply @param {() => boolean} isWanted @returns {Promise<Breakdown | null>} */

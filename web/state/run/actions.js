@@ -4,7 +4,7 @@ import { counted, secondsText } from "../../pure/format.js";
 import { actsAfter, actsUpTo, comparePositions, tickOf } from "../../pure/link.js";
 import { sizeRefusal } from "../../pure/share/link-size.js";
 import { EngineTrap } from "../../sim/engine.js";
-import { branchWith, changeBranch, forkBranch, linkOf, nameAfterActions } from "../branches.js";
+import { branchWith, changeBranch, forkBranch, linkOf, nameAfterActions, pathTo } from "../branches.js";
 import { guarded, messageOf } from "../errors.js";
 import { History } from "../history.js";
 import { branchOf } from "../store.js";
@@ -149,7 +149,7 @@ export class Actions {
     const branch = branchOf(this.#store.state);
     const { sim } = this.#seeker;
     const describe = (/** @type {string} */ action) => (sim && !sim.isDead ? sim.describeAction(action) : action);
-    return branch ? this.#history.toUndo(branch, this.#store.state.run.shown, describe) : undefined;
+    return branch ? this.#history.toUndo(pathTo(this.#store.state.run.branches, branch.id), this.#store.state.run.shown, describe) : undefined;
   }
 
   /** What Redo would restore. */

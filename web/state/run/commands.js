@@ -10,6 +10,7 @@ import { Watch } from "../what-happened/watch.js";
 import { Actions } from "./actions.js";
 import { loadRun } from "./load.js";
 import { Moves } from "./moves.js";
+import { Revisions } from "./revisions.js";
 import { Runs } from "./runs.js";
 
 /** @import { Position } from "../../pure/link.js" */
@@ -25,6 +26,7 @@ import { Runs } from "./runs.js";
  * @property {CommandQueue["wait"]} wait
  * @property {Moves} moves
  * @property {Actions} actions
+ * @property {Revisions} revisions
  * @property {Runs} runs
  */
 
@@ -55,11 +57,13 @@ export class Commands {
     this.#player = player;
     this.#arrivals = new Arrivals(store);
     this.#watch = new Watch(store, this);
+    const actions = new Actions(store, seeker, player);
     this.#controls = {
       ...parts,
       wait,
       moves: new Moves(store, seeker, player, story),
-      actions: new Actions(store, seeker, player),
+      actions,
+      revisions: new Revisions(store, seeker, actions),
       runs: new Runs(store, seeker, wait, (text, how) => this.open(text, how)),
     };
   }

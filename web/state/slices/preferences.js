@@ -9,11 +9,12 @@ import { Slice } from "./slice.js";
  * @property {Theme} theme
  * @property {boolean} hasKeys
  * @property {boolean} isCalm reduced motion: nothing plays by itself
+ * @property {boolean} allowsEditing false in an embed that limits the tools
  * @property {boolean} isWide the window has room for a column beside the run
  */
 
 /** @returns {PreferencesState} */
-const initial = () => ({ theme: "system", hasKeys: true, isCalm: false, isWide: true });
+const initial = () => ({ theme: "system", hasKeys: true, isCalm: false, isWide: true, allowsEditing: true });
 
 /** @extends {Slice<PreferencesState>} */
 export class PreferencesSlice extends Slice {
@@ -35,6 +36,11 @@ export class PreferencesSlice extends Slice {
   /** @param {boolean} isWide */
   setWide(isWide) {
     this.set({ isWide });
+  }
+
+  /** @param {boolean} allowsEditing */
+  allowEditing(allowsEditing) {
+    this.set({ allowsEditing });
   }
 
   /** @param {boolean} hasKeys */

@@ -9,6 +9,7 @@ import { Slice } from "./slice.js";
 
 /**
  * What the open card is about. A replica's `event` is a decision to explain, and a span belongs to one branch.
+ * An edit is about the fault in the `faultEdit` slice.
  * A verdict with `isHistory` shows its history in place of What happened.
  * A mark of the timeline says `at` which position it happened, since the playhead may be elsewhere.
  * @typedef {{ kind: "none" }
@@ -21,6 +22,7 @@ import { Slice } from "./slice.js";
  *   | { kind: "entry", op: number, replica: number | null }
  *   | { kind: "write", id: number }
  *   | { kind: "wait", wait: import("../../pure/types.js").LaneWait }
+ *   | { kind: "edit" }
  *   | { kind: "latency" }
  *   | { kind: "verdict", invariant: string | null, at?: Position, isHistory?: boolean }
  *   | (Inspected & { branch: number })} Selection

@@ -6,6 +6,7 @@ import { enterFragment, openTab } from "./tab.mjs";
 import { Address } from "../../browser/address.js";
 import { Lesson } from "../../state/challenge/lesson.js";
 import { EditorSession } from "../../state/editor/session.js";
+import { editorOf } from "../../state/fault-edit/editor.js";
 import { addSpares, restartWith } from "../../state/resize.js";
 import { keepBranches } from "../../state/run/stored-branches.js";
 
@@ -27,6 +28,11 @@ const inEditor = (control, send) => ({ send, control, isInEditor: true });
 const open = (send) => ({ send, isOpen: true, supersedesMoves: true });
 /** An open that shows an error. It cancels the download of an earlier one, and nothing else. */
 const rejected = (send) => ({ send, isOpen: true });
+
+function dragThrough(drag, ticks) {
+  for (const tick of ticks) drag?.move(tick);
+  return drag;
+}
 
 const COMMON = {
   "seek far": goTo(({ commands }) => commands.seek(at(900))),
@@ -76,6 +82,20 @@ export const SCENES = {
       "first branch": { ...goTo(({ commands }) => commands.switchBranch(1)), isSwitch: true },
       "new seed": rerun(({ commands }) => commands.send("rerun", (controls) => restartWith(controls, { seed: 7 }))),
       "add a spare": rerun(({ commands }) => commands.send("rerun", (controls) => addSpares(controls, 1))),
+    },
+  },
+  "edited fault": {
+    link: "v=1&seed=1&load=0&act=101.crash.2_150.restart.2&at=200",
+    setUp: (page) => editorOf(page).open("101.crash.2"),
+    inputs: {
+      ...COMMON,
+      "type a start": edit((page) => editorOf(page).set("move", 40)),
+      "type a length": edit((page) => editorOf(page).set("length", 70)),
+      "drag the end": edit((page) => dragThrough(editorOf(page).drag("end"), [160, 190])?.release()),
+      "cancel a drag": edit((page) => dragThrough(editorOf(page).drag("move"), [20, 30])?.cancel()),
+      "drag a new fault": edit((page) => dragThrough(editorOf(page).add("cut.0-12", 60), [80, 90])?.release()),
+      "repeat the fault": edit((page) => void editorOf(page).repeat({ times: 2, every: 300, inTurn: true })),
+      "remove the fault": edit((page) => editorOf(page).remove()),
     },
   },
   reloaded: {

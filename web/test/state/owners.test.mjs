@@ -14,6 +14,7 @@ const OWNERS = {
   route: /^$/,
   selection: /^state\/(tools|analysis\/history-replay)\.js$/,
   whatHappened: /^state\/what-happened\//,
+  faultEdit: /^state\/fault-edit\/session\.js$/,
   jobs: /^state\/analysis\//,
   notices: /^state\/run\/runs\.js$/,
   preferences: /^$/,

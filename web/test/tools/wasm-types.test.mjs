@@ -46,6 +46,8 @@ const ARGUMENTS = {
   strip: [0, 900, 100],
   outage_card: [0, Uint32Array.of(0)],
   without_fault: [0],
+  run_outcome: ["g0"],
+  fault_named: ["100.crash.0"],
   act: ["restart.0"],
   act_now: ["pause.2"],
   advance_towards: [1000],

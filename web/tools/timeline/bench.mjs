@@ -132,7 +132,7 @@ async function measurePlaying(site, playing, query) {
 }
 
 /** @param {string[]} headings @param {Record<string, string | number>[]} rows */
-function printTable(headings, rows) {
+export function printTable(headings, rows) {
   console.log();
   for (const [name, ...cells] of [headings, ...rows.map(Object.values)]) {
     const texts = cells.map((cell) => (typeof cell === "number" ? cell.toFixed(1) : cell).padStart(12));

@@ -1,0 +1,117 @@
+/** Draws one measure of a run for each start or length of a fault, with the knob of its slider. */
+
+import { halo, line, round, tag, textWidth } from "../draw/svg.js";
+import { counted, countText } from "../format.js";
+import { FAULT, hueIndex } from "../stage/palette.js";
+import { box, label } from "../strip/marks.js";
+import { axisTicks } from "../strip/time.js";
+import { roundAbove } from "./grid.js";
+import { isHarmed } from "./measures.js";
+
+/** @import { Colours } from "../strip/marks.js" */
+/** @import { CurvePoint, RunOutcome } from "../types.js" */
+/** @import { Grid } from "./grid.js" */
+/** @import { Measure } from "./measures.js" */
+
+/**
+ * @typedef {object} Curve
+ * @property {CurvePoint[]} points by value; any may be missing yet
+ * @property {Grid} grid
+ * @property {Measure} measure
+ * @property {string} title of the slider's axis
+ * @property {number | null} value of the knob; null if the fault never ends
+ * @property {{ value: number, outcome: RunOutcome } | null} current the run's own point
+ * @typedef {{ left: number, right: number, outcome: RunOutcome | null }} Step
+ */
+
+const MARGIN = { left: 40, right: 14, top: 20, bottom: 53 };
+/** The slider's track lies this far under the plot, so that its knob covers no value. */
+const TRACK_GAP = 13;
+const KNOB_RADIUS = 10;
+const TEXT_SIZE = 12;
+const CENTRED = { "text-anchor": "middle" };
+
+/**
+ * @param {Curve} curve
+ * @param {{ width: number, height: number, colours: Colours }} form
+ * @returns {{ layers: string[], valueAt: (x: number) => number }} only the last layer changes in a drag
+ */
+export function drawCurve({ points, grid, measure, title, value, current }, { width, height, colours }) {
+  const [left, right, top, base] = [MARGIN.left, width - MARGIN.right, MARGIN.top, height - MARGIN.bottom];
+  const span = grid.to - grid.from;
+  const x = (/** @type {number} */ ticks) => left + (right - left) * Math.min(1, Math.max(0, (ticks - grid.from) / span));
+  const amounts = [...points, current].map((point) => (point?.outcome && measure.of(point.outcome)) ?? 0);
+  const step = roundAbove(Math.max(...amounts) / 4);
+  const most = step * Math.max(1, Math.ceil(Math.max(...amounts) / step));
+  const y = (/** @type {number} */ amount) => base - ((base - top) * amount) / most;
+  // Each point holds up to the next, so that a change is drawn at the first value that has it.
+  const steps = points.map((point, index) => ({ left: x(point.value), right: x(points[index + 1]?.value ?? point.value), outcome: point.outcome }));
+  const levels = [0, ...(most % 2 === 0 && base - top > 60 ? [most / 2] : []), most].map((amount) => {
+    const text = measure.isTime ? `${amount / 100} s` : countText(amount);
+    return line(`M${left} ${round(y(amount))}H${right}`, colours.rule, 1) + label(left - 6, y(amount), text, TEXT_SIZE, colours.soft, { "text-anchor": "end" });
+  });
+  const track = base + TRACK_GAP;
+  const ticks = axisTicks(grid.from, grid.to, right - left).map(({ tick, text }) => label(x(tick), track + 18, text, TEXT_SIZE, colours.soft, CENTRED));
+  const knob = x(value ?? grid.to);
+  const plot = [
+    drawRegions(steps, top, base, colours),
+    ...levels,
+    ...steps.map((it) => (it.outcome && isHarmed(it.outcome) ? drawHarm(it, base, colours) : "")),
+    line(pathOf(steps, measure, y), colours.ink, 2, { class: "values" }),
+    box({ left, right, y: track, height: 6 }, { fill: colours.rule }),
+    ...ticks,
+    label((left + right) / 2, track + 31, title, TEXT_SIZE, colours.soft, CENTRED),
+  ];
+  const slider = [
+    box({ left, right: knob, y: track, height: 6 }, { fill: FAULT.fill }),
+    current ? drawCurrent(x(current.value), y(measure.of(current.outcome) ?? 0), track, colours) : "",
+    tag("circle", { class: "knob", cx: knob, cy: track, r: KNOB_RADIUS, fill: FAULT.fill, stroke: colours.ink, "stroke-width": 1.5 }),
+    line(`M${round(knob - 2.5)} ${track - 3.5}l-3.5 3.5 3.5 3.5m5-7 3.5 3.5-3.5 3.5`, FAULT.ink, 1.5),
+  ];
+  const valueAt = (/** @type {number} */ place) => {
+    const steps = Math.round((span * Math.min(1, (place - left) / (right - left))) / grid.spacing);
+    return grid.from + Math.max(1, steps) * grid.spacing;
+  };
+  return { layers: [plot.join(""), slider.join("")], valueAt };
+}
+
+/** @param {Step[]} steps @param {Measure} measure @param {(amount: number) => number} y */
+function pathOf(steps, measure, y) {
+  let isDrawing = false;
+  const parts = steps.map(({ left, right, outcome }) => {
+    const [amount, wasDrawing] = [outcome && measure.of(outcome), isDrawing];
+    isDrawing = amount !== null;
+    return amount === null ? "" : `${wasDrawing ? "L" : "M"}${round(left)} ${round(y(amount))}H${round(right)}`;
+  });
+  return parts.join("");
+}
+
+/** Names each range with one number of view changes above the plot, where it has room. @param {Step[]} steps @param {number} top @param {number} base @param {Colours} colours */
+function drawRegions(steps, top, base, colours) {
+  /** @type {{ left: number, right: number, count: number | undefined }[]} */
+  const regions = [];
+  for (const { left, right, outcome } of steps) {
+    const last = regions.at(-1);
+    if (last && last.count === outcome?.view_changes) last.right = right;
+    else regions.push({ left, right, count: outcome?.view_changes });
+  }
+  const drawn = regions.map(({ left, right, count }, index) => {
+    const hue = count === undefined ? colours.soft : colours.views[hueIndex(count)];
+    const texts = count === undefined ? ["no room"] : [count === 0 ? "no view change" : counted(count, "view change"), String(count)];
+    const text = texts.find((it) => textWidth(it, TEXT_SIZE) + 4 <= right - left);
+    const tint = count === 0 ? "" : tag("rect", { x: left, y: top, width: right - left, height: base - top, fill: hue, "fill-opacity": 0.12 });
+    const edge = index > 0 ? line(`M${round(left)} ${top - 14}V${base}`, colours.edge, 0.75) : "";
+    return tint + edge + (text ? label(left + 3, top - 9, text, TEXT_SIZE, count === undefined ? hue : colours.ink) : "");
+  });
+  return drawn.join("");
+}
+
+/** @param {Step} step @param {number} base @param {Colours} colours */
+const drawHarm = ({ left, right }, base, colours) =>
+  tag("rect", { class: "harm", x: left, y: base, width: Math.max(2, right - left), height: 5, fill: colours.bad });
+
+/** @param {number} x @param {number} y @param {number} track @param {Colours} colours */
+function drawCurrent(x, y, track, colours) {
+  const stem = line(`M${round(x)} ${round(y)}V${track}`, colours.ink, 1, { "stroke-dasharray": "2 3" });
+  return stem + tag("circle", { cx: x, cy: y, r: 4.5, fill: colours.ink, ...halo(colours.sheet, 3) });
+}

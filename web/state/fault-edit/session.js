@@ -1,0 +1,133 @@
+/** Owns the `faultEdit` slice: keeps the horizon wide enough for the edited fault, and its previews up to date. */
+
+import { gridsFor, horizonFor, lengthOf } from "../../pure/fault-edit/grid.js";
+import { EngineTrap, RunTooLarge } from "../../sim/engine.js";
+import { branchOf, liveOf } from "../store.js";
+import { keepStrip } from "../strip.js";
+import { Previewer } from "./previewer.js";
+
+/** @import { Preview, Session, Version } from "../slices/fault-edit.js" */
+/** @import { Store } from "../store.js" */
+
+/** A wait must be this much longer to count for the goal of Try this. Reseeding alone moves it by a few ticks. */
+const HURT_TICKS = 50;
+
+export class EditSession {
+  /** How long the latest replay took. */
+  replayMs = 0;
+
+  #store;
+  #onPreview;
+  /** Null once the session has ended, or a replay has failed. @type {Previewer | null} */
+  #previewer = null;
+  #isReplaying = false;
+
+  /** @param {Store} store @param {() => void} onPreview */
+  constructor(store, onPreview) {
+    this.#store = store;
+    this.#onPreview = onPreview;
+  }
+
+  get value() {
+    return this.#store.state.faultEdit.session;
+  }
+
+  /** @param {Version} version @param {Partial<Session>} [more] */
+  begin(version, more) {
+    const { state } = this.#store;
+    const { fault } = version;
+    const grids = gridsFor(fault);
+    const quantity = fault.has_length ? "length" : "start";
+    const horizon = Math.max(liveOf(state).tick, horizonFor(fault, grids, "start"), horizonFor(fault, grids, quantity));
+    this.#previewer = new Previewer(branchOf(state)?.cluster ?? "");
+    this.#store.faultEdit.set({
+      session: { ...version, horizon, quantity, grids, preview: null, before: null, dragged: null, message: "", failure: "", ...more },
+    });
+    void this.refresh();
+  }
+
+  end() {
+    this.#previewer = null;
+    if (this.value) this.#store.faultEdit.set({ session: null });
+  }
+
+  /** The horizon and the grids stay as they are during a drag. @param {Partial<Session>} change */
+  update(change) {
+    if (!this.value) return;
+    const session = { ...this.value, ...change };
+    if (session.dragged === null) {
+      session.grids = gridsFor(session.fault, session.grids);
+      session.horizon = Math.max(session.horizon, liveOf(this.#store.state).tick, horizonFor(session.fault, session.grids, session.quantity));
+    }
+    this.#store.faultEdit.set({ session });
+    void this.refresh();
+  }
+
+  /** @param {string[]} acts */
+  #keyOf(acts) {
+    return `${this.value?.horizon} ${this.#store.state.run.frame?.group} ${acts}`;
+  }
+
+  /** @param {Version & { preview: Preview | null }} version @returns {boolean} whether its preview is its own */
+  isCurrent({ acts, preview }) {
+    return preview?.key === this.#keyOf(acts);
+  }
+
+  /** A replay that has begun is finished, or a slow run would show nothing until the pointer rests. Those between are dropped. */
+  async refresh() {
+    if (this.#isReplaying) return;
+    this.#isReplaying = true;
+    try {
+      for (let due = this.#due(); due; due = this.#due()) await this.#replay(due);
+    } finally {
+      this.#isReplaying = false;
+    }
+    this.#conclude();
+  }
+
+  #due() {
+    const session = this.#previewer && this.value;
+    return [session, session?.before].find((version) => version && !this.isCurrent(version));
+  }
+
+  /** @param {Version} version */
+  async #replay(version) {
+    const [previewer, session, startedAt] = [this.#previewer, this.value, performance.now()];
+    if (!previewer || !session) return;
+    const isWanted = () => this.#previewer === previewer;
+    const [key, group] = [this.#keyOf(version.acts), this.#store.state.run.frame?.group ?? ""];
+    try {
+      const result = await previewer.replay(version, { horizon: session.horizon, group }, isWanted);
+      if (!result || !isWanted()) return;
+      this.replayMs = performance.now() - startedAt;
+      const [preview, before] = [{ ...result, key }, this.value?.before];
+      if (version === session) this.update({ preview });
+      if (before && key === this.#keyOf(before.acts)) this.update({ before: { ...before, preview } });
+      this.#onPreview();
+    } catch (error) {
+      if (!(error instanceof EngineTrap)) throw error;
+      if (!isWanted()) return;
+      this.#previewer = null;
+      this.update({ preview: null, failure: error instanceof RunTooLarge ? `There is no preview: ${error.message}.` : "The engine crashed in a replay." });
+    }
+  }
+
+  /** Once the shown run has the edit, its lanes outlast the session, and the goal is judged. */
+  #conclude() {
+    const { state } = this.#store;
+    const [session, branch] = [this.value, branchOf(state)];
+    if (!session?.preview || session.dragged || !this.isCurrent(session) || branch?.acts.join() !== session.acts.join()) return;
+    if (session.horizon <= branch.live.tick) keepStrip(this.#store, session.preview.strip);
+    const before = session.before && this.isCurrent(session.before) ? session.before.preview : null;
+    if (before && state.faultEdit.shorterHurtIn !== branch.run && shorterHurtsMore(before, session.preview)) {
+      this.#store.faultEdit.set({ shorterHurtIn: branch.run });
+    }
+  }
+}
+
+/** @param {Preview[]} versions of one fault @returns {boolean} whether they are a partition, and the shorter made a client wait longer */
+function shorterHurtsMore(...versions) {
+  const [shorter, longer] = versions.toSorted((a, b) => (a.fault.until ?? Infinity) - (b.fault.until ?? Infinity));
+  const isResize = shorter.fault.from === longer.fault.from && lengthOf(shorter.fault) !== lengthOf(longer.fault);
+  return shorter.fault.is_partition && isResize && !longer.outcome.is_waiting && shorter.outcome.wait >= longer.outcome.wait + HURT_TICKS;
+}

@@ -1,0 +1,81 @@
+/**
+ * Replaces the shown run's actions after an edit of a fault. Each edit is a branch and an undo step. A later edit of the
+ * same gesture takes the place of both.
+ */
+
+import { forkBranch, lineageOf } from "../branches.js";
+import { branchOf } from "../store.js";
+
+/** @import { Branch } from "../branches.js" */
+/** @import { Stacks } from "../history.js" */
+
+/**
+ * @typedef {object} Revision
+ * @property {string[]} acts all of them
+ * @property {number | null} start the first tick in which they differ from the base's; null if they do not
+ * @property {string} words for Undo
+ * @property {number} horizon up to which the visitor has seen the result
+ */
+
+export class Revisions {
+  #store;
+  #seeker;
+  #actions;
+  /** The latest edit, and the undo stacks before it. @type {{ gesture: object, branch: Branch, stacks: Stacks } | null} */
+  #last = null;
+
+  /**
+   * @param {import("../store.js").Store} store
+   * @param {import("./seeker.js").Seeker} seeker
+   * @param {import("./actions.js").Actions} actions
+   */
+  constructor(store, seeker, actions) {
+    this.#store = store;
+    this.#seeker = seeker;
+    this.#actions = actions;
+  }
+
+  /** @param {object} gesture @returns its earlier edit, unless anything has been done to the run since */
+  #replaced(gesture) {
+    const { state } = this.#store;
+    const [last, shown] = [this.#last, branchOf(state)];
+    const isShown = last?.gesture === gesture && last.branch.id === shown?.id && last.branch.acts === shown.acts;
+    return isShown && state.run.branches.every(({ parent }) => parent !== shown.id) ? last : null;
+  }
+
+  /** @param {object} gesture @returns {Branch | null} the branch to which its next edit applies */
+  baseOf(gesture) {
+    const { state } = this.#store;
+    const id = this.#replaced(gesture)?.branch.parent ?? state.run.branch;
+    return state.run.branches.find((branch) => branch.id === id) ?? null;
+  }
+
+  /** The playhead keeps its tick. @param {object} gesture @param {Revision} revision of its base */
+  async apply(gesture, { acts, start, words, horizon }) {
+    const { run } = this.#store;
+    const [base, replaced, { shown, trap }] = [this.baseOf(gesture), this.#replaced(gesture), run.value];
+    if (!base || trap || (start === null && !replaced)) return;
+    if (start !== null && replaced?.branch.acts.join() === acts.join()) return;
+    this.#store.takeOver();
+    if (replaced) this.#actions.restoreHistory(base.run, replaced.stacks);
+    this.#last = null;
+    let { id } = base;
+    if (start !== null) {
+      // After what it has played, the base has no marks and may yet get other actions. An edit has not played to its end.
+      const reached = base.isEdit ? shown : base.live;
+      const played = reached.tick - Number(reached.step > 0);
+      const fork = forkBranch(base, run.nextBranch(), { tick: Math.min(start - 1, played), step: 0 }, words);
+      const branch = { ...fork, acts, isEdit: true, live: { tick: Math.max(horizon, base.live.tick), step: 0 } };
+      const history = this.#actions.historyOf(base.run);
+      this.#last = { gesture, branch, stacks: { done: [...history.stacks.done], undone: [...history.stacks.undone] } };
+      run.addBranch(branch);
+      history.add({ branch: branch.id, at: shown, from: base.id, words, result: acts });
+      ({ id } = branch);
+    }
+    // Earlier versions are seldom shown again, and their checkpoints would add up.
+    const lineage = lineageOf(run.value.branches, id);
+    this.#seeker.sim?.dropCheckpoints(replaced ? [...lineage, { branch: replaced.branch.id, until: 0 }] : lineage);
+    const isShown = await this.#seeker.go(id, { tick: shown.tick, step: 0 });
+    if (replaced && isShown) run.set({ branches: run.value.branches.filter((branch) => branch.id !== replaced.branch.id) });
+  }
+}
