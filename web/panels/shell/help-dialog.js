@@ -5,7 +5,7 @@ import { Dialog } from "../controls/dialog.js";
 import { shared } from "../panel.js";
 import "../stage/legend.js";
 
-/** `browser/keys.js` handles them. */
+/** `browser/keys.js` handles them, except those of the element that has the focus. */
 const KEYS = [
   { keys: ["Space"], text: "Play or pause" },
   { keys: ["←", "→"], text: "Previous or next event" },
@@ -13,6 +13,8 @@ const KEYS = [
   { keys: ["Home", "End"], text: "Go to the start or the latest moment" },
   { keys: [",", "."], text: "Slower or faster (also [ and ])" },
   { keys: ["+", "-"], text: "Zoom the timeline, while it has the focus" },
+  { keys: ["↑", "↓"], text: "Change a fault's focused bar, grip or field by 0.1 s; with Shift by 1 s, and with Alt by 0.01 s" },
+  { keys: ["Delete"], text: "Remove a fault, while its bar has the focus" },
   { keys: ["L"], text: "Return to live" },
   { keys: ["1", "… 9"], text: "Select R0 … R8; Shift adds to the selection" },
   { keys: ["C"], text: "Crash (cut the power) or restart the selected replicas, or the one that you pick next" },

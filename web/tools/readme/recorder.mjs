@@ -8,6 +8,8 @@
 /** @import { Locator } from "playwright-core" */
 /** @import { Person } from "../../e2e/person.mjs" */
 
+/** @typedef {{ x: number, y: number }} Point */
+
 const FRAME_MS = 200;
 /** `Person.clocked` draws this often. */
 const DRAW_MS = 100;
@@ -30,7 +32,7 @@ export class Recorder {
   #person;
   #pointer;
 
-  /** @param {Person} person from `Person.clocked` @param {{ x: number, y: number }} pointer where it starts */
+  /** @param {Person} person from `Person.clocked` @param {Point} pointer where it starts */
   constructor(person, pointer) {
     this.#person = person;
     this.#pointer = { ...pointer, isPressed: false };
@@ -57,26 +59,41 @@ export class Recorder {
     this.frames[this.frames.length - 1].ms += ms;
   }
 
-  /** Moves the pointer to a control, and clicks it. @param {Locator} control */
+  /** Moves the pointer to a control, and clicks it. @param {Locator | Point} control */
   async press(control) {
     await this.#grab(control);
     await this.#release();
   }
 
-  /** @param {Locator} control @param {{ x: number, y: number }} to */
-  async drag(control, to) {
+  /** @param {Locator | Point} control @param {Point[]} stops @param {number} restMs how long the clip shows each stop */
+  async drag(control, stops, restMs) {
     await this.#grab(control);
-    await this.glideTo(to);
-    this.hold(700);
+    for (const stop of stops) {
+      await this.glideTo(stop);
+      await this.#settle();
+      await this.capture(restMs);
+    }
     await this.#release();
   }
 
-  /** @param {Locator} control */
+  /** Replays and workers follow the real clock, but their results are drawn on the virtual one. */
+  async #settle() {
+    const { page } = this.#person;
+    const curve = page.locator("vsr-fault-curve");
+    if ((await curve.count()) === 0) return;
+    const complete = curve.locator('[aria-busy="false"][data-points="100"]');
+    const deadline = Date.now() + TIMEOUT_MS;
+    do {
+      if (Date.now() > deadline) throw new Error(`The fault's curve was not complete within ${TIMEOUT_MS / 1000} s.`);
+      await page.clock.runFor(STEP_MS);
+      await this.#person.idle();
+    } while ((await complete.count()) === 0);
+    await page.clock.runFor(TRANSITION_MS);
+  }
+
+  /** @param {Locator | Point} control */
   async #grab(control) {
-    const box = await control.boundingBox();
-    if (!box) throw new Error(`${control} is not visible.`);
-    // Off centre, so that the arrow does not cover the label.
-    await this.glideTo({ x: box.x + box.width * 0.7, y: box.y + box.height * 0.7 });
+    await this.glideTo("x" in control ? control : await pointOn(control));
     this.#pointer.isPressed = true;
     await this.capture(PRESS_MS);
     await this.#person.page.mouse.move(this.#pointer.x, this.#pointer.y);
@@ -87,13 +104,14 @@ export class Recorder {
     await this.#person.page.mouse.up();
     // Otherwise whatever appears under the pointer is hovered.
     await this.#person.page.mouse.move(0, 0);
-    await this.#person.loaded();
+    await this.#person.idle();
     await this.#person.page.clock.runFor(TRANSITION_MS);
+    await this.#settle();
     this.#pointer.isPressed = false;
     await this.capture(PRESS_MS);
   }
 
-  /** @param {{ x: number, y: number }} to */
+  /** @param {Point} to */
   async glideTo(to) {
     const from = { ...this.#pointer };
     for (let frame = 1; frame <= GLIDE.frames; frame += 1) {
@@ -116,6 +134,13 @@ export class Recorder {
     const png = await page.screenshot({ animations: "disabled" });
     this.frames.push({ png: png.toString("base64"), ms });
   }
+}
+
+/** Off centre, so that the arrow does not cover the label. @param {Locator} control */
+async function pointOn(control) {
+  const box = await control.boundingBox();
+  if (!box) throw new Error(`${control} is not visible.`);
+  return { x: box.x + box.width * 0.7, y: box.y + box.height * 0.7 };
 }
 
 /** Runs in the page. @param {{ x: number, y: number, isPressed: boolean, markup: string }} pointer */
