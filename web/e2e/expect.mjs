@@ -18,7 +18,7 @@ export const expect = playwright.expect.configure({ timeout: TIMEOUT_MS });
  * @param {() => unknown} read
  * @param {string} [message]
  */
-export const poll = (read, message) => expect.poll(read, { message, intervals: INTERVALS_MS });
+export const poll = (read, message) => expect.poll(read, { ...(message && { message }), intervals: INTERVALS_MS });
 
 /**
  * Repeats a block of reads and assertions until it passes. The block must not change the page.
@@ -32,5 +32,5 @@ export async function eventually(check) {
     result = await check();
   };
   await expect(attempt).toPass({ timeout: TIMEOUT_MS, intervals: INTERVALS_MS });
-  return result;
+  return /** @type {T} */ (result);
 }

@@ -105,6 +105,7 @@ export class Editing {
   }
 
   async curveIsComplete() {
-    await expect(this.curve).toHaveAttribute("data-points", "100");
+    await expect(this.curve).toHaveAttribute("data-points", /^\d{3}$/);
+    await expect(this.curve).toHaveAttribute("aria-busy", "false");
   }
 }

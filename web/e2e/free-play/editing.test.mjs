@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { isClean } from "../axe.mjs";
 import { expect, poll } from "../expect.mjs";
+import { takesScreenshots } from "../harness.mjs";
 import { openHost, pressPlay } from "../host-page.mjs";
 import { Person, replayer } from "../person.mjs";
 import { centreOf, Editing, FREE_PLAY } from "./editing.mjs";
@@ -16,9 +17,9 @@ const host = await openHost();
 const { site } = host;
 after(() => host.close());
 
-async function visit(link, { width = 1440, height = 900 } = {}) {
-  const isTouch = width < 500;
-  const person = await Person.calm(site, { viewport: { width, height }, hasTouch: isTouch, isMobile: isTouch });
+async function visit(link, { width = 1440, height = 900, colorScheme = "light" } = {}) {
+  const isTouch = Math.min(width, height) < 500;
+  const person = await Person.calm(site, { viewport: { width, height }, colorScheme, hasTouch: isTouch, isMobile: isTouch });
   await person.open(link);
   const acts = () => poll(async () => (await person.place()).acts.join("_"));
   return { person, page: person.page, editing: new Editing(person, isTouch), acts };
@@ -26,7 +27,7 @@ async function visit(link, { width = 1440, height = 900 } = {}) {
 
 test("a dragged end changes the lanes, the table and the cluster before its release, and is one Undo", async () => {
   const { person, page, editing, acts } = await visit(RUN);
-  await page.getByText("Press a fault, then drag it").waitFor();
+  await page.getByText("Select a fault to move").waitFor();
   await editing.select(CUT);
   await editing.dragGrip("End of", 270, async () => {
     await expect(editing.field("Lasts")).toHaveValue("4.20 s");
@@ -39,6 +40,7 @@ test("a dragged end changes the lanes, the table and the cluster before its rele
   assert.deepEqual([tick, (await replayer())(link)], [900, hash]);
   await expect(page.getByRole("group", { name: "Other branches" })).toHaveCount(0);
   await editing.curveIsComplete();
+  await editing.card.getByText(/^1 view change from 4\.\d\d s$/).waitFor();
   await isClean(person, "a fault that is being edited");
 
   await editing.dragGrip("Move", 200, () => page.keyboard.press("Escape"));
@@ -47,7 +49,7 @@ test("a dragged end changes the lanes, the table and the cluster before its rele
   await person.button("Close the card").click();
   await page.getByRole("tab", { name: "Try this" }).click();
   await person.button("Reached: make a shorter partition hurt more").waitFor();
-  await expect(page.getByText("Press a fault, then drag it")).toHaveCount(0);
+  await expect(page.getByText("Select a fault to move")).toHaveCount(0);
   await person.button("Undo: make the partition last 7 s").click();
   await person.button("Undo: make the partition last 4.2 s").click();
   await acts().toBe(`120.send.c0.hi_${CUT}_450.heal`);
@@ -120,6 +122,26 @@ test("on a phone, the card leaves the bar in sight, and the curve is the slider"
   }
 });
 
+test("in mid-drag, the handle and the fields are in sight at every size", async () => {
+  const sizes = takesScreenshots ? ["1440x900", "1280x720", "390x844", "375x553", "844x390"] : ["844x390"];
+  for (const [index, size] of sizes.entries()) {
+    for (const [turn, colorScheme] of ["light", "dark"].entries()) {
+      const [width, height] = size.split("x").map(Number);
+      const others = "12345678".slice(0, [2, 4, 8][(index + turn) % 3]);
+      const link = `${FREE_PLAY}&replicas=${others.length + 1}&act=120.send.c0.hi_300.cut.0-${others}_450.heal&at=900`;
+      const { person, editing } = await visit(link, { width, height, colorScheme });
+      await editing.select(`300.cut.0-${others}`);
+      await editing.curveIsComplete();
+      await editing.dragGrip("End of", 250, async () => {
+        await expect(editing.row(WAIT).first()).not.toBeEmpty();
+        for (const part of [editing.grip("End of"), editing.field("Lasts")]) await expect(part).toBeInViewport({ ratio: 0.9 });
+        await person.picture(`editing-${size}-${colorScheme}`);
+      });
+      await person.close();
+    }
+  }
+});
+
 test("a fault without grips says why", async () => {
   const { person, page, editing } = await visit(`${FREE_PLAY}&act=${CUT}_400.join.0-1&at=900`);
   await editing.press(await editing.pointAt(350, 0, "band"));
@@ -144,7 +166,7 @@ test("an embed offers editing unless it limits the tools", async () => {
     await expect(edit).toHaveCount(count);
     if (count > 0) {
       await edit.click();
-      await expect(embed.locator("vsr-edit-card").getByRole("slider")).toHaveAttribute("data-points", "100");
+      await expect(embed.locator("vsr-edit-card").getByRole("slider")).toHaveAttribute("data-points", /^1\d\d$/);
     }
     await close();
   }

@@ -53,7 +53,7 @@ test("goals come with a URL, follow the playhead, give hints, and go with Reset"
   const person = await Person.calm(site, PHONE);
   const { page } = person;
   await person.open(`${FREE}&act=151.cut.0c0-12_151.send.c0.hi&at=800`);
-  const line = person.button("Try this (2 of 5 done): stall it without a crash");
+  const line = person.button("Try this (2 of 6 done): stall it without a crash");
   await line.tap();
   await person.button("Goal: get your write truncated").tap();
   const hint = page.getByText("Your “hi” is on a stale primary");

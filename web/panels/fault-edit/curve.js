@@ -24,7 +24,7 @@ const styles = css`
   .plot {
     position: relative;
     flex: auto;
-    min-height: 124px;
+    min-height: 126px;
     contain: strict;
     cursor: ew-resize;
     touch-action: pan-y;
@@ -131,7 +131,7 @@ export class FaultCurve extends Panel {
     const [grid, value] = [grids[quantity], amountOf(fault, quantity)];
     const known = preview && amountOf(preview.fault, quantity);
     const current = preview && known !== null ? { value: known, outcome: preview.outcome } : null;
-    const title = `${measure.label}, by ${quantity}`;
+    const title = quantity === "length" ? "Slider: its length" : "Slider: its start";
     const drawing = this.#size.width > 0 ? drawCurve({ points, grid, measure, title, value, current }, { ...this.#size, colours: PAGE_COLOURS }) : null;
     if (drawing) this.#valueAt = drawing.valueAt;
     const nudge = (/** @type {KeyboardEvent} */ event) => {

@@ -12,7 +12,7 @@ import { messageOf } from "../../state/errors.js";
 import { editorOf } from "../../state/fault-edit/editor.js";
 import { DetailsCard } from "../details/card.js";
 import { cardStyles } from "../details/card-styles.js";
-import { faultMessages, meanwhile, WATCH_BOTH } from "../history/fault-parts.js";
+import { faultMessages, meanwhile } from "../history/fault-parts.js";
 import { shared } from "../panel.js";
 import "./curve.js";
 import { NUDGE_HINT, nudgeOf } from "./input.js";
@@ -96,7 +96,7 @@ export class EditCard extends DetailsCard {
         ${preview && parts[0] && !session.dragged ? meanwhile(this.app, preview.strip, parts[0]) : nothing}
         <p class="row">
           ${faultMessages(this.app, { from: fault.from, until: fault.has_length ? fault.until : fault.from })}
-          <button title=${WATCH_BOTH} @click=${watchBoth}>Watch both runs</button>
+          <button @click=${watchBoth}>Watch both runs</button> <span class="soft small">with and without it</span>
         </p>`,
       actions: [
         html`<button aria-expanded=${this.#isRepeating} @click=${this.#toggleRepeat}>Repeat…</button>`,
@@ -129,7 +129,11 @@ export class EditCard extends DetailsCard {
       void this.#editor.set(grip, value);
     };
     const press = (/** @type {KeyboardEvent} */ event) => {
-      if (event.key === "Enter") return apply();
+      if (event.key === "Enter") {
+        apply();
+        const input = /** @type {HTMLInputElement} */ (event.target);
+        void this.updateComplete.then(() => input.select());
+      }
       // Left and Right move the caret.
       const nudge = /Left|Right/.test(event.key) ? 0 : nudgeOf(event);
       const from = nudge === 0 ? undefined : read();
@@ -151,9 +155,10 @@ export class EditCard extends DetailsCard {
       this.#error = null;
       this.requestUpdate();
     };
-    const selectAll = (/** @type {FocusEvent} */ { target }) => /** @type {HTMLInputElement} */ (target).select();
+    // A value is nearly always replaced as a whole, also right after the last one.
+    const selectAll = (/** @type {Event} */ { target }) => field in this.#typed || /** @type {HTMLInputElement} */ (target).select();
     return html`<input type="text" class="num" inputmode="decimal" enterkeyhint="done" autocomplete="off" spellcheck="false"
-      aria-invalid=${this.#error?.field === field} .value=${live(this.#typed[field] ?? shown)} @input=${type} @keydown=${restore} @focus=${selectAll} />`;
+      aria-invalid=${this.#error?.field === field} .value=${live(this.#typed[field] ?? shown)} @input=${type} @keydown=${restore} @focus=${selectAll} @click=${selectAll} />`;
   }
 
   /** @param {Field} field @param {string} shown @param {(text: string) => number} parse @returns {number | undefined} nothing after an error */
@@ -254,9 +259,9 @@ export class EditCard extends DetailsCard {
 function beforeText({ fault: old, acts }, fault) {
   if (!acts.includes(old.acts[0])) return "Without it";
   const length = lengthOf(old);
-  if (old.from !== fault.from) return `Was at ${secondsText(old.from)}`;
+  if (old.from !== fault.from) return `Before (at ${secondsText(old.from)})`;
   if (length === lengthOf(fault)) return "Before";
-  return length === null ? "Was endless" : `Was ${secondsText(length)}`;
+  return `Before (${length === null ? ENDLESS : secondsText(length)})`;
 }
 
 customElements.define("vsr-edit-card", EditCard);

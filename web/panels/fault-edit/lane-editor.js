@@ -128,7 +128,7 @@ export class LaneEditor {
       this.#hasHint = !state.run.branches.some(({ isEdit }) => isEdit) && hasFault();
     }
     if (!this.#hasHint || !this.#isActive) return nothing;
-    return html`<p class="hint">${session ? "Drag the bar to move it, or a grip to resize it." : "Press a fault, then drag it to move or resize it."}</p>`;
+    return html`<p class="hint">${session ? "Drag the bar to move it, or a grip to resize it." : "Select a fault to move, resize or repeat it."}</p>`;
   }
 
   /** @param {Point} point */

@@ -10,7 +10,7 @@ export const editCardStyles = css`
     flex-direction: column;
     gap: 4px;
     /* The curve takes the room that the fields and the table leave in sight. */
-    min-height: min(100% - 4px, 450px);
+    min-height: min(100%, 450px);
   }
   .times {
     display: flex;
@@ -50,12 +50,16 @@ export const editCardStyles = css`
     text-align: right;
   }
   th:first-child {
-    width: 50%;
+    width: 44%;
     text-align: left;
+  }
+  thead th:last-child {
+    width: 26%;
   }
   thead th {
     color: var(--soft);
     font-size: 13px;
+    white-space: nowrap;
   }
   tbody tr {
     border-top: 1px solid var(--rule);

@@ -73,7 +73,7 @@ const styles = css`
   /* In a low window, the column above the timeline has room for the last line too. */
   @media (height < 800px) {
     li button.quiet:not([popover] *) {
-      min-height: 36px;
+      min-height: 30px;
     }
   }
   button.line {

@@ -17,8 +17,6 @@ const AFTERMATH_TICKS = 50;
 /** How many outages and new primaries a fault's card lists. */
 const MEANWHILE_MAX = 6;
 
-export const WATCH_BOTH = "Plays the run with and without the fault, side by side";
-
 /** @param {App} app @param {Pick<StripFault, "from" | "until">} fault */
 export function faultMessages(app, { from, until }) {
   const reach = reachOf(app.store.state);

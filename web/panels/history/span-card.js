@@ -11,7 +11,7 @@ import { branchOf, challengeOf, inspectedOf, liveOf, mayEdit } from "../../state
 import { wholeStrip } from "../../state/strip.js";
 import { DetailsCard } from "../details/card.js";
 import { momentList } from "../details/parts.js";
-import { faultMessages, meanwhile, WATCH_BOTH } from "./fault-parts.js";
+import { faultMessages, meanwhile } from "./fault-parts.js";
 import { toneOf } from "./history-card.js";
 import { showMessages } from "../details/zoom.js";
 import { detailsSection, whatHappened } from "../what-happened/in-card.js";
@@ -200,7 +200,7 @@ export class SpanCard extends DetailsCard {
 
   /** @param {Removal} removal */
   #watchBoth(removal, look = "") {
-    return html`<button class=${look} title=${WATCH_BOTH} @click=${() => watchBoth(this.app, removal)}>Watch both runs</button>`;
+    return html`<button class=${look} title="Plays the run with and without the fault, side by side" @click=${() => watchBoth(this.app, removal)}>Watch both runs</button>`;
   }
 }
 

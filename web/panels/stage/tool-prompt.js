@@ -164,7 +164,7 @@ export class ToolPrompt extends Panel {
     const setDuration = (/** @type {Event} */ event) => tools.configure({ clogTicks: Number(/** @type {HTMLSelectElement} */ (event.target).value) });
     return html`<div class="bar">
       <p role="status">${from === null ? first : `From ${nodeLabel(from)}: now pick the other end`}
-        <small>${from === null ? this.#laneHint(name === "cut" ? "Or drag along a lane, for all its links." : "Or drag along a lane, for its outgoing links.") : nothing}</small></p>
+        <small>${from === null ? this.#laneHint(name === "cut" ? "Or drag along a timeline lane, for all its links." : "Or drag along a timeline lane, for its outgoing links.") : nothing}</small></p>
       <div class="group end">
         <div class="group">
           <label class="check"><input type="checkbox" .checked=${isOneWay} @change=${() => tools.configure({ isOneWay: !isOneWay })} />One-way</label>
@@ -187,7 +187,7 @@ export class ToolPrompt extends Panel {
     // Recomputed on click, because the primary may have changed since the render.
     const presets = () => (this.state.run.frame ? partitionPresets(this.state.run.frame) : []);
     return html`<div class="bar" role="group" aria-label="Partition builder">
-      <p class="hint">Pick replicas or clients to change their side, then Apply <small>${this.#laneHint("Or drag along a replica’s lane to isolate it.")}</small></p>
+      <p class="hint">Pick replicas or clients to change their side, then Apply <small>${this.#laneHint("Or drag along a replica’s lane in the timeline to isolate it.")}</small></p>
       <vsr-strip role="group" aria-label="Presets">
         <span class="soft">Presets</span>
         ${presets().map(({ label, hint, split }, index) => html`<button title=${hint} @click=${() => tools.partition(presets()[index]?.split ?? split)}>${label}</button>`)}

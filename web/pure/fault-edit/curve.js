@@ -1,7 +1,7 @@
 /** Draws one measure of a run for each start or length of a fault, with the knob of its slider. */
 
-import { halo, line, round, tag, textWidth } from "../draw/svg.js";
-import { counted, countText } from "../format.js";
+import { BOLD, halo, line, round, tag, textWidth } from "../draw/svg.js";
+import { counted, countText, secondsText } from "../format.js";
 import { FAULT, hueIndex } from "../stage/palette.js";
 import { box, label } from "../strip/marks.js";
 import { axisTicks } from "../strip/time.js";
@@ -21,14 +21,18 @@ import { isHarmed } from "./measures.js";
  * @property {string} title of the slider's axis
  * @property {number | null} value of the knob; null if the fault never ends
  * @property {{ value: number, outcome: RunOutcome } | null} current the run's own point
- * @typedef {{ left: number, right: number, outcome: RunOutcome | null }} Step
+ * @typedef {{ value: number, left: number, right: number, outcome: RunOutcome | null }} Step
+ * @typedef {{ left: number, right: number, count: number | undefined, exactStart: number | null }} Region has one
+ *   number of view changes. Its start is exact if the tick before it was replayed too
  */
 
-const MARGIN = { left: 40, right: 14, top: 20, bottom: 53 };
+const MARGIN = { left: 40, right: 14, top: 21, bottom: 55 };
 /** The slider's track lies this far under the plot, so that its knob covers no value. */
 const TRACK_GAP = 13;
 const KNOB_RADIUS = 10;
 const TEXT_SIZE = 12;
+/** This near to the start of a region, the slider snaps to it. */
+const EDGE_PIXELS = 5;
 const CENTRED = { "text-anchor": "middle" };
 
 /**
@@ -45,22 +49,29 @@ export function drawCurve({ points, grid, measure, title, value, current }, { wi
   const most = step * Math.max(1, Math.ceil(Math.max(...amounts) / step));
   const y = (/** @type {number} */ amount) => base - ((base - top) * amount) / most;
   // Each point holds up to the next, so that a change is drawn at the first value that has it.
-  const steps = points.map((point, index) => ({ left: x(point.value), right: x(points[index + 1]?.value ?? point.value), outcome: point.outcome }));
+  const steps = points.map((point, index) => ({
+    value: point.value,
+    left: x(point.value),
+    right: x(points[index + 1]?.value ?? point.value),
+    outcome: point.outcome,
+  }));
   const levels = [0, ...(most % 2 === 0 && base - top > 60 ? [most / 2] : []), most].map((amount) => {
     const text = measure.isTime ? `${amount / 100} s` : countText(amount);
     return line(`M${left} ${round(y(amount))}H${right}`, colours.rule, 1) + label(left - 6, y(amount), text, TEXT_SIZE, colours.soft, { "text-anchor": "end" });
   });
   const track = base + TRACK_GAP;
   const ticks = axisTicks(grid.from, grid.to, right - left).map(({ tick, text }) => label(x(tick), track + 18, text, TEXT_SIZE, colours.soft, CENTRED));
+  const regions = regionsOf(steps);
   const knob = x(value ?? grid.to);
   const plot = [
-    drawRegions(steps, top, base, colours),
+    drawRegions(regions, top, base, colours),
     ...levels,
     ...steps.map((it) => (it.outcome && isHarmed(it.outcome) ? drawHarm(it, base, colours) : "")),
     line(pathOf(steps, measure, y), colours.ink, 2, { class: "values" }),
     box({ left, right, y: track, height: 6 }, { fill: colours.rule }),
     ...ticks,
-    label((left + right) / 2, track + 31, title, TEXT_SIZE, colours.soft, CENTRED),
+    label(0, track + 33, measure.label, TEXT_SIZE, colours.soft),
+    label(width, track + 33, title, TEXT_SIZE, colours.ink, { ...BOLD, "text-anchor": "end" }),
   ];
   const slider = [
     box({ left, right: knob, y: track, height: 6 }, { fill: FAULT.fill }),
@@ -69,6 +80,8 @@ export function drawCurve({ points, grid, measure, title, value, current }, { wi
     line(`M${round(knob - 2.5)} ${track - 3.5}l-3.5 3.5 3.5 3.5m5-7 3.5 3.5-3.5 3.5`, FAULT.ink, 1.5),
   ];
   const valueAt = (/** @type {number} */ place) => {
+    const edge = regions.find((region) => Math.abs(region.left - place) <= EDGE_PIXELS && region.exactStart)?.exactStart;
+    if (edge) return edge;
     const steps = Math.round((span * Math.min(1, (place - left) / (right - left))) / grid.spacing);
     return grid.from + Math.max(1, steps) * grid.spacing;
   };
@@ -86,22 +99,32 @@ function pathOf(steps, measure, y) {
   return parts.join("");
 }
 
-/** Names each range with one number of view changes above the plot, where it has room. @param {Step[]} steps @param {number} top @param {number} base @param {Colours} colours */
-function drawRegions(steps, top, base, colours) {
-  /** @type {{ left: number, right: number, count: number | undefined }[]} */
+/** @param {Step[]} steps @returns {Region[]} */
+function regionsOf(steps) {
+  /** @type {Region[]} */
   const regions = [];
-  for (const { left, right, outcome } of steps) {
+  for (const [index, { value, left, right, outcome }] of steps.entries()) {
     const last = regions.at(-1);
     if (last && last.count === outcome?.view_changes) last.right = right;
-    else regions.push({ left, right, count: outcome?.view_changes });
+    else regions.push({ left, right, count: outcome?.view_changes, exactStart: steps[index - 1]?.value === value - 1 ? value : null });
   }
-  const drawn = regions.map(({ left, right, count }, index) => {
+  return regions;
+}
+
+/** Names each above the plot, where it has room. @param {Region[]} regions @param {number} top @param {number} base @param {Colours} colours */
+function drawRegions(regions, top, base, colours) {
+  const drawn = regions.map(({ left, right, count, exactStart }, index) => {
     const hue = count === undefined ? colours.soft : colours.views[hueIndex(count)];
-    const texts = count === undefined ? ["no room"] : [count === 0 ? "no view change" : counted(count, "view change"), String(count)];
-    const text = texts.find((it) => textWidth(it, TEXT_SIZE) + 4 <= right - left);
+    const name = count ? counted(count, "view change") : "no view change";
+    const exact = exactStart === null ? [] : [`${name} from ${secondsText(exactStart)}`];
+    const texts = count === undefined ? ["no room"] : [...exact, name, ...(count ? [String(count)] : [])];
+    // The first and the last label may use the margins.
+    const [least, most] = [index === 0 ? 0 : left + 3, right + (index === regions.length - 1 ? MARGIN.right : -2)];
+    const text = texts.find((it) => textWidth(it, TEXT_SIZE) <= most - least);
+    const start = Math.min(left + 3, most - textWidth(text ?? "", TEXT_SIZE));
     const tint = count === 0 ? "" : tag("rect", { x: left, y: top, width: right - left, height: base - top, fill: hue, "fill-opacity": 0.12 });
     const edge = index > 0 ? line(`M${round(left)} ${top - 14}V${base}`, colours.edge, 0.75) : "";
-    return tint + edge + (text ? label(left + 3, top - 9, text, TEXT_SIZE, count === undefined ? hue : colours.ink) : "");
+    return tint + edge + (text ? label(start, top - 11, text, TEXT_SIZE, count === undefined ? hue : colours.ink) : "");
   });
   return drawn.join("");
 }

@@ -54,6 +54,12 @@ export function horizonFor(fault, grids, quantity) {
   return horizonAfter(fault, other + grids[quantity].to);
 }
 
+/** @param {FaultHandle} fault @returns {number} a horizon for both of its curves */
+export function firstHorizon(fault) {
+  const grids = gridsFor(fault);
+  return Math.max(horizonFor(fault, grids, "start"), fault.has_length ? horizonFor(fault, grids, "length") : 0);
+}
+
 /**
  * @param {number} tick where the pointer has put an edge
  * @param {{ edges: number[], origin: number, ticksPerPixel: number }} axis round times count from `origin`

@@ -84,7 +84,10 @@ export function drawHandle({ fault, look, ghost, dragged }, drawing, { width, co
   const text = dragged ? value : fault.has_length ? "" : look.label;
   const half = textWidth(text, TEXT_SIZE) / 2 + 6;
   const beside = right + 4 + 2 * half <= width ? right + 4 + half : left - 4 - half;
-  const place = dragged ? { x: Math.max(half, Math.min(width - half, isLength ? end : left)), y: top.y + top.height / 2 + 13 } : { x: beside, y: top.y };
+  // A pointer covers what is to the right of its tip.
+  const place = dragged
+    ? { x: Math.max(half, Math.min(width - half, (isLength ? end : left) - half)), y: top.y + top.height / 2 + 13 }
+    : { x: beside, y: top.y };
   const areas = rows.flatMap(({ y, height }) => {
     const reach = Math.max(TARGET, height) / 2;
     return parts.map((part) => ({ ...part, top: y - reach, bottom: y + reach }));

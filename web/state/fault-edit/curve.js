@@ -1,4 +1,4 @@
-/** Fills in a fault's curve in web workers, coarsely first. */
+/** Fills in a fault's curve in web workers, coarsely first, and then finds the exact ticks at which its view changes differ. */
 
 import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
 
@@ -7,17 +7,32 @@ import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
 /**
  * @typedef {object} CurveRequest
  * @property {string} key the same for equal curves
- * @property {() => Omit<CurveOrder, "kind"> & { blocked: number[] }} plan blocked: the values for which the fault has no room
+ * @property {number[]} values those of its grid
+ * @property {(values: number[]) => Omit<CurveOrder, "kind">} plan leaves out the values for which the fault has no room
  */
 
 /** More would take longer to start than they save. */
 const WORKERS_MAX = 4;
+/** This many gaps are divided into so many parts, again and again, until they are one tick wide. */
+const REFINED = { gaps: 3, parts: 10 };
 
 /** @template T @param {T[]} items @returns {T[]} ordered so that each prefix spreads over all of them */
 function coarseFirst(items) {
   // The ends come first, and then the multiples of ever smaller powers of two.
   const coarseness = (/** @type {number} */ index) => (index === 0 || index === items.length - 1 ? items.length : index & -index);
   return [...items.keys()].sort((a, b) => coarseness(b) - coarseness(a)).map((index) => items[index]);
+}
+
+/** @param {CurvePoint[]} points @returns {number[]} values within the first gaps across which the number of view changes differs */
+function finerValues(points) {
+  const gaps = points.slice(1).flatMap((point, index) => {
+    const last = points[index];
+    return last.outcome && point.outcome && last.outcome.view_changes !== point.outcome.view_changes ? [[last.value, point.value]] : [];
+  });
+  return gaps.slice(0, REFINED.gaps).flatMap(([from, to]) => {
+    const step = Math.ceil((to - from) / REFINED.parts);
+    return Array.from({ length: Math.ceil((to - from) / step) - 1 }, (_, index) => from + (index + 1) * step);
+  });
 }
 
 export class CurveJob {
@@ -40,21 +55,32 @@ export class CurveJob {
   }
 
   /** Starts again unless the request is the same. @param {CurveRequest} request */
-  want({ key, plan }) {
+  want({ key, values, plan }) {
     if (key === this.#key) return;
     this.cancel();
     this.#key = key;
-    const { blocked, variants, ...order } = plan();
-    this.points = blocked.map((value) => ({ value, outcome: null }));
+    this.#measure(plan, values);
+  }
+
+  /** @param {CurveRequest["plan"]} plan @param {number[]} values */
+  #measure(plan, values) {
+    const { variants, ...order } = plan(values);
+    this.#add(values.filter((value) => variants.every((it) => it.value !== value)).map((value) => ({ value, outcome: null })));
     const [ordered, workers] = [coarseFirst(variants), poolSize(Math.min(WORKERS_MAX, variants.length), 0)];
     for (let worker = 0; worker < workers; worker += 1) {
       this.#pool.start({ kind: "curve", ...order, variants: ordered.filter((_, index) => index % workers === worker) }, (report) => {
-        if (report.kind === "curve-point") this.points = [...this.points, report.point].sort((a, b) => a.value - b.value);
+        if (report.kind === "curve-point") this.#add([report.point]);
         else if (report.kind === "refused") this.error = report.text;
         else if (report.kind === "trapped") this.error = trapText(report, "in a replay");
+        if (!this.isBusy && !this.error) this.#measure(plan, finerValues(this.points));
         this.#onChange();
       });
     }
+  }
+
+  /** @param {CurvePoint[]} points */
+  #add(points) {
+    this.points = [...this.points, ...points].sort((a, b) => a.value - b.value);
   }
 
   cancel() {

@@ -3,7 +3,7 @@
  * shown run as a command, which applies it again to whatever the run is in its turn.
  */
 
-import { amountOf, gridValues, horizonAfter } from "../../pure/fault-edit/grid.js";
+import { amountOf, firstHorizon, gridValues, horizonAfter } from "../../pure/fault-edit/grid.js";
 import { recordedParts } from "../../pure/fault-edit/handle.js";
 import { actsIn } from "../../pure/link.js";
 import { faultEntry } from "../../pure/strip/spans.js";
@@ -160,7 +160,7 @@ export class FaultEditor {
    * Adds a fault from where a drag began. Its card opens on release, so that nothing moves under the pointer.
    * @param {string} action in script syntax
    * @param {number} anchor
-   * @returns {Drag | null} null if it is refused, which a notice explains
+   * @returns {Drag | null} null where faults cannot be edited
    */
   add(action, anchor) {
     const { store, tools } = this.#app;
@@ -169,17 +169,15 @@ export class FaultEditor {
     /** @type {(to: number) => Change} */
     const changeTo = (to) => (editor) => editor.add(action, anchor, to);
     store.takeOver();
-    let first;
-    try {
-      first = this.#edit(branch.acts, (editor) => editor.add(action, anchor, anchor));
-    } catch (error) {
-      store.notices.notify(messageOf(error), "warn");
-    }
-    if (!first?.fault) return null;
-    const base = { acts: branch.acts, fault: first.fault };
-    this.#begin(branch, { acts: actsIn(first.acts), fault: first.fault }, { dragged: "add", before: { ...base, preview: null } });
-    this.#names.clear();
-    const drag = this.#drag({ id: ++this.#gestures, base, names: this.#names, isNew: true }, changeTo, () => this.#session.end());
+    const fault = /** @type {FaultHandle} */ (this.#edit([], (editor) => editor.add(action, anchor, anchor)).fault);
+    const base = { acts: branch.acts, fault };
+    // If it has no room, the command says so on release.
+    const first = this.#tryEdit(base, changeTo(anchor));
+    if (first?.fault) this.#begin(branch, { acts: actsIn(first.acts), fault: first.fault }, { dragged: "add", before: { ...base, preview: null } });
+    else this.#close({ kind: "none" });
+    const names = new Map();
+    [this.#run, this.#names] = [branch.run, names];
+    const drag = this.#drag({ id: ++this.#gestures, base, names, isNew: true }, changeTo, () => this.#session.end());
     const release = () => {
       tools.cancel();
       if (this.#session.value) store.selection.select({ kind: "edit" });
@@ -210,7 +208,8 @@ export class FaultEditor {
       if (isOver || value === last) return;
       last = value;
       clearTimeout(this.#rest);
-      if (this.#show(gesture, changeTo(value), {})) change = changeTo(value);
+      change = changeTo(value);
+      this.#show(gesture, change, {});
     };
     return { move, release: () => end(false), cancel: () => end(true) };
   }
@@ -226,7 +225,8 @@ export class FaultEditor {
     /** @type {Change} */
     const change = (editor, { acts: [name] }) => editor.repeat(name, times, every, inTurn);
     const horizon = Math.max(this.#session.value?.horizon ?? 0, horizonAfter(fault, (fault.until ?? fault.from) + (times - 1) * every));
-    return this.#showAndSend(gesture, change, { horizon }) !== null;
+    const message = `It now happens ${times} times. Each is a fault of its own, and this card has the first.`;
+    return this.#showAndSend(gesture, change, { horizon, message }) !== null;
   }
 
   /** Closes the card too. */
@@ -272,14 +272,13 @@ export class FaultEditor {
     if (!first?.fault) return null;
     const { fault } = first;
     const acts = actsIn(first.acts);
-    const plan = () => {
-      const edits = gridValues(grid).map((value) => ({ value, edited: this.#tryEdit({ acts, fault }, changeTo(value)) }));
+    const plan = (/** @type {number[]} */ values) => {
+      const edits = values.map((value) => ({ value, edited: this.#tryEdit({ acts, fault }, changeTo(value)) }));
       const fitting = edits.flatMap(({ value, edited }) => (edited?.fault && amountOf(edited.fault, quantity) === value ? { value, ...edited } : []));
       const shared = Math.min(horizon, ...fitting.map(({ start }) => (start ?? Infinity) - 1));
-      const blocked = gridValues(grid).filter((value) => fitting.every((it) => it.value !== value));
-      return { run: linkOf({ ...branch, acts }, null), shared, horizon, group, blocked, variants: fitting.map((it) => ({ value: it.value, acts: it.acts })) };
+      return { run: linkOf({ ...branch, acts }, null), shared, horizon, group, variants: fitting.map((it) => ({ value: it.value, acts: it.acts })) };
     };
-    return { key: JSON.stringify([branch.cluster, acts, fault.acts, quantity, grid, horizon, group]), plan };
+    return { key: JSON.stringify([branch.cluster, acts, fault.acts, quantity, grid, horizon, group]), values: gridValues(grid), plan };
   }
 
   /** @returns {Gesture | null} */
@@ -301,16 +300,13 @@ export class FaultEditor {
   #show({ base }, change, more) {
     const session = this.#session.value;
     if (!session) return false;
-    try {
-      const { acts, fault, stop, start } = this.#edit(base.acts, (editor) => change(editor, base.fault));
-      const isFirst = start !== null && session.before?.acts !== base.acts;
-      const before = isFirst ? { ...base, preview: session.preview } : session.before;
-      this.#session.update({ ...more, acts: actsIn(acts), fault: fault ?? base.fault, before, message: stop ?? "" });
-      return true;
-    } catch (error) {
-      this.#session.update({ message: messageOf(error) });
-      return false;
-    }
+    const edited = this.#tryEdit(base, change, (message) => this.#session.update({ message }));
+    if (!edited) return false;
+    const { acts, fault, stop, start } = edited;
+    const isFirst = start !== null && session.before?.acts !== base.acts;
+    const before = isFirst ? { ...base, preview: session.preview } : session.before;
+    this.#session.update({ message: stop ?? "", ...more, acts: actsIn(acts), fault: fault ?? base.fault, before });
+    return true;
   }
 
   /** @param {Gesture} gesture @param {Change} change @param {Partial<Session>} more @returns {Promise<void> | null} null if it is refused */
@@ -319,7 +315,9 @@ export class FaultEditor {
     this.#pending += 1;
     const isShown = this.#show(gesture, change, more);
     this.#pending -= 1;
-    return isShown ? this.#send(gesture, change) : null;
+    // A command that is still waiting may make room for it.
+    const sent = isShown || !this.#app.commands.isIdle ? this.#send(gesture, change) : null;
+    return isShown ? sent : null;
   }
 
   /** @param {Gesture} gesture @param {Change} change @param {number} horizon */
@@ -339,10 +337,12 @@ export class FaultEditor {
     const base = revisions.baseOf(gesture);
     if (!base || base.run !== run || !mayEdit(store.state)) return;
     const fault = gesture.isNew ? gesture.base.fault : this.#faultIn(base, gesture.names.get(base.id) ?? gesture.base.fault.acts[0]);
-    const edited = fault && this.#tryEdit({ acts: base.acts, fault }, change);
+    const refuse = (/** @type {string} */ message) => (gesture.isNew ? store.notices.notify(message, "warn") : this.#session.update({ message }));
+    const edited = fault && this.#tryEdit({ acts: base.acts, fault }, change, refuse);
     if (!edited) return;
+    const seen = gesture.isNew && edited.fault ? firstHorizon(edited.fault) : horizon;
     if (!gesture.isNew) gesture.names.set(base.id, fault.acts[0]);
-    await revisions.apply(gesture, { ...edited, acts: actsIn(edited.acts), horizon });
+    await revisions.apply(gesture, { ...edited, acts: actsIn(edited.acts), horizon: seen });
     if (edited.fault && edited.start !== null) gesture.names.set(store.state.run.branch, edited.fault.acts[0]);
   }
 
@@ -387,12 +387,13 @@ export class FaultEditor {
     return fault?.lock === null ? fault : null;
   }
 
-  /** @param {Version} version @param {Change} change @returns {Edited | null} null if the engine refuses it */
-  #tryEdit({ acts, fault }, change) {
+  /** @param {Version} version @param {Change} change @param {(message: string) => void} [onRefusal] @returns {Edited | null} */
+  #tryEdit({ acts, fault }, change, onRefusal) {
     try {
       return this.#edit(acts, (editor) => change(editor, fault));
     } catch (error) {
       if (error instanceof EngineTrap) throw error;
+      onRefusal?.(messageOf(error));
       return null;
     }
   }

@@ -1,6 +1,6 @@
 /** Owns the `faultEdit` slice: keeps the horizon wide enough for the edited fault, and its previews up to date. */
 
-import { gridsFor, horizonFor, lengthOf } from "../../pure/fault-edit/grid.js";
+import { firstHorizon, gridsFor, horizonFor, lengthOf } from "../../pure/fault-edit/grid.js";
 import { EngineTrap, RunTooLarge } from "../../sim/engine.js";
 import { branchOf, liveOf } from "../store.js";
 import { keepStrip } from "../strip.js";
@@ -38,7 +38,7 @@ export class EditSession {
     const { fault } = version;
     const grids = gridsFor(fault);
     const quantity = fault.has_length ? "length" : "start";
-    const horizon = Math.max(liveOf(state).tick, horizonFor(fault, grids, "start"), horizonFor(fault, grids, quantity));
+    const horizon = Math.max(liveOf(state).tick, firstHorizon(fault));
     this.#previewer = new Previewer(branchOf(state)?.cluster ?? "");
     this.#store.faultEdit.set({
       session: { ...version, horizon, quantity, grids, preview: null, before: null, dragged: null, message: "", failure: "", ...more },

@@ -20,7 +20,7 @@ import { Slice } from "./slice.js";
  * @property {Preview | null} preview the latest, which may be of an earlier version
  * @property {(Version & { preview: Preview | null }) | null} before the latest gesture
  * @property {import("../fault-edit/editor.js").Grip | "add" | null} dragged
- * @property {string} message why the latest edit stopped short, or failed
+ * @property {string} message about the latest edit, such as why it stopped short or failed
  * @property {string} failure why there are no previews
  * @typedef {Version & SessionFields} Session
  * @typedef {object} FaultEditState

@@ -75,10 +75,12 @@ const DECISION = named("late-prepare").alternatives[0];
 export const SCENES = {
   "free play": {
     link: "v=1&seed=1&load=0&act=101.crash.2&at=200",
+    setUp: (page) => editorOf(page).prepare(),
     inputs: {
       ...COMMON,
       ...NAVIGATION,
       "insert an action": edit(({ commands }) => commands.send("edit", ({ actions }) => actions.insert("150.luck.1", "reseed"))),
+      "drag a new fault": edit((page) => dragThrough(editorOf(page).add("cut.0-12", 60), [80, 90])?.release()),
       "first branch": { ...goTo(({ commands }) => commands.switchBranch(1)), isSwitch: true },
       "new seed": rerun(({ commands }) => commands.send("rerun", (controls) => restartWith(controls, { seed: 7 }))),
       "add a spare": rerun(({ commands }) => commands.send("rerun", (controls) => addSpares(controls, 1))),
@@ -93,7 +95,6 @@ export const SCENES = {
       "type a length": edit((page) => editorOf(page).set("length", 70)),
       "drag the end": edit((page) => dragThrough(editorOf(page).drag("end"), [160, 190])?.release()),
       "cancel a drag": edit((page) => dragThrough(editorOf(page).drag("move"), [20, 30])?.cancel()),
-      "drag a new fault": edit((page) => dragThrough(editorOf(page).add("cut.0-12", 60), [80, 90])?.release()),
       "repeat the fault": edit((page) => void editorOf(page).repeat({ times: 2, every: 300, inTurn: true })),
       "remove the fault": edit((page) => editorOf(page).remove()),
     },

@@ -195,9 +195,10 @@ test("the goal needs a shorter partition with the longer wait", async () => {
 });
 
 test("every point of a curve equals a separate replay of the URL that its slider gives", async () => {
-  for (const [grip, link, blocked] of [
-    ["length", RUN, 0],
-    ["move", `${CLUSTER}&act=700.cut.0-12_850.heal_1100.cut.1-02&at=900`, 25],
+  for (const [grip, link, count, blocked] of [
+    // Nine more points find the tick at which the view change begins.
+    ["length", RUN, 109, 0],
+    ["move", `${CLUSTER}&act=700.cut.0-12_850.heal_1100.cut.1-02&at=900`, 100, 25],
   ]) {
     const { editor, now, session } = await edit(link, /\d+\.cut.0-12/.exec(link)[0]);
     await editor.set(grip, 600);
@@ -205,7 +206,7 @@ test("every point of a curve equals a separate replay of the URL that its slider
     job.want(request);
     await until(() => !job.isBusy);
     assert.equal(job.error, "");
-    assert.deepEqual([job.points.length, job.points.filter(({ outcome }) => !outcome).length], [100, blocked]);
+    assert.deepEqual([job.points.length, job.points.filter(({ outcome }) => !outcome).length], [count, blocked]);
     for (const { value, outcome } of job.points) {
       await editor.set(grip, value);
       const url = mergeLink(now.link(), { at: null, hash: null });

@@ -37,6 +37,7 @@ export async function measureEditing(site) {
   for (const run of RUNS) {
     const editing = await openRun(site, run);
     const curveMs = await timeCurve(editing, `${run.from}.cut.0-${run.others}`);
+    await editing.curveIsComplete();
     const { moves, frames } = await timeDrag(editing);
     const [p50Ms, p95Ms] = [0.5, 0.95].map((share) => percentile(moves, share));
     drags.push({ edited: run.edited, p50Ms, p95Ms, framesPerSecond: (1000 * frames) / DRAG_MS, curveMs });
@@ -54,13 +55,13 @@ async function openRun(site, { cluster, others, from, ticks }) {
   return new Editing(person);
 }
 
-/** From the press on the fault to the last point. @param {Editing} editing @param {string} act */
+/** From the press on the fault to the hundredth point. The drag then waits for the finer ones too. @param {Editing} editing @param {string} act */
 async function timeCurve(editing, act) {
   await editing.page.evaluate(() => addEventListener("pointerup", () => performance.mark("pressed"), { once: true }));
   await editing.select(act);
   return editing.curve.evaluate(async (plot, timeoutMs) => {
     const [{ startTime }] = performance.getEntriesByName("pressed");
-    while (plot.dataset.points !== "100" && performance.now() - startTime < timeoutMs) await new Promise(requestAnimationFrame);
+    while (Number(plot.dataset.points) < 100 && performance.now() - startTime < timeoutMs) await new Promise(requestAnimationFrame);
     return performance.now() - startTime;
   }, CURVE_TIMEOUT_MS);
 }

@@ -5,7 +5,8 @@ mod input;
 pub mod outcome;
 mod rewrite;
 mod script;
-#[cfg(all(test, not(target_arch = "wasm32")))]
+#[cfg(test)]
+#[cfg(not(target_arch = "wasm32"))]
 mod tests;
 
 use serde::Serialize;
@@ -121,7 +122,10 @@ fn subject(action: Action) -> String {
         Verb::Clog(..) => "the clog".into(),
         Verb::Cut(_) | Verb::Mute(_) => "the partition".into(),
         Verb::Send(..) => "the write".into(),
-        _ => format!("“{}”", action_summary(action)),
+        verb => match (verb.victim(), verb.fault()) {
+            (Some(id), Some(kind)) => format!("“R{id} {}”", kind.description().label),
+            _ => format!("“{}”", action_summary(action)),
+        },
     }
 }
 

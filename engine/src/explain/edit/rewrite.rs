@@ -198,7 +198,7 @@ impl<'a> Script<'a> {
         fault: &ScriptedFault,
         is_dropped: impl Fn(usize) -> bool,
     ) -> Vec<TimedAction> {
-        let mut acts = Vec::new();
+        let mut acts: Vec<TimedAction> = Vec::new();
         for (index, &act) in self.run.acts.iter().enumerate() {
             if !is_dropped(index) {
                 acts.push(act);
@@ -206,7 +206,12 @@ impl<'a> Script<'a> {
             }
             let ended = self.others(fault).filter(|it| it.ends.contains(&index));
             for ending in ended.flat_map(|it| endings(self.run, &self.openers(it), act.tick)) {
-                if !acts.contains(&ending) {
+                // Overlapping faults can have the same ending, and a second would be refused.
+                let mut latest = acts
+                    .iter()
+                    .rev()
+                    .take_while(|it| !it.action.verb.is_fault());
+                if !latest.any(|it| *it == ending) {
                     acts.push(ending);
                 }
             }

@@ -1,4 +1,4 @@
-//! Checks edits against the faults that a replay records. For a longer run, set `PROPTEST_CASES`, and `VSR_SEED` for other cases.
+//! Checks edits against the faults that a replay records. For a longer run, set `PROPTEST_CASES`, and `PROPTEST_RNG_SEED` for other cases.
 
 use std::collections::BTreeSet;
 
@@ -127,12 +127,15 @@ fn change() -> impl Strategy<Value = Edit> {
 }
 
 fn config() -> ProptestConfig {
-    let seed = std::env::var("VSR_SEED").map_or(1, |it| it.parse().unwrap());
+    let defaults = ProptestConfig::default();
     ProptestConfig {
-        rng_seed: RngSeed::Fixed(seed),
+        rng_seed: match defaults.rng_seed {
+            RngSeed::Random => RngSeed::Fixed(1),
+            given => given,
+        },
         failure_persistence: None,
         max_global_rejects: u32::MAX,
-        ..ProptestConfig::default()
+        ..defaults
     }
 }
 
@@ -256,6 +259,15 @@ fn a_heal_gives_way_to_the_ending_verb_of_each_fault() {
     assert_eq!(
         edited(acts, "100.cut.0-12", Edit::Start(Tick(50))),
         "50.cut.0-12_150.delay.1to2.20_200.heal"
+    );
+    let twice = "1.cut.0-1_9.join.0-1_9.cut.0-1_9.heal";
+    assert_eq!(
+        edited(
+            &format!("1.delay.1to2.5_{twice}"),
+            "1.delay.1to2.5",
+            end(20)
+        ),
+        "1.delay.1to2.5_1.cut.0-1_9.join.0-1_9.cut.0-1_9.join.0-1_20.delay.1to2.0"
     );
 }
 
