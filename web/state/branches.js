@@ -19,7 +19,9 @@ import { withSource } from "../pure/story/url.js";
  * @property {import("./run/stored-branches.js").StoredStory | null} [storedStory] after a reload, stands for
  *   `telling` until that is loaded
  * @property {number | null} parent
- * @property {boolean} [isEdit] it is a later version of its parent, and is listed in its place
+ * @property {{ played: number, horizon: number }} [edit] it is a later version of its parent, and is listed in its place.
+ *   It began with its `live` at the horizon of a preview, beyond what had been played
+ * @property {boolean} [hasNewActs] it has actions that no edit was made from, so it is always listed
  * @property {Position} fork where it left its parent
  * @property {string[]} acts all of them, from the start of the run
  * @property {Position} live the farthest place reached
@@ -121,12 +123,15 @@ export function pathTo(branches, id) {
 export function listedBranches(branches, shown) {
   /** @type {Map<number | null, number>} */
   const originals = new Map();
-  for (const { id, parent, isEdit } of branches) originals.set(id, (isEdit && originals.get(parent)) || id);
+  for (const { id, parent, edit } of branches) originals.set(id, (edit && originals.get(parent)) || id);
   const lastOfEach = (/** @type {Branch[]} */ list) => new Map(list.map(({ id }) => [originals.get(id), id]));
   const [newest, onPath] = [lastOfEach(branches), lastOfEach(pathTo(branches, shown))];
   newest.delete(originals.get(shown));
-  return branches.filter(({ id }) => [newest, onPath].some((chosen) => chosen.get(originals.get(id)) === id));
+  return branches.filter(({ id, hasNewActs }) => hasNewActs || [newest, onPath].some((chosen) => chosen.get(originals.get(id)) === id));
 }
+
+/** @param {Branch} branch @returns {number} its farthest tick, unless only the preview of an edit has gone there */
+export const playedOf = ({ live, edit }) => (edit?.horizon === live.tick ? edit.played : live.tick);
 
 /**
  * @param {Branch[]} branches

@@ -37,7 +37,8 @@ test("a dragged end changes the lanes, the table and the cluster before its rele
   });
   await acts().toBe(`120.send.c0.hi_${CUT}_720.join.0-12`);
   const { link, hash, tick } = await person.place();
-  assert.deepEqual([tick, (await replayer())(link)], [900, hash]);
+  const replay = await replayer();
+  assert.deepEqual([tick, replay(link)], [900, hash]);
   await expect(page.getByRole("group", { name: "Other branches" })).toHaveCount(0);
   await editing.curveIsComplete();
   await editing.card.getByText(/^1 view change from 4\.\d\d s$/).waitFor();

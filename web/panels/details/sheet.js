@@ -4,6 +4,7 @@
  */
 
 import { css, html } from "lit";
+import { isEmbed } from "../../browser/host.js";
 import { Panel, shared } from "../panel.js";
 import "./details.js";
 
@@ -90,6 +91,8 @@ export class Sheet extends Panel {
     const node = (/** @type {string | number} */ name) => screen.querySelector("vsr-stage")?.shadowRoot?.querySelector(`.node[data-node="${name}"]`);
     if (this.state.route.panel !== null) return null;
     if (target.kind === "replicas") return node(target.ids[0]);
+    // In the page, a sheet never reaches the lanes.
+    if (target.kind === "edit" && isEmbed) return screen.querySelector("vsr-timeline");
     if (target.kind === "client") return node(`c${target.id}`);
     if (target.kind === "entry") return screen.querySelector(".guided-table") ?? node(target.replica ?? "");
     return this.clientWidth < BESIDE_WIDTH ? screen.querySelector(".guided-timeline") : null;

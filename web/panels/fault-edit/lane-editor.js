@@ -125,7 +125,7 @@ export class LaneEditor {
     const { session } = state.faultEdit;
     if (!session) {
       const hasFault = () => wholeStrip(app)?.faults.some(({ act }) => act !== null) ?? false;
-      this.#hasHint = !state.run.branches.some(({ isEdit }) => isEdit) && hasFault();
+      this.#hasHint = !state.run.branches.some(({ edit }) => edit) && hasFault();
     }
     if (!this.#hasHint || !this.#isActive) return nothing;
     return html`<p class="hint">${session ? "Drag the bar to move it, or a grip to resize it." : "Select a fault to move, resize or repeat it."}</p>`;

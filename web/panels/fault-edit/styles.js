@@ -1,7 +1,7 @@
 /** The look of the card of a fault that is being edited. */
 
 import { css } from "lit";
-import { upright } from "../controls/sizes.js";
+import { short, upright } from "../controls/sizes.js";
 import { figure } from "../panel.js";
 
 export const editCardStyles = css`
@@ -103,10 +103,13 @@ export const editCardStyles = css`
     }
   }
   .actions {
-    flex-wrap: nowrap;
+    gap: 4px;
   }
   .actions button {
-    padding: 0 8px;
+    @media ${upright}, ${short}, ${figure} {
+      padding: 0 5px;
+      font-size: 14px;
+    }
   }
   /* On a phone the card covers the page's Undo, and an embed has none. */
   .undo {

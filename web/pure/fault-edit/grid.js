@@ -41,7 +41,7 @@ export function gridsFor(fault, old) {
   const first = Math.max(0, Math.round((fault.from - SPAN_TICKS / 2) / 100) * 100);
   return {
     start: old && old.start.from <= fault.from && fault.from <= old.start.to ? old.start : grid(first, SPAN_TICKS),
-    length: old && length <= old.length.to ? old.length : grid(0, roundAbove(Math.max(SPAN_TICKS, length))),
+    length: old && old.length.spacing <= length && length <= old.length.to ? old.length : grid(0, roundAbove(Math.max(SPAN_TICKS, length))),
   };
 }
 

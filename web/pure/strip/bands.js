@@ -120,6 +120,8 @@ export function drawBands(bands, id, axis, row, covers, statesTimes) {
  */
 export function drawAsides(tags, bands, id, { x, from, until, colours }, covers) {
   const taken = [...covers, ...bands.map(({ bar }) => bar)];
+  /** @type {Lane["faults"]} */
+  const asides = [];
   let markup = "";
   for (const { span, bar: tag } of tags.filter(({ bar }) => bar.right - bar.left < ICON_ROOM + 1)) {
     const { left, right } = bands.find((band) => band.span === span)?.bar ?? tag;
@@ -132,7 +134,8 @@ export function drawAsides(tags, bands, id, { x, from, until, colours }, covers)
     const place = places.find((it) => it.left >= x(from) && it.right <= x(until) && isFree(it));
     if (!place) continue;
     taken.push(place);
+    asides.push({ span, bar: place });
     markup += label(place.left + 3, tag.y, place.text, TEXT_SIZE, colours.ink, BOLD);
   }
-  return markup;
+  return { markup, tags: asides };
 }

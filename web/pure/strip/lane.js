@@ -83,8 +83,8 @@ export function drawLane(strip, id, axis, row, covers = []) {
   const inLane = [...starts, ...drawn.map(({ essential }) => essential), ...stack.slice(named.length)];
   const obstacles = row.hasTagRow ? covers.filter(({ height }) => height > row.height) : inLane;
   const tagged = drawBands(bands, id, axis, tagRowOf(row), obstacles, row.statesTimes ?? false);
-  const asides = row.hasTagRow ? drawAsides(tagged.tags, bands, id, axis, obstacles) : "";
-  return { markup: markup + tagged.markup + asides, roles, faults: [...faults, ...tagged.tags] };
+  const asides = row.hasTagRow ? drawAsides(tagged.tags, bands, id, axis, obstacles) : { markup: "", tags: [] };
+  return { markup: markup + tagged.markup + asides.markup, roles, faults: [...asides.tags, ...faults, ...tagged.tags] };
 }
 
 /** @param {LaneRow} row @returns {Row} */

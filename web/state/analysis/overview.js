@@ -50,7 +50,7 @@ export async function completeStrip(app, onLoad) {
   const { branches, branch, frame } = store.state.run;
   const live = liveOf(store.state).tick;
   const key = `${branch} ${frame?.group} ${live}`;
-  const isEdited = branches.some(({ id, parent, isEdit }) => isEdit && (id === branch || parent === branch));
+  const isEdited = branches.some(({ id, parent, edit }) => edit && (id === branch || parent === branch));
   if (!isEdited || store.state.run.shown.tick >= live || (wholeStrip(app)?.now ?? 0) >= live || completed.get(store) === key) return;
   completed.set(store, key);
   const isWanted = () => completed.get(store) === key && store.state.run.branch === branch && store.state.run.frame?.group === frame?.group;

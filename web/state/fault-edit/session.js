@@ -1,7 +1,9 @@
 /** Owns the `faultEdit` slice: keeps the horizon wide enough for the edited fault, and its previews up to date. */
 
-import { firstHorizon, gridsFor, horizonFor, lengthOf } from "../../pure/fault-edit/grid.js";
+import { firstHorizon, gridsFor, horizonAfter, horizonFor, lengthOf } from "../../pure/fault-edit/grid.js";
+import { actsUpTo, tickOf } from "../../pure/link.js";
 import { EngineTrap, RunTooLarge } from "../../sim/engine.js";
+import { playedOf } from "../branches.js";
 import { branchOf, liveOf } from "../store.js";
 import { keepStrip } from "../strip.js";
 import { Previewer } from "./previewer.js";
@@ -57,10 +59,20 @@ export class EditSession {
     const session = { ...this.value, ...change };
     if (session.dragged === null) {
       session.grids = gridsFor(session.fault, session.grids);
-      session.horizon = Math.max(session.horizon, liveOf(this.#store.state).tick, horizonFor(session.fault, session.grids, session.quantity));
+      session.horizon = this.#horizonOf(session);
     }
     this.#store.faultEdit.set({ session });
     void this.refresh();
+  }
+
+  /** It shrinks only if it is far too long, as after a mistyped time, so that the axis seldom moves. @param {Session} session */
+  #horizonOf({ fault, grids, quantity, acts, horizon }) {
+    const { state } = this.#store;
+    const branch = branchOf(state);
+    const needed = Math.max(branch ? playedOf(branch) : 0, state.run.shown.tick, horizonFor(fault, grids, quantity));
+    const lastShown = tickOf(actsUpTo(acts, horizon).at(-1) ?? "0");
+    const enough = Math.max(needed, firstHorizon(fault), horizonAfter(fault, lastShown));
+    return 2 * enough < horizon ? enough : Math.max(horizon, needed);
   }
 
   /** @param {string[]} acts */

@@ -83,7 +83,7 @@ export class Actions {
       this.#history.add({ branch: on.id, at: shown, from: branch.id, words, acts: before, result: merged });
       this.#seeker.branch = on.id;
       const branches = forks ? [...store.state.run.branches, on] : store.state.run.branches;
-      store.run.set({ branches: changeBranch(branches, on.id, { acts: merged, name: title }), branch: on.id });
+      store.run.set({ branches: changeBranch(branches, on.id, { acts: merged, name: title, hasNewActs: true }), branch: on.id });
       // The actions belong to the next tick, so going there at once shows the effect of the click.
       if (!keepsTickOpen) sim.advanceTicks(shown.step > 0 ? 2 : 1);
       this.#player.acted(keepsTickOpen);

@@ -3,7 +3,7 @@
  * same gesture takes the place of both.
  */
 
-import { forkBranch, lineageOf } from "../branches.js";
+import { changeBranch, forkBranch, lineageOf, playedOf } from "../branches.js";
 import { branchOf } from "../store.js";
 
 /** @import { Branch } from "../branches.js" */
@@ -62,13 +62,15 @@ export class Revisions {
     let { id } = base;
     if (start !== null) {
       // After what it has played, the base has no marks and may yet get other actions. An edit has not played to its end.
-      const reached = base.isEdit ? shown : base.live;
-      const played = reached.tick - Number(reached.step > 0);
-      const fork = forkBranch(base, run.nextBranch(), { tick: Math.min(start - 1, played), step: 0 }, words);
-      const branch = { ...fork, acts, isEdit: true, live: { tick: Math.max(horizon, base.live.tick), step: 0 } };
+      const reached = base.edit ? shown : base.live;
+      const shared = reached.tick - Number(reached.step > 0);
+      const fork = forkBranch(base, run.nextBranch(), { tick: Math.min(start - 1, shared), step: 0 }, words);
+      const played = Math.max(playedOf(base), shown.tick);
+      const live = { tick: Math.max(horizon, played), step: 0 };
+      const branch = { ...fork, acts, live, edit: { played, horizon: live.tick } };
       const history = this.#actions.historyOf(base.run);
       this.#last = { gesture, branch, stacks: { done: [...history.stacks.done], undone: [...history.stacks.undone] } };
-      run.addBranch(branch);
+      run.set({ branches: [...changeBranch(run.value.branches, base.id, { hasNewActs: false }), branch] });
       history.add({ branch: branch.id, at: shown, from: base.id, words, result: acts });
       ({ id } = branch);
     }

@@ -114,7 +114,7 @@ function snapshot({ store: { state }, commands }) {
 }
 
 /** @param {Branch} branch @returns the fields that differ among the branches of a run */
-const ownFields = ({ id, name, parent, isEdit = false, fork, acts, live, marks }) => ({ id, name, parent, ...(isEdit && { isEdit }), fork, acts, live, marks });
+const ownFields = ({ run: _run, cluster: _cluster, telling: _telling, storedStory: _story, ...own }) => own;
 
 /** @param {Branch} root @returns {StoredStory | null} */
 function storyOf(root) {

@@ -125,6 +125,24 @@ test("an edited branch stays listed while a fork of its original is shown", asyn
   );
 });
 
+test("a version with actions of its own stays listed", async () => {
+  const { editor, commands, store } = await edit();
+  await editor.set("length", 420);
+  await commands.undo();
+  await commands.actAndFinishTick("crash.2");
+  await commands.open("v=1&seed=2", { isCalm: true });
+  const listed = listedBranches(store.state.run.branches, store.state.run.branch);
+  assert.ok(listed.some(({ acts }) => acts.includes("901.crash.2")));
+});
+
+test("a mistyped length does not leave the run long", async () => {
+  const { editor, store, session } = await edit();
+  await editor.set("length", 35_000);
+  await editor.set("length", 350);
+  assert.deepEqual([session().horizon, session().grids.length.to, branchOf(store.state).live.tick], [2500, 1000, 2500]);
+  store.selection.clear();
+});
+
 test("after a removal, Overview has the faults that come after the playhead", async () => {
   const { app, editor, commands } = await edit(`${CLUSTER}&act=${CUT}_450.heal_700.crash.1&at=900`);
   await commands.seek({ tick: 100, step: 0 });
