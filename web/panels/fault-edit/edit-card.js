@@ -22,7 +22,7 @@ import { editCardStyles } from "./styles.js";
 /** @import { Session } from "../../state/slices/fault-edit.js" */
 /** @import { State } from "../panel.js" */
 
-/** @typedef {"Starts at" | "At" | "Lasts" | "Times in all" | "Every"} Field */
+/** @typedef {"Starts at" | "At" | "Lasts" | "Times" | "Every"} Field */
 
 const ENDLESS = "forever";
 /** A repetition leaves a failover and this much more, for the replica to catch up. */
@@ -194,7 +194,7 @@ export class EditCard extends DetailsCard {
     const every = secondsText(Math.ceil(((length ?? 0) + fault.failover_ticks + CATCH_UP_TICKS) / 100) * 100);
     const submit = (/** @type {Event} */ event) => {
       event.preventDefault();
-      const count = this.#read("Times in all", times, (text) => this.#editor.readCount("Times in all", text));
+      const count = this.#read("Times", times, (text) => this.#editor.readCount("Times", text));
       const ticks = count && this.#read("Every", every, (text) => this.#editor.readTime("Every", text));
       if (count && ticks && this.#editor.repeat({ times: count, every: ticks, inTurn: this.#inTurn && fault.can_rotate })) void this.#toggleRepeat();
     };
@@ -208,7 +208,7 @@ export class EditCard extends DetailsCard {
     const enter = (/** @type {KeyboardEvent} */ event) => event.key === "Enter" && event.target instanceof HTMLInputElement && submit(event);
     return html`<form aria-label="Repeat" tabindex="-1" @keydown=${enter}>
       <div class="times">
-        <label>Times in all ${this.#input("Times in all", times)}</label>
+        <label>Times ${this.#input("Times", times)}</label>
         <label title="From one start to the next">Every ${this.#input("Every", every)}</label>
       </div>
       ${fault.can_rotate ? html`<div class="times" role="radiogroup" aria-label="Where">${choice(false, "Same replica")} ${choice(true, "Each replica in turn")}</div>` : nothing}

@@ -187,7 +187,7 @@ export class ToolPrompt extends Panel {
     // Recomputed on click, because the primary may have changed since the render.
     const presets = () => (this.state.run.frame ? partitionPresets(this.state.run.frame) : []);
     return html`<div class="bar" role="group" aria-label="Partition builder">
-      <p class="hint">Pick replicas or clients to change their side, then Apply <small>${this.#laneHint("Or drag along a replica’s lane in the timeline to isolate it.")}</small></p>
+      <p class="hint">Pick replicas or clients to change their side, then Apply. <small>${this.#laneHint("Or drag along a replica’s lane in the timeline to isolate it.")}</small></p>
       <vsr-strip role="group" aria-label="Presets">
         <span class="soft">Presets</span>
         ${presets().map(({ label, hint, split }, index) => html`<button title=${hint} @click=${() => tools.partition(presets()[index]?.split ?? split)}>${label}</button>`)}

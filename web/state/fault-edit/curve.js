@@ -11,8 +11,8 @@ import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
  * @property {(values: number[]) => Omit<CurveOrder, "kind">} plan leaves out the values for which the fault has no room
  */
 
-/** More would take longer to start than they save. */
-const WORKERS_MAX = 4;
+/** For fewer points, a worker takes longer to start than it saves. */
+const POINTS_PER_WORKER = 25;
 /** This many gaps are divided into so many parts, again and again, until they are one tick wide. */
 const REFINED = { gaps: 3, parts: 10 };
 
@@ -66,7 +66,7 @@ export class CurveJob {
   #measure(plan, values) {
     const { variants, ...order } = plan(values);
     this.#add(values.filter((value) => variants.every((it) => it.value !== value)).map((value) => ({ value, outcome: null })));
-    const [ordered, workers] = [coarseFirst(variants), poolSize(Math.min(WORKERS_MAX, variants.length), 0)];
+    const [ordered, workers] = [coarseFirst(variants), poolSize(Math.ceil(variants.length / POINTS_PER_WORKER), 0)];
     for (let worker = 0; worker < workers; worker += 1) {
       this.#pool.start({ kind: "curve", ...order, variants: ordered.filter((_, index) => index % workers === worker) }, (report) => {
         if (report.kind === "curve-point") this.#add([report.point]);

@@ -225,7 +225,7 @@ export class FaultEditor {
     /** @type {Change} */
     const change = (editor, { acts: [name] }) => editor.repeat(name, times, every, inTurn);
     const horizon = Math.max(this.#session.value?.horizon ?? 0, horizonAfter(fault, (fault.until ?? fault.from) + (times - 1) * every));
-    const message = `It now happens ${times} times. Each is a fault of its own, and this card has the first.`;
+    const message = `It now happens ${times} times. Further edits change only the first.`;
     return this.#showAndSend(gesture, change, { horizon, message }) !== null;
   }
 
