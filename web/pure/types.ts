@@ -70,11 +70,25 @@ export type Packet = {
   group: string;
 };
 
-/** The request of a curve's job. Each variant has all actions of the run, and differs from it only after tick `shared`. */
-export type CurveOrder = { kind: "curve"; run: string; shared: number; horizon: number; group: string; variants: { value: number; acts: string }[] };
+/** Versions of one run to replay. Each has all its actions, and they differ only after tick `shared`. */
+export type VariantsOrder = {
+  kind: "variants";
+  /** The run's link without actions. */
+  cluster: string;
+  shared: number;
+  horizon: number;
+  group: string;
+  variants: { value: number; acts: string }[];
+  /** Replaces the engine's memory limit. */
+  mebibytes: number | null;
+  /** Asks for Overview's summary too, and for the service during the fault that these actions begin. */
+  lanes?: { columns: number; acts: string[] };
+};
+export type VariantReport =
+  | { kind: "replayed"; value: number; outcome: Engine.RunOutcome; strip: Engine.Strip | undefined; service: string | undefined }
+  | Extract<Engine.Report, { kind: "over" | "refused" }>;
 /** A start or a length, in ticks. It has no outcome if the fault has no room for it. */
 export type CurvePoint = { value: number; outcome: Engine.RunOutcome | null };
-export type CurveReport = { kind: "curve-point"; point: CurvePoint } | Extract<Engine.Report, { kind: "over" | "refused" }>;
 
 /** The request that starts a worker job. The engine validates it. */
 export type Order =

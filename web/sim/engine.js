@@ -82,6 +82,9 @@ export function limitRunMemory(mebibytes) {
   runMebibytes = mebibytes;
 }
 
+/** @returns {number | null} for runs that a worker makes */
+export const runMemoryLimit = () => runMebibytes;
+
 /** One for all runs: it keeps nothing. @type {Packer | null} */
 let packer = null;
 /** The static tables are fetched once, for all runs. @type {ReturnType<typeof frameExpander> | null} */
@@ -289,16 +292,7 @@ export class Engine {
    * @returns {Sim}
    */
   start(link) {
-    return this.#hold(guard(() => new this.#glue.Playground(link)));
-  }
-
-  /** Like `start`, for a run that records only what Overview and `runOutcome` need. @param {string} link */
-  preview(link) {
-    return this.#hold(guard(() => this.#glue.Playground.preview(link)));
-  }
-
-  /** @param {Playground} handle */
-  #hold(handle) {
+    const handle = guard(() => new this.#glue.Playground(link));
     if (runMebibytes !== null) handle.set_memory_limit(runMebibytes);
     return new Sim(handle, this.#memory);
   }
@@ -429,11 +423,6 @@ export class Sim {
   /** @param {string} name an action that begins a fault, with its tick */
   faultNamed(name) {
     return this.#call(() => this.#handle.fault_named(name));
-  }
-
-  /** Also selects the group. @param {string} group */
-  runOutcome(group) {
-    return this.#call(() => this.#handle.run_outcome(group));
   }
 
   /** Describes throughput and latency before and during a fault. @param {number} id a fault of the strip */

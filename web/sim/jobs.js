@@ -2,7 +2,7 @@
 
 import { Engine, EngineTrap, openWorker } from "./engine.js";
 import { nextSlice, SLICE_MS } from "./replay.js";
-import { replayVariants } from "./variants.js";
+import { VariantReplayer } from "./variants.js";
 
 /** @import { Heartbeat } from "../pure/engine-types.js" */
 
@@ -11,7 +11,7 @@ import { replayVariants } from "./variants.js";
  * The engine crashed or hung. It is a job's last report.
  * @typedef {{ kind: "trapped", isHang?: boolean, position?: Position | undefined }} Trap
  */
-/** @typedef {import("../pure/types.js").Report | import("../pure/types.js").CurveReport | Trap} Report */
+/** @typedef {import("../pure/types.js").Report | import("../pure/types.js").VariantReport | Trap} Report */
 /** @typedef {{ worker: Worker | null, watchdog?: ReturnType<typeof setInterval> }} Job */
 
 const WORKERS_MAX = 8;
@@ -45,7 +45,7 @@ export class WorkerPool {
     return this.#jobs.size > 0;
   }
 
-  /** @param {import("../pure/types.js").Order | import("../pure/types.js").CurveOrder} order @param {(report: Report) => void} onReport never called after `cancel` */
+  /** @param {import("../pure/types.js").Order | import("../pure/types.js").VariantsOrder} order @param {(report: Report) => void} onReport never called after `cancel` */
   start(order, onReport) {
     /** @type {Job} */
     const job = { worker: null };
@@ -62,8 +62,8 @@ export class WorkerPool {
         job.watchdog = watch(job.worker, deliver);
         return job.worker.postMessage(order);
       }
-      if (order.kind === "curve") {
-        for await (const report of replayVariants(order, async () => (await Engine.make()).instance)) {
+      if (order.kind === "variants") {
+        for await (const report of new VariantReplayer(async () => (await Engine.make()).instance).replay(order)) {
           if (!this.#jobs.has(job)) return;
           if (report) deliver(report);
           else await nextSlice();
@@ -105,7 +105,7 @@ function watch(worker, deliver) {
     isLinearizing = data.kind === "linearizing";
     if (data.kind === "linearizing") return;
     if (data.kind !== "ticking") return deliver(data);
-    // A curve has no seed of its own to name.
+    // A replay of variants has no seed to name.
     if (data.seed) position = { seed: data.seed, tick: data.tick, link: data.link ?? position?.link ?? null };
   };
   worker.onerror = (event) => {

@@ -1,11 +1,12 @@
-/** The web worker's entry point. It starts its own engine instance, which then handles every job but a curve. */
+/** The web worker's entry point. It starts its own engine instance, which then handles every job but the replay of variants. */
 
-import { replayVariants } from "./variants.js";
+import { VariantReplayer } from "./variants.js";
 
 /** The page takes a silent worker for a hung one. */
 const HEARTBEAT_MS = 1000;
 
-self.onmessage = async (/** @type {MessageEvent<{ module: WebAssembly.Module, glue: string }>} */ { data }) => {
+/** @param {{ module: WebAssembly.Module, glue: string }} data */
+async function start(data) {
   const { makeGlue } = await import(data.glue);
   const instantiate = async () => {
     const glue = makeGlue();
@@ -13,22 +14,25 @@ self.onmessage = async (/** @type {MessageEvent<{ module: WebAssembly.Module, gl
     return { glue, memory };
   };
   const { glue } = await instantiate();
+  const replayer = new VariantReplayer(instantiate);
   self.onmessage = null;
   self.addEventListener("message", async (event) => {
-    if (event.data.kind !== "curve") return;
+    if (event.data.kind !== "variants") return;
     event.stopImmediatePropagation();
     try {
       let heardAt = performance.now();
-      for await (const report of replayVariants(event.data, instantiate)) {
+      for await (const report of replayer.replay(event.data)) {
         if (!report && performance.now() - heardAt < HEARTBEAT_MS) continue;
         heardAt = performance.now();
         self.postMessage(report ?? { kind: "ticking" });
       }
     } catch (error) {
-      // A rejection would not reach the page.
       reportError(error);
     }
   });
   glue.serve();
   self.postMessage("ready");
-};
+}
+
+// A rejection would not reach the page.
+self.onmessage = ({ data }) => start(data).catch(reportError);

@@ -130,7 +130,7 @@ export function listedBranches(branches, shown) {
   return branches.filter(({ id, hasNewActs }) => hasNewActs || [newest, onPath].some((chosen) => chosen.get(originals.get(id)) === id));
 }
 
-/** @param {Branch} branch @returns {number} its farthest tick, unless only the preview of an edit has gone there */
+/** @param {Branch} branch @returns {number} its farthest tick, or for an edit that has not passed its horizon, that before the edit */
 export const playedOf = ({ live, edit }) => (edit?.horizon === live.tick ? edit.played : live.tick);
 
 /**

@@ -9,6 +9,8 @@
 
 const CURVE_POINTS = 100;
 const SPAN_TICKS = 1000;
+/** A grid that is this many times as long as its fault gives way to a finer one. */
+const ZOOM_RATIO = 10;
 /** A horizon is a multiple of this. */
 const HORIZON_TICKS = 500;
 /** In pixels: the least distance between round times, and how near an edge pulls a drag. */
@@ -41,7 +43,7 @@ export function gridsFor(fault, old) {
   const first = Math.max(0, Math.round((fault.from - SPAN_TICKS / 2) / 100) * 100);
   return {
     start: old && old.start.from <= fault.from && fault.from <= old.start.to ? old.start : grid(first, SPAN_TICKS),
-    length: old && old.length.spacing <= length && length <= old.length.to ? old.length : grid(0, roundAbove(Math.max(SPAN_TICKS, length))),
+    length: old && old.length.to <= ZOOM_RATIO * length && length <= old.length.to ? old.length : grid(0, roundAbove(Math.max(SPAN_TICKS, length))),
   };
 }
 

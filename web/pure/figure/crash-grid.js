@@ -32,7 +32,7 @@ export const crashJob = (run, { from, to }) => ({
   step: 1,
 });
 
-/** @param {Crashes} crashes @param {import("../types.js").Report | { kind: "trapped" | "curve-point" }} report @returns {Crashes} without the run that has no crash */
+/** @param {Crashes} crashes @param {import("../types.js").Report | { kind: "trapped" | "replayed" }} report @returns {Crashes} without the run that has no crash */
 export function withReport(crashes, report) {
   if (report.kind === "crash-points-listed") return { operations: report.operations, count: report.cases - 1, cases: [] };
   return report.kind === "crash-cases-finished" ? { ...crashes, cases: [...crashes.cases, ...report.results.filter((it) => it.case > 0)] } : crashes;

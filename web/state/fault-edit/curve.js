@@ -1,14 +1,15 @@
 /** Fills in a fault's curve in web workers, coarsely first, and then finds the exact ticks at which its view changes differ. */
 
+import { runMemoryLimit } from "../../sim/engine.js";
 import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
 
-/** @import { CurveOrder, CurvePoint } from "../../pure/types.js" */
+/** @import { CurvePoint, VariantsOrder } from "../../pure/types.js" */
 
 /**
  * @typedef {object} CurveRequest
  * @property {string} key the same for equal curves
  * @property {number[]} values those of its grid
- * @property {(values: number[]) => Omit<CurveOrder, "kind">} plan leaves out the values for which the fault has no room
+ * @property {(values: number[]) => Omit<VariantsOrder, "kind" | "mebibytes">} plan leaves out the values for which the fault has no room
  */
 
 /** For fewer points, a worker takes longer to start than it saves. */
@@ -68,13 +69,16 @@ export class CurveJob {
     this.#add(values.filter((value) => variants.every((it) => it.value !== value)).map((value) => ({ value, outcome: null })));
     const [ordered, workers] = [coarseFirst(variants), poolSize(Math.ceil(variants.length / POINTS_PER_WORKER), 0)];
     for (let worker = 0; worker < workers; worker += 1) {
-      this.#pool.start({ kind: "curve", ...order, variants: ordered.filter((_, index) => index % workers === worker) }, (report) => {
-        if (report.kind === "curve-point") this.#add([report.point]);
-        else if (report.kind === "refused") this.error = report.text;
-        else if (report.kind === "trapped") this.error = trapText(report, "in a replay");
-        if (!this.isBusy && !this.error) this.#measure(plan, finerValues(this.points));
-        this.#onChange();
-      });
+      this.#pool.start(
+        { kind: "variants", mebibytes: runMemoryLimit(), ...order, variants: ordered.filter((_, index) => index % workers === worker) },
+        (report) => {
+          if (report.kind === "replayed") this.#add([{ value: report.value, outcome: report.outcome }]);
+          else if (report.kind === "refused") this.error = `There is no curve: ${report.text}.`;
+          else if (report.kind === "trapped") this.error = trapText(report, "in a replay");
+          if (!this.isBusy && !this.error) this.#measure(plan, finerValues(this.points));
+          this.#onChange();
+        },
+      );
     }
   }
 

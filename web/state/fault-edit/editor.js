@@ -233,8 +233,7 @@ export class FaultEditor {
   remove() {
     const gesture = this.#gesture();
     if (!gesture) return;
-    // No preview of this edit is shown, so it does not extend the run.
-    const sent = this.#send(gesture, (editor, { acts: [name] }) => editor.remove(name), 0);
+    const sent = this.#send(gesture, (editor, { acts: [name] }) => editor.remove(name));
     this.#app.store.selection.clear();
     return sent;
   }
@@ -276,7 +275,7 @@ export class FaultEditor {
       const edits = values.map((value) => ({ value, edited: this.#tryEdit({ acts, fault }, changeTo(value)) }));
       const fitting = edits.flatMap(({ value, edited }) => (edited?.fault && amountOf(edited.fault, quantity) === value ? { value, ...edited } : []));
       const shared = Math.min(horizon, ...fitting.map(({ start }) => (start ?? Infinity) - 1));
-      return { run: linkOf({ ...branch, acts }, null), shared, horizon, group, variants: fitting.map((it) => ({ value: it.value, acts: it.acts })) };
+      return { cluster: branch.cluster, shared, horizon, group, variants: fitting.map((it) => ({ value: it.value, acts: it.acts })) };
     };
     return { key: JSON.stringify([branch.cluster, acts, fault.acts, quantity, grid, horizon, group]), values: gridValues(grid), plan };
   }
@@ -320,9 +319,9 @@ export class FaultEditor {
     return isShown ? sent : null;
   }
 
-  /** @param {Gesture} gesture @param {Change} change @param {number} horizon */
-  async #send(gesture, change, horizon = this.#session.value?.horizon ?? 0) {
-    const run = this.#run;
+  /** @param {Gesture} gesture @param {Change} change */
+  async #send(gesture, change) {
+    const [run, horizon] = [this.#run, this.#session.value?.horizon ?? 0];
     this.#pending += 1;
     try {
       await this.#app.commands.send("edit", (controls) => this.#apply(controls, gesture, change, { run, horizon }), `fault edit ${gesture.id}`);
@@ -340,7 +339,8 @@ export class FaultEditor {
     const refuse = (/** @type {string} */ message) => (gesture.isNew ? store.notices.notify(message, "warn") : this.#session.update({ message }));
     const edited = fault && this.#tryEdit({ acts: base.acts, fault }, change, refuse);
     if (!edited) return;
-    const seen = gesture.isNew && edited.fault ? firstHorizon(edited.fault) : horizon;
+    // Only the edit of a selected fault has a horizon that covers the other faults.
+    const seen = edited.fault && !gesture.isNew ? horizon : Math.max(base.live.tick, edited.fault ? firstHorizon(edited.fault) : 0);
     if (!gesture.isNew) gesture.names.set(base.id, fault.acts[0]);
     await revisions.apply(gesture, { ...edited, acts: actsIn(edited.acts), horizon: seen });
     if (edited.fault && edited.start !== null) gesture.names.set(store.state.run.branch, edited.fault.acts[0]);

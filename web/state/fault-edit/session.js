@@ -2,17 +2,23 @@
 
 import { firstHorizon, gridsFor, horizonAfter, horizonFor, lengthOf } from "../../pure/fault-edit/grid.js";
 import { actsUpTo, tickOf } from "../../pure/link.js";
-import { EngineTrap, RunTooLarge } from "../../sim/engine.js";
+import { EngineTrap, RunTooLarge, runMemoryLimit } from "../../sim/engine.js";
+import { Previewer } from "../../sim/previewer.js";
 import { playedOf } from "../branches.js";
 import { branchOf, liveOf } from "../store.js";
 import { keepStrip } from "../strip.js";
-import { Previewer } from "./previewer.js";
 
 /** @import { Preview, Session, Version } from "../slices/fault-edit.js" */
 /** @import { Store } from "../store.js" */
 
 /** A wait must be this much longer to count for the goal of Try this. Reseeding alone moves it by a few ticks. */
 const HURT_TICKS = 50;
+/** A replay resumes this long before its fault, so that the fault can move back without a new checkpoint. */
+const MARGIN_TICKS = 300;
+/** Next to a replay of this length, starting a worker again costs little. */
+const LARGE_RUN_MS = 250;
+/** The summary has this many columns for each window of Overview, up to a limit. */
+const COLUMNS = { each: 700, windowTicks: 6000, max: 2800 };
 
 export class EditSession {
   /** How long the latest replay took. */
@@ -20,7 +26,7 @@ export class EditSession {
 
   #store;
   #onPreview;
-  /** Null once the session has ended, or a replay has failed. @type {Previewer | null} */
+  /** It outlasts a session, since its worker takes a while to start. @type {Previewer | null} */
   #previewer = null;
   #isReplaying = false;
 
@@ -41,7 +47,7 @@ export class EditSession {
     const grids = gridsFor(fault);
     const quantity = fault.has_length ? "length" : "start";
     const horizon = Math.max(liveOf(state).tick, firstHorizon(fault));
-    this.#previewer = new Previewer(branchOf(state)?.cluster ?? "");
+    this.#cancelReplay();
     this.#store.faultEdit.set({
       session: { ...version, horizon, quantity, grids, preview: null, before: null, dragged: null, message: "", failure: "", ...more },
     });
@@ -49,8 +55,15 @@ export class EditSession {
   }
 
   end() {
-    this.#previewer = null;
+    this.#cancelReplay();
     if (this.value) this.#store.faultEdit.set({ session: null });
+  }
+
+  /** Cancels a running replay, and frees the memory of a large run. */
+  #cancelReplay() {
+    if (!this.#isReplaying && this.replayMs < LARGE_RUN_MS) return;
+    this.#previewer?.close();
+    this.#previewer = null;
   }
 
   /** The horizon and the grids stay as they are during a drag. @param {Partial<Session>} change */
@@ -60,6 +73,8 @@ export class EditSession {
     if (session.dragged === null) {
       session.grids = gridsFor(session.fault, session.grids);
       session.horizon = this.#horizonOf(session);
+      // A shorter replay may fit in memory.
+      if (session.horizon < this.value.horizon) session.failure = "";
     }
     this.#store.faultEdit.set({ session });
     void this.refresh();
@@ -98,28 +113,43 @@ export class EditSession {
   }
 
   #due() {
-    const session = this.#previewer && this.value;
+    const session = this.value?.failure ? null : this.value;
     return [session, session?.before].find((version) => version && !this.isCurrent(version));
   }
 
   /** @param {Version} version */
   async #replay(version) {
-    const [previewer, session, startedAt] = [this.#previewer, this.value, performance.now()];
-    if (!previewer || !session) return;
+    const [session, branch, startedAt] = [this.value, branchOf(this.#store.state), performance.now()];
+    if (!session || !branch) return this.end();
+    this.#previewer ??= new Previewer();
+    const previewer = this.#previewer;
     const isWanted = () => this.#previewer === previewer;
     const [key, group] = [this.#keyOf(version.acts), this.#store.state.run.frame?.group ?? ""];
     try {
-      const result = await previewer.replay(version, { horizon: session.horizon, group }, isWanted);
-      if (!result || !isWanted()) return;
+      const { acts, fault } = version;
+      const { horizon } = session;
+      const lanes = { columns: Math.min(COLUMNS.max, COLUMNS.each * Math.ceil(horizon / COLUMNS.windowTicks)), acts: fault.acts };
+      const variants = [{ value: 0, acts: acts.join("_") }];
+      const result = await previewer.replay({
+        kind: "variants",
+        mebibytes: runMemoryLimit(),
+        cluster: branch.cluster,
+        shared: fault.from - MARGIN_TICKS,
+        horizon,
+        group,
+        variants,
+        lanes,
+      });
+      if (!result?.strip || !isWanted()) return;
       this.replayMs = performance.now() - startedAt;
-      const [preview, before] = [{ ...result, key }, this.value?.before];
+      const [preview, before] = [{ key, fault, strip: result.strip, outcome: result.outcome, service: result.service }, this.value?.before];
       if (version === session) this.update({ preview });
       if (before && key === this.#keyOf(before.acts)) this.update({ before: { ...before, preview } });
       this.#onPreview();
     } catch (error) {
       if (!(error instanceof EngineTrap)) throw error;
       if (!isWanted()) return;
-      this.#previewer = null;
+      this.#cancelReplay();
       this.update({ preview: null, failure: error instanceof RunTooLarge ? `There is no preview: ${error.message}.` : "The engine crashed in a replay." });
     }
   }

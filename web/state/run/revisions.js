@@ -21,7 +21,7 @@ export class Revisions {
   #store;
   #seeker;
   #actions;
-  /** The latest edit, and the undo stacks before it. @type {{ gesture: object, branch: Branch, stacks: Stacks } | null} */
+  /** The latest edit, and its base and the undo stacks as they were. @type {{ gesture: object, branch: Branch, base: Branch, stacks: Stacks } | null} */
   #last = null;
 
   /**
@@ -58,6 +58,7 @@ export class Revisions {
     if (start !== null && replaced?.branch.acts.join() === acts.join()) return;
     this.#store.takeOver();
     if (replaced) this.#actions.restoreHistory(base.run, replaced.stacks);
+    if (replaced) run.set({ branches: changeBranch(run.value.branches, base.id, { hasNewActs: replaced.base.hasNewActs ?? false }) });
     this.#last = null;
     let { id } = base;
     if (start !== null) {
@@ -69,7 +70,7 @@ export class Revisions {
       const live = { tick: Math.max(horizon, played), step: 0 };
       const branch = { ...fork, acts, live, edit: { played, horizon: live.tick } };
       const history = this.#actions.historyOf(base.run);
-      this.#last = { gesture, branch, stacks: { done: [...history.stacks.done], undone: [...history.stacks.undone] } };
+      this.#last = { gesture, branch, base: replaced?.base ?? base, stacks: { done: [...history.stacks.done], undone: [...history.stacks.undone] } };
       run.set({ branches: [...changeBranch(run.value.branches, base.id, { hasNewActs: false }), branch] });
       history.add({ branch: branch.id, at: shown, from: base.id, words, result: acts });
       ({ id } = branch);

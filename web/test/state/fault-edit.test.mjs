@@ -5,8 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { makeParts, openPage } from "./node-page.mjs";
 import { snapped } from "../../pure/fault-edit/grid.js";
 import { actsOf, mergeLink } from "../../pure/link.js";
+import { Engine } from "../../sim/engine.js";
 import { WorkerPool } from "../../sim/jobs.js";
-import { replayRun } from "../../sim/replay.js";
 import { completeStrip } from "../../state/analysis/overview.js";
 import { listedBranches } from "../../state/branches.js";
 import { CurveJob } from "../../state/fault-edit/curve.js";
@@ -34,7 +34,13 @@ async function edit(link = RUN, name = CUT) {
   return { ...app, app, editor, session, settled, acts: () => branchOf(app.store.state).acts.join("_") };
 }
 
-const replayed = (link, tick) => replayRun(link, tick, () => true);
+/** A full replay from tick 0, in an instance of its own. */
+async function replayed(link, tick) {
+  const { glue } = (await Engine.make()).instance;
+  const run = new glue.Playground(link);
+  run.advance_ticks(tick);
+  return run;
+}
 
 test("an edit keeps the later actions and the playhead, and its URL replays to the page's hash", async () => {
   const { editor, store, now, acts, session, settled } = await edit();
@@ -44,9 +50,9 @@ test("an edit keeps the later actions and the playhead, and its URL replays to t
   assert.deepEqual(store.state.run.shown, { tick: 900, step: 0 });
   assert.equal((await replayed(now.link(), 900)).hash(), store.state.run.frame.hash);
   const whole = await replayed(now.link(), session().horizon);
-  assert.deepEqual(session().preview.outcome, whole.runOutcome("g0"));
+  assert.deepEqual(session().preview.outcome, whole.run_outcome("g0"));
   assert.deepEqual(session().preview.strip, whole.strip(0, session().horizon, 700));
-  assert.deepEqual(session().before.preview.outcome, (await replayed(RUN, session().horizon)).runOutcome("g0"));
+  assert.deepEqual(session().before.preview.outcome, (await replayed(RUN, session().horizon)).run_outcome("g0"));
 });
 
 test("a drag is one undo step and one branch without a rail, although the cluster follows it", async () => {
@@ -143,6 +149,22 @@ test("a mistyped length does not leave the run long", async () => {
   store.selection.clear();
 });
 
+test("a preview is that of its own horizon, also after a later fault was selected", async () => {
+  const { editor, commands, session, settled, now, store } = await edit();
+  editor.repeat({ times: 2, every: 6000, inTurn: false });
+  await commands.idle();
+  await editor.open("6300.cut.0-12");
+  await settled();
+  await commands.undo();
+  await editor.open(CUT);
+  await settled();
+  assert.deepEqual(session().preview.outcome, (await replayed(now.link(), session().horizon)).run_outcome("g0"));
+
+  await commands.redo();
+  await editor.remove();
+  assert.ok(branchOf(store.state).live.tick > 6450, "a removal keeps the later fault in sight");
+});
+
 test("after a removal, Overview has the faults that come after the playhead", async () => {
   const { app, editor, commands } = await edit(`${CLUSTER}&act=${CUT}_450.heal_700.crash.1&at=900`);
   await commands.seek({ tick: 100, step: 0 });
@@ -228,7 +250,7 @@ test("every point of a curve equals a separate replay of the URL that its slider
     for (const { value, outcome } of job.points) {
       await editor.set(grip, value);
       const url = mergeLink(now.link(), { at: null, hash: null });
-      if (outcome) assert.deepEqual(outcome, (await replayed(url, horizon)).runOutcome("g0"), url);
+      if (outcome) assert.deepEqual(outcome, (await replayed(url, horizon)).run_outcome("g0"), url);
       else assert.match(session().message, /^It stops at 11.00 s/);
       assert.equal(editor.curveRequest.key, request.key);
     }

@@ -81,7 +81,7 @@ export class Recorder {
     const { page } = this.#person;
     const curve = page.locator("vsr-fault-curve");
     if ((await curve.count()) === 0) return;
-    const complete = curve.locator('[aria-busy="false"][data-points="100"]');
+    const complete = curve.locator('[aria-busy="false"]:not([data-points="0"])');
     const deadline = Date.now() + TIMEOUT_MS;
     do {
       if (Date.now() > deadline) throw new Error(`The fault's curve was not complete within ${TIMEOUT_MS / 1000} s.`);
