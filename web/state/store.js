@@ -145,7 +145,7 @@ export function challengeOf(state) {
 
 /** @param {State} state @returns {boolean} whether faults can be edited on the timeline */
 export function mayEdit({ preferences, story, run, playback }) {
-  return preferences.allowsEditing && story.caption === null && run.beside === null && !playback.figure && !run.trap;
+  return preferences.allowsEditing && story.caption === null && run.beside === null && !playback.figure && !run.trap && !run.earlier;
 }
 
 /** @param {State} state @returns the plan of that challenge, if it is a “Break it, fix it, check it” lesson */

@@ -70,6 +70,8 @@ export class FaultEditor {
   #run;
   /** By branch, an action that begins the fault, so that the card follows it through Undo. @type {Map<number, string>} */
   #names = new Map();
+  /** The branch that lacked the fault, and so closed its card. @type {number | null} */
+  #lostIn = null;
   #gestures = 0;
   /** Commands that have not ended. */
   #pending = 0;
@@ -160,12 +162,12 @@ export class FaultEditor {
    * Adds a fault from where a drag began. Its card opens on release, so that nothing moves under the pointer.
    * @param {string} action in script syntax
    * @param {number} anchor
-   * @returns {Drag | null} null where faults cannot be edited
+   * @returns {Drag | null} null until `prepare` has ended
    */
   add(action, anchor) {
     const { store, tools } = this.#app;
     const branch = branchOf(store.state);
-    if (!branch || !this.#engine || !mayEdit(store.state)) return null;
+    if (!branch || !this.#engine) return null;
     /** @type {(to: number) => Change} */
     const changeTo = (to) => (editor) => editor.add(action, anchor, to);
     store.takeOver();
@@ -334,8 +336,11 @@ export class FaultEditor {
   /** @param {Controls} controls @param {Gesture} gesture @param {Change} change @param {{ run: number | undefined, horizon: number }} of */
   async #apply({ store, revisions }, gesture, change, { run, horizon }) {
     const base = revisions.baseOf(gesture);
-    if (!base || base.run !== run || !mayEdit(store.state)) return;
+    // A new fault goes to whichever run is shown in its turn, as an action does.
+    if (!base || (base.run !== run && !gesture.isNew) || !mayEdit(store.state)) return;
     const fault = gesture.isNew ? gesture.base.fault : this.#faultIn(base, gesture.names.get(base.id) ?? gesture.base.fault.acts[0]);
+    // Even a gesture that changes nothing pauses, also after a Play that was still waiting.
+    if (fault) store.takeOver();
     const refuse = (/** @type {string} */ message) => (gesture.isNew ? store.notices.notify(message, "warn") : this.#session.update({ message }));
     const edited = fault && this.#tryEdit({ acts: base.acts, fault }, change, refuse);
     if (!edited) return;
@@ -356,20 +361,42 @@ export class FaultEditor {
     const { store } = this.#app;
     const { state } = store;
     const [session, branch] = [this.#session.value, branchOf(state)];
-    if (!session) return;
+    if (!session) return this.#reopen();
     const isSelected = state.selection.target.kind === "edit" && state.route.panel === null;
     if ((!isSelected && session.dragged !== "add") || !branch || branch.run !== this.#run || !mayEdit(state)) return this.#close({ kind: "none" });
     if (this.#pending > 0 || session.dragged) return;
     if (branch.acts.join() !== session.acts.join()) {
       const fault = this.#faultIn(branch, this.#names.get(branch.id) ?? session.fault.acts[0]);
       this.#burst = null;
-      if (fault) this.#session.update({ acts: branch.acts, fault, before: null, message: "" });
-      else this.#close({ kind: "none" });
+      if (fault) {
+        this.#names.set(branch.id, fault.acts[0]);
+        this.#session.update({ acts: branch.acts, fault, before: null, message: "" });
+      } else {
+        this.#close({ kind: "none" });
+        this.#lostIn = branch.id;
+      }
     } else if (state.run.shown.tick > session.horizon) {
+      if (!state.playback.isPlaying) return this.#session.update({ horizon: state.run.shown.tick });
       // The run has played beyond what the session shows, so the fault's ordinary card takes over.
       const [part] = recordedParts(session.preview?.strip, session.fault);
       this.#close(part ? { ...faultEntry(part, state.run.shown.tick).inspected, branch: branch.id } : { kind: "none" });
     } else void this.#session.refresh();
+  }
+
+  /** Redo brings back the card of a fault that Undo took away, unless something else was selected since. */
+  #reopen() {
+    const { store } = this.#app;
+    const { state } = store;
+    const branch = branchOf(state);
+    if (state.selection.target.kind !== "none" || state.selection.tool || branch?.run !== this.#run) this.#lostIn = null;
+    const name = branch && this.#lostIn !== null && this.#lostIn !== branch.id && mayEdit(state) ? this.#names.get(branch.id) : undefined;
+    const fault = branch && name ? this.#faultIn(branch, name) : null;
+    if (!branch || !fault) return;
+    this.#lostIn = null;
+    store.batch(() => {
+      this.#session.begin({ acts: branch.acts, fault });
+      store.selection.select({ kind: "edit" });
+    });
   }
 
   /** @param {Selection} next replaces the card, if that is still open */

@@ -165,6 +165,16 @@ test("a preview is that of its own horizon, also after a later fault was selecte
   assert.ok(branchOf(store.state).live.tick > 6450, "a removal keeps the later fault in sight");
 });
 
+test("the card stays for a step beyond the horizon, and returns with Redo of its fault", async () => {
+  const { commands, session } = await edit(`${CLUSTER}&act=${CUT}&at=400`);
+  await commands.seek({ tick: 2001, step: 0 });
+  assert.equal(session().horizon, 2001);
+  await commands.undo();
+  assert.equal(session(), null);
+  await commands.redo();
+  assert.deepEqual(session().fault.acts, [CUT]);
+});
+
 test("after a removal, Overview has the faults that come after the playhead", async () => {
   const { app, editor, commands } = await edit(`${CLUSTER}&act=${CUT}_450.heal_700.crash.1&at=900`);
   await commands.seek({ tick: 100, step: 0 });
