@@ -25,7 +25,7 @@ async function visit(link, { width = 1440, height = 900, colorScheme = "light" }
   return { person, page: person.page, editing: new Editing(person, isTouch), acts };
 }
 
-test("a dragged end changes the lanes, the table and the cluster before its release, and is one Undo", async () => {
+test("a dragged end changes the lanes and the table before its release, and is one Undo", async () => {
   const { person, page, editing, acts } = await visit(RUN);
   await page.getByText("Select a fault to move").waitFor();
   await editing.select(CUT);

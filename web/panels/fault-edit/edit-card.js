@@ -120,7 +120,7 @@ export class EditCard extends DetailsCard {
 
   /** @param {Field} field @param {"move" | "length"} grip @param {number} ticks where a nudge starts @param {string} shown */
   #timeField(field, grip, ticks, shown) {
-    const read = () => (field in this.#typed ? this.#read(field, shown, (text) => this.#editor.readTime(field, text)) : ticks);
+    const read = () => (field in this.#typed ? this.#read(field, shown, (text) => this.#editor.edits.readTime(field, text)) : ticks);
     const apply = () => {
       const isEndless = grip === "length" && this.#typed[field]?.trim().toLowerCase() === ENDLESS;
       const value = isEndless ? null : field in this.#typed ? read() : undefined;
@@ -194,8 +194,8 @@ export class EditCard extends DetailsCard {
     const every = secondsText(Math.ceil(((length ?? 0) + fault.failover_ticks + CATCH_UP_TICKS) / 100) * 100);
     const submit = (/** @type {Event} */ event) => {
       event.preventDefault();
-      const count = this.#read("Times", times, (text) => this.#editor.readCount("Times", text));
-      const ticks = count && this.#read("Every", every, (text) => this.#editor.readTime("Every", text));
+      const count = this.#read("Times", times, (text) => this.#editor.edits.readCount("Times", text));
+      const ticks = count && this.#read("Every", every, (text) => this.#editor.edits.readTime("Every", text));
       if (count && ticks && this.#editor.repeat({ times: count, every: ticks, inTurn: this.#inTurn && fault.can_rotate })) void this.#toggleRepeat();
     };
     const choice = (/** @type {boolean} */ inTurn, /** @type {string} */ text) => {

@@ -7,7 +7,8 @@ import { amountOf, firstHorizon, gridValues, horizonAfter } from "../../pure/fau
 import { recordedParts } from "../../pure/fault-edit/handle.js";
 import { actsIn } from "../../pure/link.js";
 import { faultEntry } from "../../pure/strip/spans.js";
-import { Engine, EngineTrap } from "../../sim/engine.js";
+import { EngineTrap } from "../../sim/engine.js";
+import { RunEdits } from "../../sim/run-edits.js";
 import { linkOf } from "../branches.js";
 import { messageOf } from "../errors.js";
 import { branchOf, mayEdit } from "../store.js";
@@ -64,8 +65,8 @@ export function editorOf(app) {
 export class FaultEditor {
   #app;
   #session;
-  /** An instance without a run, which only edits. @type {Engine | null} */
-  #engine = null;
+  /** @type {RunEdits | null} */
+  #edits = null;
   /** The run of the session. @type {number | undefined} */
   #run;
   /** By branch, an action that begins the fault, so that the card follows it through Undo. @type {Map<number, string>} */
@@ -96,7 +97,7 @@ export class FaultEditor {
 
   /** A drag that adds a fault cannot wait for the engine, so call this when a tool is armed. */
   async prepare() {
-    this.#engine ??= await Engine.make();
+    if (!this.#edits || this.#edits.isDead) this.#edits = await RunEdits.make();
   }
 
   /**
@@ -167,7 +168,7 @@ export class FaultEditor {
   add(action, anchor) {
     const { store, tools } = this.#app;
     const branch = branchOf(store.state);
-    if (!branch || !this.#engine) return null;
+    if (!branch || !this.#edits) return null;
     /** @type {(to: number) => Change} */
     const changeTo = (to) => (editor) => editor.add(action, anchor, to);
     store.takeOver();
@@ -251,14 +252,9 @@ export class FaultEditor {
     await beside.openVariant(acts, name, start ?? version.fault.from);
   }
 
-  /** Throws the engine's message if it is no time. @param {string} field its label @param {string} text @returns {number} ticks */
-  readTime(field, text) {
-    return this.#use((glue) => glue.read_seconds(field, text));
-  }
-
-  /** Throws the engine's message if it is no number of repetitions. @param {string} field its label @param {string} text */
-  readCount(field, text) {
-    return this.#use((glue) => glue.read_count(field, text));
+  /** It exists in every session. */
+  get edits() {
+    return /** @type {RunEdits} */ (this.#edits);
   }
 
   /** @returns {import("./curve.js").CurveRequest | null} the same for each value of the quantity that the curve varies */
@@ -312,7 +308,7 @@ export class FaultEditor {
 
   /** @param {Gesture} gesture @param {Change} change @param {Partial<Session>} more @returns {Promise<void> | null} null if it is refused */
   #showAndSend(gesture, change, more) {
-    // Or the session would at once go back to the shown run, which lacks the edit.
+    // It counts as pending already, or the session would go back to the shown run, which lacks the edit.
     this.#pending += 1;
     const isShown = this.#show(gesture, change, more);
     this.#pending -= 1;
@@ -345,7 +341,9 @@ export class FaultEditor {
     const edited = fault && this.#tryEdit({ acts: base.acts, fault }, change, refuse);
     if (!edited) return;
     // Only the edit of a selected fault has a horizon that covers the other faults.
-    const seen = edited.fault && !gesture.isNew ? horizon : Math.max(base.live.tick, edited.fault ? firstHorizon(edited.fault) : 0);
+    const isOfSelected = edited.fault !== null && !gesture.isNew;
+    const ownHorizon = edited.fault ? firstHorizon(edited.fault) : 0;
+    const seen = isOfSelected ? horizon : Math.max(base.live.tick, ownHorizon);
     if (!gesture.isNew) gesture.names.set(base.id, fault.acts[0]);
     await revisions.apply(gesture, { ...edited, acts: actsIn(edited.acts), horizon: seen });
     if (edited.fault && edited.start !== null) gesture.names.set(store.state.run.branch, edited.fault.acts[0]);
@@ -428,18 +426,6 @@ export class FaultEditor {
   /** @template T @param {string[]} acts of the shown run's cluster @param {(editor: RunEditor) => T} work */
   #edit(acts, work) {
     const link = linkOf({ .../** @type {Branch} */ (branchOf(this.#app.store.state)), acts }, null);
-    return this.#use((glue) => {
-      const editor = new glue.RunEditor(link);
-      try {
-        return work(editor);
-      } finally {
-        editor.free();
-      }
-    });
-  }
-
-  /** @template T @param {(glue: import("../../sim/engine.js").Glue) => T} work */
-  #use(work) {
-    return /** @type {Engine} */ (this.#engine).use(work);
+    return this.edits.edit(link, work);
   }
 }

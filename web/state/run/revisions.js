@@ -53,32 +53,37 @@ export class Revisions {
   /** The playhead keeps its tick. @param {object} gesture @param {Revision} revision of its base */
   async apply(gesture, { acts, start, words, horizon }) {
     const { run } = this.#store;
-    const [base, replaced, { shown, trap }] = [this.baseOf(gesture), this.#replaced(gesture), run.value];
-    if (!base || trap || (start === null && !replaced)) return;
-    if (start !== null && replaced?.branch.acts.join() === acts.join()) return;
-    this.#store.takeOver();
-    if (replaced) this.#actions.restoreHistory(base.run, replaced.stacks);
-    if (replaced) run.set({ branches: changeBranch(run.value.branches, base.id, { hasNewActs: replaced.base.hasNewActs ?? false }) });
+    const [base, replaced, { shown }] = [this.baseOf(gesture), this.#replaced(gesture), run.value];
+    const isUnchanged = start === null ? !replaced : replaced?.branch.acts.join() === acts.join();
+    if (!base || isUnchanged) return;
     this.#last = null;
-    let { id } = base;
-    if (start !== null) {
-      // After what it has played, the base has no marks and may yet get other actions. An edit has not played to its end.
-      const reached = base.edit ? shown : base.live;
-      const shared = reached.tick - Number(reached.step > 0);
-      const fork = forkBranch(base, run.nextBranch(), { tick: Math.min(start - 1, shared), step: 0 }, words);
-      const played = Math.max(playedOf(base), shown.tick);
-      const live = { tick: Math.max(horizon, played), step: 0 };
-      const branch = { ...fork, acts, live, edit: { played, horizon: live.tick } };
-      const history = this.#actions.historyOf(base.run);
-      this.#last = { gesture, branch, base: replaced?.base ?? base, stacks: { done: [...history.stacks.done], undone: [...history.stacks.undone] } };
-      run.set({ branches: [...changeBranch(run.value.branches, base.id, { hasNewActs: false }), branch] });
-      history.add({ branch: branch.id, at: shown, from: base.id, words, result: acts });
-      ({ id } = branch);
+    if (replaced) {
+      this.#actions.restoreHistory(base.run, replaced.stacks);
+      run.set({ branches: changeBranch(run.value.branches, base.id, { hasNewActs: replaced.base.hasNewActs ?? false }) });
     }
+    const { id } = start === null ? base : this.#add(gesture, replaced?.base ?? base, { acts, start, words, horizon });
     // Earlier versions are seldom shown again, and their checkpoints would add up.
     const lineage = lineageOf(run.value.branches, id);
     this.#seeker.sim?.dropCheckpoints(replaced ? [...lineage, { branch: replaced.branch.id, until: 0 }] : lineage);
     const isShown = await this.#seeker.go(id, { tick: shown.tick, step: 0 });
     if (replaced && isShown) run.set({ branches: run.value.branches.filter((branch) => branch.id !== replaced.branch.id) });
+  }
+
+  /** Adds the branch and its undo step. @param {object} gesture @param {Branch} base @param {Revision & { start: number }} revision */
+  #add(gesture, base, { acts, start, words, horizon }) {
+    const { run } = this.#store;
+    const { shown } = run.value;
+    // After what it has played, the base has no marks and may yet get other actions. An edit has not played to its end.
+    const reached = base.edit ? shown : base.live;
+    const shared = reached.tick - Number(reached.step > 0);
+    const fork = forkBranch(base, run.nextBranch(), { tick: Math.min(start - 1, shared), step: 0 }, words);
+    const played = Math.max(playedOf(base), shown.tick);
+    const live = { tick: Math.max(horizon, played), step: 0 };
+    const branch = { ...fork, acts, live, edit: { played, horizon: live.tick } };
+    const history = this.#actions.historyOf(base.run);
+    this.#last = { gesture, branch, base, stacks: { done: [...history.stacks.done], undone: [...history.stacks.undone] } };
+    run.set({ branches: [...changeBranch(run.value.branches, base.id, { hasNewActs: false }), branch] });
+    history.add({ branch: branch.id, at: shown, from: base.id, words, result: acts });
+    return branch;
   }
 }

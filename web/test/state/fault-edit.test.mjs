@@ -5,8 +5,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { makeParts, openPage } from "./node-page.mjs";
 import { snapped } from "../../pure/fault-edit/grid.js";
 import { actsOf, mergeLink } from "../../pure/link.js";
-import { Engine } from "../../sim/engine.js";
+import { Engine, EngineTrap } from "../../sim/engine.js";
 import { WorkerPool } from "../../sim/jobs.js";
+import { RunEdits } from "../../sim/run-edits.js";
 import { completeStrip } from "../../state/analysis/overview.js";
 import { listedBranches } from "../../state/branches.js";
 import { CurveJob } from "../../state/fault-edit/curve.js";
@@ -23,6 +24,9 @@ const RUN = `${CLUSTER}&act=${CUT}_450.heal_800.send.c0.hi&at=900`;
 async function until(condition) {
   for (const end = Date.now() + 30_000; !condition(); await sleep(2)) assert.ok(Date.now() < end, `never: ${condition}`);
 }
+
+/** The cluster follows a drag only if replays are quick, which must not depend on the machine. */
+const stopClock = (t) => t.mock.method(performance, "now", () => 0);
 
 async function edit(link = RUN, name = CUT) {
   const app = await openPage(link);
@@ -55,14 +59,13 @@ test("an edit keeps the later actions and the playhead, and its URL replays to t
   assert.deepEqual(session().before.preview.outcome, (await replayed(RUN, session().horizon)).run_outcome("g0"));
 });
 
-test("a drag is one undo step and one branch without a rail, although the cluster follows it", async () => {
-  const { editor, store, commands, acts, session, settled } = await edit();
+test("a drag is one undo step and one branch without a rail, although the cluster follows it", async (t) => {
+  stopClock(t);
+  const { editor, store, commands, acts, session } = await edit();
   const drag = editor.drag("move");
   for (const tick of [200, 100]) {
     drag.move(tick);
-    await settled();
-    // A slow machine leaves the cluster until the release.
-    await sleep(200);
+    await until(() => acts().startsWith(`${tick}.cut`) && commands.isIdle);
   }
   await drag.release();
   assert.equal(acts(), "100.cut.0-12_250.join.0-12_800.send.c0.hi");
@@ -75,15 +78,15 @@ test("a drag is one undo step and one branch without a rail, although the cluste
   assert.equal(session().fault.from, 100);
 });
 
-test("a cancelled drag leaves the run, its branches and Redo as they were", async () => {
-  const { editor, store, commands, acts, session, settled } = await edit();
+test("a cancelled drag leaves the run, its branches and Redo as they were", async (t) => {
+  stopClock(t);
+  const { editor, store, commands, acts, session } = await edit();
   await editor.set("length", 200);
   await commands.undo();
   const before = [acts(), store.state.run.branches.length, commands.redoable.words];
   const drag = editor.drag("end");
   drag.move(700);
-  await settled();
-  await sleep(200);
+  await until(() => acts().includes("700.join") && commands.isIdle);
   await drag.cancel();
   assert.deepEqual([acts(), store.state.run.branches.length, commands.redoable?.words], before);
   assert.equal(session().fault.until, 450);
@@ -278,6 +281,16 @@ test("a hundred edits take about as much memory as ten", async () => {
     sizes.push(seeker.sim.footprint.checkpoints + seeker.sim.footprint.memory);
   }
   assert.ok(sizes[99] < 1.5 * Math.max(...sizes.slice(0, 10)), `${sizes}`);
+});
+
+test("an instance that trapped in an edit is not called again", async () => {
+  const edits = await RunEdits.make();
+  assert.throws(() => edits.readTime("Lasts", "soon"), /expected a time/);
+  const trap = () => {
+    throw new WebAssembly.RuntimeError("unreachable");
+  };
+  assert.throws(() => edits.edit(RUN, trap), EngineTrap);
+  assert.throws(() => edits.readTime("Lasts", "1"), /already crashed/);
 });
 
 test("a drag snaps to a near edge, and otherwise to a round time after its origin", () => {
