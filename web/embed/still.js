@@ -95,7 +95,7 @@ function draw() {
   const problem = error || (still ? "" : sizeError("replicas", 9) || sizeError("clients", 8));
   if (problem && problem !== reported) report({ type: "failed", reason: problem });
   reported = problem;
-  const isUnknown = isFigure ? views[0] !== "cluster" || (!still && (tick !== 0 || isOn(query, "steps"))) : !still && tick !== 0;
+  const isUnknown = isFigure ? views[0] !== "cluster" || query.has("adjust") || (!still && (tick !== 0 || isOn(query, "steps"))) : !still && tick !== 0;
   const placeholder = isFigure ? caption.textContent || "Loading…" : `Press Play to open the run at ${tick ? secondsText(tick) : at}`;
   const note = !runInUrl() ? "This embed is empty" : problem || (isUnknown ? placeholder : "");
   if (!isFigure) leaveRoom();

@@ -110,6 +110,7 @@ export class EmbedController {
   /** Whether its only view is about many runs or is What happened, so that it does not play the run. */
   get hidesRun() {
     const { views } = this;
+    if (this.options.has("adjust")) return true;
     return views.length === 1 && (VIEWS[views[0]].hidesRun === true || views[0] === "what-happened");
   }
 
