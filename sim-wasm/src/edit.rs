@@ -1,5 +1,6 @@
 //! Exposes the edits of a run's faults, and the light replay that previews them. Each edit takes the run's share link.
 
+use engine::explain::edit::slider::{self, Adjustment};
 use engine::explain::edit::{self, Edit, outcome};
 use engine::ids::Tick;
 use engine::scenario::decode;
@@ -87,6 +88,21 @@ impl RunEditor {
 
     pub fn add(&self, action: &str, anchor: u32, to: u32) -> Result<JsValue, JsError> {
         to_js(&edit::add(&self.0, action, tick(anchor), tick(to))?)
+    }
+
+    /// Returns the slider of a figure with these `adjust` and `to` attributes.
+    pub fn slider(&self, adjust: &str, to: u32) -> Result<JsValue, JsError> {
+        to_js(&Adjustment::parse(&self.0, adjust)?.slider(to.into())?)
+    }
+
+    /// Returns the run at one value of that slider.
+    pub fn adjusted(&self, adjust: &str, value: u32) -> Result<JsValue, JsError> {
+        to_js(&Adjustment::parse(&self.0, adjust)?.at(value.into())?)
+    }
+
+    /// Returns the sliders that a figure of the run can have.
+    pub fn slider_offers(&self) -> Result<JsValue, JsError> {
+        to_js(&slider::offers(&self.0))
     }
 
     fn edit(&self, name: &str, change: Edit) -> Result<JsValue, JsError> {

@@ -38,6 +38,17 @@ export type Actor = "person"
   | "nemesis"
   | "settle";
 
+/** The run at one position of a slider. */
+export type Adjusted = {
+  /** Its URL, without the actions. */
+  cluster: string,
+  acts: string,
+  /** The last tick that it has in common with the author's run. Null if it is that run. */
+  shared: number | null,
+  /** Null for a setting. */
+  fault: FaultHandle | null,
+};
+
 /** One choice of a quiz. */
 export type Answer = {
   text: string,
@@ -763,6 +774,8 @@ export type ExperimentTable = {
 export type FaultHandle = {
   /** The actions that begin it, with their ticks. Any of them names it. */
   acts: Array<string>,
+  /** Names it in a figure's `adjust` and an experiment's `vary`, before `.start` or `.length`. */
+  key: string,
   /** Such as `Crash R0`. */
   label: string,
   /** Such as `crash`. */
@@ -887,6 +900,25 @@ export type Field = {
 
 /** Names with their values. */
 export type Fields = Array<[string, string]>;
+
+/** What the reader of a figure can drag. */
+export type FigureSlider = {
+  /** Such as `Length of the partition`. */
+  label: string,
+  /** The words before a value, such as `Partition of`. */
+  lead: string,
+  unit: FigureUnit,
+  min: number,
+  max: number,
+  /** The run's own value, or the end of the range that is nearest to it. */
+  start: number,
+  /** Whether it is a fault's length. */
+  is_length: boolean,
+};
+
+export type FigureUnit = "ticks"
+  | "ppm"
+  | "count";
 
 /** A seed that failed. */
 export type Finding = {
@@ -2607,6 +2639,10 @@ export type RunOutcome = {
   is_waiting: boolean,
   /** The acknowledged writes. */
   writes: number,
+  /** The replies to clients, apart from session registrations. */
+  replies: number,
+  /** The length of the run so far. */
+  ticks: number,
   /** The acknowledged ops that faults destroyed. Null after a violation, which reports its own loss. */
   lost_ops: number | null,
   view_changes: number,
@@ -2892,6 +2928,22 @@ export type SideVerdict = "commits-without-quorum"
   | "no-quorum"
   | "stalls"
   | "unknown";
+
+/** A slider that Share offers for a run. */
+export type SliderOffer = {
+  key: string,
+  label: string,
+  /** The ends of its range, as one would type them. */
+  min: string,
+  max: string,
+  /** Where a figure should stop, for the run to recover at any value. */
+  horizon: number,
+  /** Of a setting. */
+  topic: SettingTopic | null,
+  /** The actions that begin its fault. */
+  acts: Array<string>,
+  is_length: boolean,
+};
 
 export type SliderUnit = "percent"
   | "ticks"

@@ -115,12 +115,15 @@ export type ExperimentResults = {
 /** The methods of `RunEditor` in `sim-wasm`. */
 export type RunEditor = {
   add(action: string, anchor: number, to: number): Engine.Edited;
+  adjusted(adjust: string, value: number): Engine.Adjusted;
   end_at(name: string, end: number | null | undefined): Engine.Edited;
   fault(name: string): Engine.FaultHandle | null;
   free(): void;
   move_to(name: string, start: number): Engine.Edited;
   remove(name: string): Engine.Edited;
   repeat(name: string, times: number, every: number, in_turn: boolean): Engine.Edited;
+  slider(adjust: string, to: number): Engine.FigureSlider;
+  slider_offers(): Engine.SliderOffer[];
   start_at(name: string, start: number): Engine.Edited;
 };
 

@@ -4,11 +4,12 @@
 //! fragment, after the run's own keys. They are not part of the run.
 
 /// A test generates `web/pure/share/private-parameters.js` from this list.
-pub(crate) const PRIVATE_PARAMETERS: [&str; 22] = [
+pub(crate) const PRIVATE_PARAMETERS: [&str; 23] = [
     "note",
     "compare",
     "name",
     "vary",
+    "adjust",
     "base",
     "seeds",
     "ticks",

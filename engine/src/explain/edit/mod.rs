@@ -3,8 +3,10 @@
 
 mod input;
 pub mod outcome;
+pub(crate) mod quantity;
 mod rewrite;
 mod script;
+pub mod slider;
 #[cfg(test)]
 #[cfg(not(target_arch = "wasm32"))]
 mod tests;
@@ -53,8 +55,15 @@ pub enum Edit {
 pub struct FaultHandle {
     /// The actions that begin it, with their ticks. Any of them names it.
     pub acts: Vec<String>,
+    /// Names it in a figure's `adjust` and an experiment's `vary`, before `.start` or `.length`.
+    key: String,
     /// Such as `Crash R0`.
     label: String,
+    /// Such as `partition`.
+    #[serde(skip)]
+    pub(crate) noun: &'static str,
+    #[serde(skip)]
+    least_length: u64,
     /// Such as `crash`.
     verb: String,
     pub from: Tick,
@@ -95,15 +104,23 @@ pub struct Edited {
 #[must_use]
 pub fn fault_named(run: &Run, name: &str) -> Option<FaultHandle> {
     let script = Script::of(run);
-    Some(handle(run, script.named(name)?))
+    Some(handle(&script, script.named(name)?))
 }
 
-fn handle(run: &Run, fault: &ScriptedFault) -> FaultHandle {
-    let action = run.acts[fault.opens[0]].action;
-    let text = action.to_string();
+fn handle(script: &Script, fault: &ScriptedFault) -> FaultHandle {
+    let run = script.run;
+    let opener = run.acts[fault.opens[0]];
+    let (action, text) = (opener.action, opener.action.to_string());
+    let in_its_tick = script.faults().iter().filter(|it| it.from == fault.from);
     FaultHandle {
         acts: Vec::from_iter(fault.opens.iter().map(|&it| run.acts[it].to_string())),
+        key: match in_its_tick.count() {
+            1 => fault.from.0.to_string(),
+            _ => opener.to_string(),
+        },
         label: capitalised(action_summary(action)),
+        noun: noun(action.verb),
+        least_length: rewrite::least_length(action),
         verb: text.split('.').next().unwrap_or_default().into(),
         from: fault.from,
         until: fault.until,
@@ -111,17 +128,35 @@ fn handle(run: &Run, fault: &ScriptedFault) -> FaultHandle {
         is_partition: action.verb.fault() == Some(FaultKind::Cut),
         replicas: action.verb.victim().into_iter().collect(),
         can_rotate: run.cluster.replicas > 1 && action.verb.target().is_some(),
-        failover_ticks: run.knobs.heartbeat_wait_ticks + VIEW_CHANGE_TICKS,
+        failover_ticks: failover_ticks(run),
         lock: fault.lock,
+    }
+}
+
+fn failover_ticks(run: &Run) -> u32 {
+    run.knobs.heartbeat_wait_ticks + VIEW_CHANGE_TICKS
+}
+
+fn noun(verb: Verb) -> &'static str {
+    match verb {
+        Verb::Cut(_) | Verb::Mute(_) => "partition",
+        Verb::Clog(..) => "clog",
+        Verb::Send(..) => "write",
+        Verb::Crash(_) | Verb::Kill(_) => "crash",
+        Verb::Pause(_) => "pause",
+        Verb::Hang(..) => "disk stall",
+        Verb::FailRegion(..) => "region failure",
+        _ if verb.is_fault() => "fault",
+        _ => "action",
     }
 }
 
 /// Short enough for Undo, and without a clog's length, which an edit would outdate.
 fn subject(action: Action) -> String {
     match action.verb {
-        Verb::Clog(..) => "the clog".into(),
-        Verb::Cut(_) | Verb::Mute(_) => "the partition".into(),
-        Verb::Send(..) => "the write".into(),
+        Verb::Clog(..) | Verb::Cut(_) | Verb::Mute(_) | Verb::Send(..) => {
+            format!("the {}", noun(action.verb))
+        }
         verb => match (verb.victim(), verb.fault()) {
             (Some(id), Some(kind)) => format!("“R{id} {}”", kind.description().label),
             _ => format!("“{}”", action_summary(action)),

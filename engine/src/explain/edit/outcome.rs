@@ -18,6 +18,10 @@ pub struct Outcome {
     pub is_waiting: bool,
     /// The acknowledged writes.
     pub writes: u64,
+    /// The replies to clients, apart from session registrations.
+    pub replies: u64,
+    /// The length of the run so far.
+    pub ticks: u64,
     /// The acknowledged ops that faults destroyed. Null after a violation, which reports its own loss.
     pub lost_ops: Option<u64>,
     pub view_changes: u64,
@@ -45,6 +49,8 @@ pub fn outcome(sim: &Simulation) -> Outcome {
         wait,
         is_waiting,
         writes: totals.writes,
+        replies: record.activity.replies - record.activity.registrations,
+        ticks: sim.now().0,
         lost_ops: totals.lost_ops,
         view_changes: record.group_counters(sim.selected_group()).views_started,
         violation: record

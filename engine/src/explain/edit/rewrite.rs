@@ -113,6 +113,10 @@ impl<'a> Script<'a> {
         Self { run, faults }
     }
 
+    pub(super) fn faults(&self) -> &[ScriptedFault] {
+        &self.faults
+    }
+
     /// A `boot` names the crash that it ends. Of equal actions in one tick, only the last can have a length.
     pub(super) fn named(&self, name: &str) -> Option<&ScriptedFault> {
         let acts = &self.run.acts;

@@ -1,8 +1,10 @@
 //! Parses, formats and validates settings: fault rates, network parameters, and protocol timeouts and limits. A
 //! setting has the same name in URLs (`loss=0.02`) and in scripts (`set.loss.20000`).
 
+mod range;
 mod table;
 
+pub(crate) use range::{SettingRange, range_ends};
 pub use table::Setting;
 
 use vsr::ReplicaSet;

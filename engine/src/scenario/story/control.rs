@@ -10,7 +10,7 @@ use crate::scenario::link::defaults_for;
 use crate::scenario::mutations::parse_mutation;
 use crate::scenario::problem::Problem;
 use crate::scenario::run::Run;
-use crate::scenario::setting::{Setting, Syntax};
+use crate::scenario::setting::{Setting, SettingRange, Syntax};
 
 const SEED: &str = "seed";
 
@@ -66,18 +66,12 @@ impl CardInput {
         if text == SEED {
             return Some(input("Seed", vec![SEED], None));
         }
-        let (names, range) = text.split_at(text.find(|c: char| c.is_ascii_digit())?);
-        let settings: Vec<Setting> = names
-            .split([' ', ','])
-            .filter(|word| !["", "and", "from"].contains(word))
-            .map(Setting::from_name)
-            .collect::<Option<_>>()?;
-        let is_whole = |it: &Setting| matches!(it.syntax(), Syntax::Ticks(..) | Syntax::Number(..));
+        let SettingRange { settings, min, max } = SettingRange::parse(text).ok()?;
+        let is_whole = |it: &Setting| !it.is_probability();
         let first = settings.first().filter(|_| settings.iter().all(is_whole))?;
-        let (min, max) = range.split_once(" to ").or_else(|| range.split_once('-'))?;
         let slider = CardSlider {
-            min: first.parse_for_url(min.trim()).ok()?,
-            max: first.parse_for_url(max.trim()).ok()?,
+            min,
+            max,
             default: 0,
             is_duration: matches!(first.syntax(), Syntax::Ticks(..)),
         };
@@ -115,17 +109,10 @@ impl CardInput {
                 expected,
             ));
         }
-        for end in [min, max] {
-            let mut run = run.clone();
-            for setting in self.settings() {
-                setting.check(end)?;
-                setting.write(end, &mut run.values);
-            }
-            run.validate().map_err(|error| {
-                let found = format!("at the slider's end, {} is {}", error.what, error.found);
-                Problem::new(found, error.expected)
-            })?;
-        }
+        let settings = self.settings().collect();
+        let range = SettingRange { settings, min, max };
+        range.apply(run, min)?;
+        range.apply(run, max)?;
         Ok(())
     }
 }
