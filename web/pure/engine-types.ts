@@ -907,7 +907,7 @@ export type FigureSlider = {
   label: string,
   /** The words before a value, such as `Partition of`. */
   lead: string,
-  unit: FigureUnit,
+  unit: SliderUnit,
   min: number,
   max: number,
   /** The run's own value, or the end of the range that is nearest to it. */
@@ -915,10 +915,6 @@ export type FigureSlider = {
   /** Whether it is a fault's length. */
   is_length: boolean,
 };
-
-export type FigureUnit = "ticks"
-  | "ppm"
-  | "count";
 
 /** A seed that failed. */
 export type Finding = {

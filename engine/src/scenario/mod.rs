@@ -75,7 +75,7 @@ pub use seeds::seeds_from_text;
 pub use setting::Setting;
 #[doc(hidden)]
 pub use setting::fault_sources;
-pub(crate) use setting::{SettingRange, Syntax, Topic, range_ends};
+pub(crate) use setting::{SettingRange, SliderUnit, Syntax, Topic, range_ends};
 pub use stories::{BUILT_IN, BuiltIn};
 pub use story::{
     ActionButton, Answer, Card, Field, Formatted, ParsedStory, STORY_BYTES_MAX, Span, StoryProblem,

@@ -7,7 +7,7 @@ use super::quantity::FaultQuantity;
 use crate::error::InputError;
 use crate::scenario::duration::{duration_text, parse_duration};
 use crate::scenario::{
-    Run, Setting, SettingRange, Syntax, Topic, encode, excerpt_for_error, millionths_to_text,
+    Run, Setting, SettingRange, SliderUnit, Topic, encode, excerpt_for_error, millionths_to_text,
     range_ends, write_acts,
 };
 use crate::trace::labels::capitalised;
@@ -18,15 +18,6 @@ const HORIZON_MAX: u64 = 60_000;
 /// What a proposed range of a fault covers, unless the fault needs more.
 const SPAN_TICKS: u64 = 1000;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(test, derive(ts_rs::TS), ts(rename = "FigureUnit"))]
-#[serde(rename_all = "lowercase")]
-enum Unit {
-    Ticks,
-    Ppm,
-    Count,
-}
-
 /// What the reader of a figure can drag.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(test, derive(ts_rs::TS), ts(rename = "FigureSlider"))]
@@ -35,7 +26,7 @@ pub struct Slider {
     label: String,
     /// The words before a value, such as `Partition of`.
     lead: String,
-    unit: Unit,
+    unit: SliderUnit,
     min: u64,
     max: u64,
     /// The run's own value, or the end of the range that is nearest to it.
@@ -147,7 +138,7 @@ impl<'a> Adjustment<'a> {
                 (
                     quantity.label(),
                     lead,
-                    Unit::Ticks,
+                    SliderUnit::Ticks,
                     quantity.value_of(&quantity.fault),
                 )
             }
@@ -161,7 +152,7 @@ impl<'a> Adjustment<'a> {
                 (
                     label.clone(),
                     format!("{label} of"),
-                    unit_of(settings[0]),
+                    settings[0].slider_unit(),
                     Some(own),
                 )
             }
@@ -201,19 +192,11 @@ impl<'a> Adjustment<'a> {
     }
 }
 
-fn unit_of(setting: Setting) -> Unit {
-    match setting.syntax() {
-        Syntax::Ticks(..) => Unit::Ticks,
-        Syntax::Rate => Unit::Ppm,
-        _ => Unit::Count,
-    }
-}
-
-fn typed(unit: Unit, value: u64) -> String {
+fn typed(unit: SliderUnit, value: u64) -> String {
     match unit {
-        Unit::Ticks => duration_text(value).replace(' ', ""),
-        Unit::Ppm => millionths_to_text(value.try_into().unwrap_or(0)),
-        Unit::Count => value.to_string(),
+        SliderUnit::Ticks => duration_text(value).replace(' ', ""),
+        SliderUnit::Percent => millionths_to_text(value.try_into().unwrap_or(0)),
+        SliderUnit::Count => value.to_string(),
     }
 }
 
@@ -259,8 +242,8 @@ pub fn offers(run: &Run) -> Vec<SliderOffer> {
         (min < max).then(|| SliderOffer {
             key: quantity.key(),
             label: format!("{} at {}", quantity.label(), duration_text(from.0)),
-            min: typed(Unit::Ticks, min),
-            max: typed(Unit::Ticks, max),
+            min: typed(SliderUnit::Ticks, min),
+            max: typed(SliderUnit::Ticks, max),
             horizon: horizon(max + if quantity.is_length { from.0 } else { length }),
             topic: None,
             acts: quantity.fault.acts.clone(),
@@ -281,8 +264,8 @@ pub fn offers(run: &Run) -> Vec<SliderOffer> {
         Some(SliderOffer {
             key: setting.name().into(),
             label: setting.label().into(),
-            min: typed(unit_of(setting), min),
-            max: typed(unit_of(setting), max),
+            min: typed(setting.slider_unit(), min),
+            max: typed(setting.slider_unit(), max),
             horizon: horizon(last + longer + SPAN_TICKS / 2),
             topic: Some(setting.topic()),
             acts: Vec::new(),

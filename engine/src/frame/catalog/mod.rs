@@ -5,7 +5,7 @@ use vsr::collections::sort_by_key;
 use vsr::mutation::Mutation;
 
 use crate::oracle::Invariant;
-use crate::scenario::{Setting, Syntax, Topic, Values};
+use crate::scenario::{Setting, SliderUnit, Syntax, Topic, Values};
 use crate::trace::rule_summary;
 
 /// Section headings in display order, each with the ids of its protocol rules.
@@ -87,16 +87,6 @@ struct SettingEntry {
     value: String,
     /// Whether the `set` action can change this setting during a run.
     live: bool,
-}
-
-#[derive(Debug, Serialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
-#[serde(rename_all = "lowercase")]
-enum SliderUnit {
-    /// The value is in ppm.
-    Percent,
-    Ticks,
-    Count,
 }
 
 impl SettingEntry {

@@ -4,7 +4,7 @@
 mod range;
 mod table;
 
-pub(crate) use range::{SettingRange, range_ends};
+pub(crate) use range::{SettingRange, SliderUnit, range_ends};
 pub use table::Setting;
 
 use vsr::ReplicaSet;

@@ -67,7 +67,26 @@ impl SettingRange {
     }
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+#[cfg_attr(test, derive(ts_rs::TS))]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum SliderUnit {
+    /// The value is in ppm.
+    Percent,
+    Ticks,
+    Count,
+}
+
 impl Setting {
+    /// Of a numeric setting.
+    pub(crate) fn slider_unit(self) -> SliderUnit {
+        match self.syntax() {
+            Syntax::Ticks(..) => SliderUnit::Ticks,
+            Syntax::Rate => SliderUnit::Percent,
+            _ => SliderUnit::Count,
+        }
+    }
+
     /// Whether its values lie on a scale.
     pub(crate) fn is_numeric(self) -> bool {
         matches!(
