@@ -55,6 +55,8 @@ export interface PlaygroundOptions {
   ticks: string | number;
   /** What an experiment plots, such as `availability` or `failover`. */
   measure: string;
+  /** What the reader of a figure drags: `heartbeat-wait=1s..6s`, or `300.length=0.1s..10s` for the fault at tick 300. It needs `to`. */
+  adjust: string;
   /** The second run, shown side by side: a share URL, or the keys that differ. */
   compare: string;
   /** The consensus group to show, such as `meta`. */

@@ -73,12 +73,11 @@ export type Packet = {
 /** Versions of one run to replay. Each has all its actions, and they differ only after tick `shared`. */
 export type VariantsOrder = {
   kind: "variants";
-  /** The run's link without actions. */
-  cluster: string;
   shared: number;
   horizon: number;
   group: string;
-  variants: { value: number; acts: string }[];
+  /** `cluster` is the run's link without its actions. */
+  variants: { value: number; cluster: string; acts: string }[];
   /** Replaces the engine's memory limit. */
   mebibytes: number | null;
   /** Asks for Overview's summary too, and for the service during the fault that these actions begin. */
@@ -87,7 +86,7 @@ export type VariantsOrder = {
 export type VariantReport =
   | { kind: "replayed"; value: number; outcome: Engine.RunOutcome; strip: Engine.Strip | undefined; service: string | undefined }
   | Extract<Engine.Report, { kind: "over" | "refused" }>;
-/** A start or a length, in ticks. It has no outcome if the fault has no room for it. */
+/** A value of a slider. It has no outcome if the run does not allow it. */
 export type CurvePoint = { value: number; outcome: Engine.RunOutcome | null };
 
 /** The request that starts a worker job. The engine validates it. */

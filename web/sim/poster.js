@@ -4,6 +4,8 @@ import { measureIn, parseExperiment } from "../pure/analysis/experiment.js";
 import { BUGS, bugRun, seedCount, TICKS } from "../pure/bugs/ladder.js";
 import { comparisonOf } from "../pure/comparison.js";
 import { isOn } from "../pure/embed-options.js";
+import { ADJUST_HEIGHT, readAdjustOptions } from "../pure/fault-edit/adjust.js";
+import { drawAdjustFigure } from "../pure/fault-edit/figure.js";
 import { crashJob, drawCrashGrid, NO_CRASHES, withReport } from "../pure/figure/crash-grid.js";
 import { drawDistribution, measureError } from "../pure/figure/distribution.js";
 import { mergeLink, valueIn } from "../pure/link.js";
@@ -27,6 +29,7 @@ import { cuedTable, parseTable } from "../pure/table/choice.js";
 import { parseRange } from "../pure/timeline/range.js";
 import { drawWhatHappened } from "../pure/what-happened/picture.js";
 import { requestOf, subjectError } from "../pure/what-happened/request.js";
+import { replayAdjusted } from "./adjusted.js";
 import { withCacheFaults } from "./frames.js";
 import { packetsOf } from "./packets.js";
 import { replayCardPicture, replayPicture } from "./pictures.js";
@@ -70,6 +73,7 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   const [theirs, ours] = [link, glue.default_link()].map((it) => valueIn(it, "epoch"));
   if (theirs !== null && theirs !== ours)
     throw new Error(`the URL is from epoch ${theirs}, and this engine is epoch ${ours}. Save an image from Share instead`);
+  if (options.has("adjust")) return posterOf([adjustable(glue, link, options)], null, { ...form, height: sizeIn(options, "height", ADJUST_HEIGHT) });
   const views = figureViews(options);
   if (views.join() === "what-happened") {
     const result = tell({ glue, link, options, figure }, at);
@@ -116,6 +120,13 @@ function editor(glue, exercise) {
   const info = catalog.find(({ name }) => name === rule);
   if (!info) throw new Error(`there is no rule "${rule}". Use one of ${catalog.map(({ name }) => name).join(", ")}`);
   return { draw: (form) => drawExercise(info, start ?? info.start, form) };
+}
+
+/** @param {Glue} glue @param {string} link @param {URLSearchParams} query @returns {Pane} */
+function adjustable(glue, link, query) {
+  const options = readAdjustOptions(query);
+  const shown = replayAdjusted(glue, link, options);
+  return { draw: (form) => drawAdjustFigure(shown, options, form).layers.join("") };
 }
 
 /** @param {URLSearchParams} options @param {string} key @param {number} usual */

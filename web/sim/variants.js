@@ -1,5 +1,5 @@
 /**
- * Replays versions of a run from a tick that they share, for the preview of an edit and for a fault's curve. It is
+ * Replays versions of a run from a tick that they share, for the preview of an edit and for a curve. It is
  * JavaScript, unlike the other jobs, because the engine cannot copy its own memory.
  */
 
@@ -42,26 +42,26 @@ export class VariantReplayer {
   }
 
   /** @param {VariantsOrder} order @returns {AsyncGenerator<VariantReport | null>} null after each chunk */
-  async *replay({ cluster, shared, horizon, group, variants, lanes, mebibytes }) {
+  async *replay({ shared, horizon, group, variants, lanes, mebibytes }) {
     this.#source ??= await this.#instantiate();
     const { glue, memory } = this.#source;
-    const [{ acts: first }] = variants;
-    const pastOf = (/** @type {Playground} */ run) => `${cluster} ${actsUpTo(actsIn(first), run.tick())}`;
-    const known = this.#checkpoint;
-    const isValid = known !== null && known.handle.tick() <= horizon && known.past === pastOf(known.handle);
-    if (!isValid) known?.handle.free();
-    const handle = isValid ? known.handle : glue.Playground.preview(mergeLink(cluster, { act: first || null }));
-    if (mebibytes !== null) handle.set_memory_limit(mebibytes);
-    handle.plan(first);
-    let refusal = isValid && handle.tick() >= shared - SLACK_TICKS ? undefined : yield* advance(handle, Math.min(shared, horizon));
-    this.#checkpoint = { handle, past: pastOf(handle) };
-    for (const { value, acts } of refusal ? [] : variants) {
+    let refusal;
+    for (const { value, cluster, acts } of variants) {
+      const pastOf = (/** @type {Playground} */ run) => `${cluster} ${actsUpTo(actsIn(acts), run.tick())}`;
+      const known = this.#checkpoint;
+      const isValid = known !== null && known.handle.tick() <= horizon && known.past === pastOf(known.handle);
+      if (!isValid) known?.handle.free();
+      const handle = isValid ? known.handle : glue.Playground.preview(mergeLink(cluster, { act: acts || null }));
+      if (mebibytes !== null) handle.set_memory_limit(mebibytes);
+      handle.plan(acts);
+      if (!isValid || handle.tick() < shared - SLACK_TICKS) refusal = yield* advance(handle, Math.min(shared, horizon));
+      this.#checkpoint = { handle, past: pastOf(handle) };
+      if (refusal) break;
       if (!this.#fork || this.#fork.isOversized(memory)) {
         const other = await this.#instantiate();
         this.#fork = new Fork(other.glue.Playground, other.memory);
       }
       const copy = this.#fork.copy({ handle, memory });
-      copy.plan(acts);
       refusal = yield* advance(copy, horizon);
       if (refusal) break;
       const outcome = copy.run_outcome(group);

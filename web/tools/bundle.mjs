@@ -12,7 +12,7 @@ import { build } from "esbuild";
 const web = fileURLToPath(new URL("../", import.meta.url));
 /** Lazy modules that an embed never loads. */
 const PAGE_ONLY =
-  /(free-play\/free-play|editor\/editor(-screen)?|share\/(share-dialog|clip|figure-maker|task-figure)|timeline\/list|bugs\/(find-bugs|probability-strip)|(learn|presenter|settings|faults)\/[\w-]+|details\/runs|shell\/(earlier|help-dialog)|panel-query)\.js$/;
+  /(free-play\/free-play|editor\/editor(-screen)?|share\/(share-dialog|clip|run-figure|task-figure)|timeline\/list|bugs\/(find-bugs|probability-strip)|(learn|presenter|settings|faults)\/[\w-]+|details\/runs|shell\/(earlier|help-dialog)|panel-query)\.js$/;
 
 /**
  * An embed's lazy modules share a few chunks, so that a figure needs few requests and the copy for embeds only has few
@@ -25,6 +25,7 @@ const EMBED_CHUNKS = {
   story: /(challenge\/open|figure-answers|stage\/(quorums|pair)|data\/send|logs\/logs|story\/[\w-]+)\.js$/,
   rule: /write-rule\.js$/,
   figures: /(figure-views|what-happened-view)\.js$/,
+  adjust: /adjust-view\.js$/,
   messages: /timeline\/messages\.js$/,
   tasks: /timeline\/tasks\.js$/,
 };

@@ -21,9 +21,8 @@ const ACKED = ".*ack(nowledg)?ed";
 const ALL_COMMITTED = "R0: hi, committed; R1: hi, committed; R2: hi, committed";
 
 const answer = (name) => (page, id) => frameOf(page, `#${id}`).getByRole("button", { name }).click();
-const slide = (key) => (page, id) => page.locator(`#${id} ~ label input`).press(key);
-const nextStep = (page, id) => frameOf(page, `#${id}`).getByRole("slider").press("ArrowRight");
-const firstSeed = (page, id) => frameOf(page, `#${id}`).getByRole("slider").press("Home");
+const slide = (key) => (page, id) => frameOf(page, `#${id}`).getByRole("slider").press(key);
+const nextStep = slide("ArrowRight");
 
 /** By figure: words of the prose or of a step's sentence, what must be drawn there, and the control that leads there. */
 const CLAIMS = {
@@ -68,9 +67,9 @@ const CLAIMS = {
       ["“plum” is gone", "C2: “plum” missing"],
     ],
     cost: [
-      ["The outage lasts as long as the timeout", "all: .*3\\.\\d s, !.*registration.*, !down; R0: crashed; R1: .*view 1"],
-      ["another timeout", "all: .*1\\.\\d s; R0: crashed", slide("Home")],
-      ["another timeout", "all: .*6\\.\\d s; R0: crashed", slide("End")],
+      ["The outage lasts as long as the timeout", "all: .*timeout of 3 s.*, .*longest wait is 3\\.\\d+ s., !down; R0: crashed; R1: .*view 1"],
+      ["Drag it to see another", "all: .*timeout of 1 s.*, .*longest wait is 1\\.\\d+ s.; R0: crashed", slide("Home")],
+      ["Drag it to see another", "all: .*timeout of 6 s.*, .*longest wait is 6\\.\\d+ s.; R0: crashed", slide("End")],
     ],
   },
   "simulation.html": {
@@ -84,6 +83,10 @@ const CLAIMS = {
       ["In 15 of the 54", "all: 54 crashes. 15 failed", (page) => page.getByLabel("Plant a bug: ack before fsync").check()],
     ],
     ticks: [["is due in tick 22", "all: tick, 20, 22, Request, Prepare, PrepareOk, Reply, !.*\\d m?s.*; R0: .*commits “hi”"]],
+    "partition-length": [
+      ["to 6.9 s", "all: .*Partition of 4.2 s.*, .*longest wait is 6\\.9\\d? s., .*: no view change.*"],
+      ["falls to 5.1 s", "all: .*Partition of 10 s.*, .*longest wait is 5\\.1\\d? s., .*: 1 view change.*; R1: .*view 1", slide("End")],
+    ],
     order: [
       ["Two tasks are ready", "all: R0 pump, stores “pear” in g1, disk result, ready, holds .*lock.*, !running"],
       ["finishes, and unlocks g1", "all: finished, in poll 2, disk result ×2|2 messages, !holds .*, !fails", answer("Finish storing")],
@@ -104,7 +107,7 @@ const CLAIMS = {
     ],
     search: [
       ["many of the 120 seeds fail", "all: [3-9]\\d of 120 clusters lost an acknowledged write."],
-      ["In seed 17, the first square", "all: .*write.*acknowledged.*lost, .*cut off.*|R0 cut from.*", firstSeed],
+      ["In seed 17, the first square", "all: .*write.*acknowledged.*lost, .*cut off.*|R0 cut from.*", slide("Home")],
     ],
     lost: [["while only R0 has a copy", "all: .*“fig”.*lost.*, .*M25.*, .*I4.*, fig, committed, no copy"]],
     rule: [],

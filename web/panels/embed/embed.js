@@ -46,6 +46,7 @@ import { embedStyles } from "./styles.js";
 /** The names in `PICTURES`, which only a figure downloads. */
 const PICTURE_VIEWS = ["clients", "charts", "messages", "executor", "logs"];
 const figureView = lazy("the figure", () => import("./figure-views.js"));
+const adjustView = lazy("the figure", () => import("../fault-edit/adjust-view.js"));
 const whatHappened = lazy("What happened", () => import("./what-happened-view.js"));
 /** @type {Record<string, typeof figureView | undefined>} */
 const LAZY_VIEWS = {
@@ -82,6 +83,7 @@ export class Embed extends Panel {
       const code = this.#controller.isFigure && PICTURE_VIEWS.includes(view) ? figureView : LAZY_VIEWS[view];
       code?.preload().catch(() => {});
     }
+    if (this.#controller.options.has("adjust")) adjustView.preload().catch(() => {});
     hasCardPictures(runInUrl())
       .then((isNeeded) => (isNeeded ? cardPicture.preload() : undefined))
       .catch(() => {});
@@ -122,6 +124,10 @@ export class Embed extends Panel {
     if (state.run.phase === "loading" || !controller || this.#isCovered) return nothing;
     const { options, exactReplay } = controller;
     const views = this.#views();
+    if (options.has("adjust") && !state.notices.broken) {
+      const view = html`<vsr-adjust-view .app=${app} .query=${String(options)} .link=${controller.opened?.link ?? ""}></vsr-adjust-view>`;
+      return html`<main class="views">${adjustView(view)}</main>${this.#writtenRules()}`;
+    }
     if (controller.isFigure) return this.#figure(controller);
     const isFree = isFreeRun(state.story.caption, state.run.beside !== null);
     const { controls, faults: named, hasSend } = embedControls(options, outlineOf(branchOf(state)?.telling), isFree);

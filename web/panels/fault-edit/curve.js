@@ -135,7 +135,7 @@ export class FaultCurve extends Panel {
     const drawing = this.#size.width > 0 ? drawCurve({ points, grid, measure, title, value, current }, { ...this.#size, colours: PAGE_COLOURS }) : null;
     if (drawing) this.#valueAt = drawing.valueAt;
     const nudge = (/** @type {KeyboardEvent} */ event) => {
-      const ends = { Home: grid.from + grid.spacing, End: grid.to }[event.key];
+      const ends = { Home: grid.least, End: grid.to }[event.key];
       if (ends) event.preventDefault();
       const ticks = nudgeOf(event);
       if (ends || ticks) void editorOf(this.app).set(this.#grip, ends ?? (value ?? grid.to) + ticks, true);

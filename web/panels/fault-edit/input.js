@@ -1,6 +1,5 @@
 /** What the timeline's handle, the curve and the fields share: the keys that nudge, and Escape during a drag. */
 
-/** @import { Drag } from "../../state/fault-edit/editor.js" */
 /** @import { Follower } from "../timeline/gestures.js" */
 
 /** @type {Record<string, number | undefined>} */
@@ -17,7 +16,7 @@ export function nudgeOf(event) {
   return direction * (event.altKey ? 1 : event.shiftKey ? 100 : 10);
 }
 
-/** @param {Drag} drag @param {(x: number) => number} valueAt @returns {Follower} */
+/** @param {{ move(value: number): void, release(): unknown, cancel(): unknown }} drag @param {(x: number) => number} valueAt @returns {Follower} */
 export function follower(drag, valueAt) {
   const listening = new AbortController();
   const end = (/** @type {boolean} */ isCancelled) => {

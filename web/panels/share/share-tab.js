@@ -31,7 +31,7 @@ import { puzzleChoice, puzzleStyles } from "./puzzle.js";
  */
 
 const clip = lazy("the clip export", () => import("./clip.js"));
-const figure = lazy("the figure editor", () => import("./figure-maker.js"));
+const figure = lazy("the figure editor", () => import("./run-figure.js"));
 const taskFigure = lazy("the figure editor", () => import("./task-figure.js"));
 
 const TASK_FIGURE_HINT = "What this tab shows, on your page’s background.";
@@ -77,7 +77,7 @@ export const PARTS = {
     render: (app) =>
       sharesTask(app.store.state)
         ? taskFigure(html`<vsr-task-figure .app=${app}></vsr-task-figure>`)
-        : figure(html`<vsr-figure-maker .app=${app}></vsr-figure-maker>`),
+        : figure(html`<vsr-run-figure .app=${app}></vsr-run-figure>`),
   },
 };
 

@@ -1,4 +1,4 @@
-/** Share's Figure for a tab of Find bugs: a preview of what the tab shows, and the code to paste. */
+/** Share's Figure for a tab of Find bugs: a preview of what the tab shows, and the code to paste. A subclass may propose another figure. */
 
 import { css, html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
@@ -49,7 +49,8 @@ export class TaskFigure extends Panel {
       .wide {
         flex: 1 1 100%;
       }
-      input[type="number"] {
+      input[type="number"],
+      input.short {
         width: 5.5em;
       }
       p,
@@ -83,8 +84,13 @@ export class TaskFigure extends Panel {
     return [jobs.forms.experiment?.distribution, jobs.experimentState?.table.lead];
   }
 
+  /** What is wrong with the author's fields. There is no code meanwhile. */
+  get mistake() {
+    return "";
+  }
+
   /** @returns {Figure | null} */
-  #ofTask() {
+  proposal() {
     const { route, jobs, run } = this.state;
     const { exercise, planted, plantedSweep, crashes, experimentState } = jobs;
     if (route.task === "rule") return ruleFigure(exercise, this.app.jobs.get(RuleChecker).draftOf(exercise));
@@ -101,11 +107,11 @@ export class TaskFigure extends Panel {
 
   /** @returns {(Figure & { poster: string }) | null} with the author's choices, and the name of its poster */
   #figure() {
-    const figure = this.#ofTask();
+    const figure = this.proposal();
     if (!figure) return null;
     const link = mergeLink(figure.link, { epoch: valueIn(this.app.now.link(), "epoch") });
     const height = this.#height || figure.height;
-    const poster = posterName(this.state.route.task, [link, figure.query, height].join());
+    const poster = posterName(figure.query.has("adjust") ? "adjust" : this.state.route.task, [link, figure.query, height].join());
     return { ...figure, link, height, poster, caption: this.#caption.trim() || figure.caption };
   }
 
@@ -116,30 +122,37 @@ export class TaskFigure extends Panel {
     const { link, query, height } = figure;
     const theme = document.documentElement.dataset.theme ?? "";
     const preview = fragmentForm(`embed.html?figure=1&${query}&theme=${theme}#${link}`);
-    const code = this.#code(figure);
+    const [code, error] = [this.mistake ? "" : this.#code(figure), this.mistake || this.#error];
     const redraw = () => this.requestUpdate();
     const note = isElement(this.#format) ? posterNote(this.#savedPoster, figure.poster) : "";
     return html`<vsr-public-address @change=${redraw}></vsr-public-address>
       <div class="columns">
         ${keyed(preview, html`<iframe class="preview" name=${frameName(preview)} src=${preview} title="Preview" height=${height}></iframe>`)}
         <div>
-          ${this.#fields(figure)} ${this.#error ? html`<p role="alert">${this.#error}</p>` : nothing}
+          ${this.#fields(figure)} ${error ? html`<p role="alert">${error}</p>` : nothing}
           <p class="soft">${FORMATS[this.#format].hint}</p>
           <vsr-embeds-copy posters @change=${redraw}></vsr-embeds-copy>
           ${codeField(code)}
         </div>
       </div>
       <div class="row copy">
-        <button @click=${() => this.#savePoster(figure)}>Save poster</button>
-        <button class="main" @click=${() => this.#copy(code)}>Copy code</button>
+        <button ?disabled=${!code} @click=${() => this.#savePoster(figure)}>Save poster</button>
+        <button class="main" ?disabled=${!code} @click=${() => this.#copy(code)}>Copy code</button>
         <span role="status"><span>${this.#message}</span> <span class="soft">${note}</span></span>
       </div>`;
   }
 
-  /** @param {Figure} figure */
-  #fields({ query, caption, height }) {
+  /** @param {Figure} figure @returns {unknown} the fields that change the proposal */
+  ownFields({ query }) {
     const measure = query.get("measure");
     const setMeasure = (/** @type {string} */ distribution) => this.app.store.jobs.fillForm("experiment", { distribution });
+    const measures = Object.entries(METRICS).map(([name, { label }]) => [name, label]);
+    return measure ? select("Measure", measures, measure, (value) => this.edit(setMeasure, value)) : nothing;
+  }
+
+  /** @param {Figure} figure */
+  #fields(figure) {
+    const { caption, height } = figure;
     const setFormat = (/** @type {string} */ format) => {
       this.#format = /** @type {keyof typeof FORMATS} */ (format);
     };
@@ -149,31 +162,30 @@ export class TaskFigure extends Panel {
     const setCaption = (/** @type {string} */ text) => {
       this.#caption = text;
     };
-    const measures = Object.entries(METRICS).map(([name, { label }]) => [name, label]);
     return html`<div class="fields">
-      ${measure ? select("Measure", measures, measure, (value) => this.#edit(setMeasure, value)) : nothing}
-      ${select("Format", FORMAT_CHOICES, this.#format, (value) => this.#edit(setFormat, value))}
+      ${this.ownFields(figure)}
+      ${select("Format", FORMAT_CHOICES, this.#format, (value) => this.edit(setFormat, value))}
       <label>Height
-        <input type="number" min=${HEIGHT.min} max=${HEIGHT.max} step="10" .value=${live(String(height))} @change=${(/** @type {Event} */ event) => this.#edit(setHeight, typed(event))} />
+        <input type="number" min=${HEIGHT.min} max=${HEIGHT.max} step="10" .value=${live(String(height))} @change=${(/** @type {Event} */ event) => this.edit(setHeight, typed(event))} />
       </label>
       <label class="wide">Text alternative
-        <input type="text" dir="auto" maxlength=${ALTERNATIVE_MAX} .value=${caption} @change=${(/** @type {Event} */ event) => this.#edit(setCaption, typed(event))} />
+        <input type="text" dir="auto" maxlength=${ALTERNATIVE_MAX} .value=${caption} @change=${(/** @type {Event} */ event) => this.edit(setCaption, typed(event))} />
       </label>
     </div>`;
   }
 
   /** @param {(value: string) => void} set @param {string} value */
-  #edit(set, value) {
+  edit(set, value) {
     set(value);
     [this.#message, this.#error] = ["", ""];
     this.requestUpdate();
   }
 
   /** @param {Figure} figure */
-  #code({ link, query, height, caption }) {
+  #code({ link, query, height, caption, page: own }) {
     const options = new URLSearchParams({ figure: "1", ...Object.fromEntries(query), height: String(height), caption });
     const isCrashes = query.has("from");
-    const page = isCrashes ? `?view=crashes#${mergeLink(link, { at: query.get("from") })}` : `?${query}#${link}`;
+    const page = own ?? (isCrashes ? `?view=crashes#${mergeLink(link, { at: query.get("from") })}` : `?${query}#${link}`);
     return figureCode(this.#format, {
       ...frameSource(new URL(`embed.html?${options}#${link}`, location.href).href),
       page: embedUrl(new URL(FRONT_PAGE + page, location.href).href),

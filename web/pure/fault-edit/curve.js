@@ -1,14 +1,15 @@
-/** Draws one measure of a run for each start or length of a fault, with the knob of its slider. */
+/** Draws one measure of a run for each value of a setting, or each start or length of a fault, with the knob of its slider. */
 
 import { BOLD, halo, line, round, tag, textWidth } from "../draw/svg.js";
 import { counted, countText, secondsText } from "../format.js";
 import { FAULT, hueIndex } from "../stage/palette.js";
 import { box, label } from "../strip/marks.js";
 import { axisTicks } from "../strip/time.js";
-import { roundAbove } from "./grid.js";
+import { onGrid, roundAbove, valueText } from "./grid.js";
 import { isHarmed } from "./measures.js";
 
 /** @import { Colours } from "../strip/marks.js" */
+/** @import { Point } from "../timeline/types.js" */
 /** @import { CurvePoint, RunOutcome } from "../types.js" */
 /** @import { Grid } from "./grid.js" */
 /** @import { Measure } from "./measures.js" */
@@ -21,6 +22,7 @@ import { isHarmed } from "./measures.js";
  * @property {string} title of the slider's axis
  * @property {number | null} value of the knob; null if the fault never ends
  * @property {{ value: number, outcome: RunOutcome } | null} current the run's own point
+ * @property {boolean} [isAlone] whether no table stands beside it, so that it has to label that point, and a heading names its measure
  * @typedef {{ value: number, left: number, right: number, outcome: RunOutcome | null }} Step
  * @typedef {{ left: number, right: number, count: number | undefined, exactStart: number | null }} Region has one
  *   number of view changes. Its start is exact if the tick before it was replayed too
@@ -33,6 +35,9 @@ const KNOB_RADIUS = 10;
 const TEXT_SIZE = 12;
 /** This near to the start of a region, the slider snaps to it. */
 const EDGE_PIXELS = 5;
+/** Above the highest point, for its label. */
+const VALUE_ROOM = 20;
+const AXIS_LABEL_WIDTH = 70;
 const CENTRED = { "text-anchor": "middle" };
 
 /**
@@ -40,14 +45,14 @@ const CENTRED = { "text-anchor": "middle" };
  * @param {{ width: number, height: number, colours: Colours }} form
  * @returns {{ layers: string[], valueAt: (x: number) => number }} only the last layer changes in a drag
  */
-export function drawCurve({ points, grid, measure, title, value, current }, { width, height, colours }) {
+export function drawCurve({ points, grid, measure, title, value, current, isAlone }, { width, height, colours }) {
   const [left, right, top, base] = [MARGIN.left, width - MARGIN.right, MARGIN.top, height - MARGIN.bottom];
   const span = grid.to - grid.from;
   const x = (/** @type {number} */ ticks) => left + (right - left) * Math.min(1, Math.max(0, (ticks - grid.from) / span));
   const amounts = [...points, current].map((point) => (point?.outcome && measure.of(point.outcome)) ?? 0);
   const step = roundAbove(Math.max(...amounts) / 4);
   const most = step * Math.max(1, Math.ceil(Math.max(...amounts) / step));
-  const y = (/** @type {number} */ amount) => base - ((base - top) * amount) / most;
+  const y = (/** @type {number} */ amount) => base - ((base - top - (isAlone ? VALUE_ROOM : 0)) * amount) / most;
   // Each point holds up to the next, so that a change is drawn at the first value that has it.
   const steps = points.map((point, index) => ({
     value: point.value,
@@ -60,32 +65,40 @@ export function drawCurve({ points, grid, measure, title, value, current }, { wi
     return line(`M${left} ${round(y(amount))}H${right}`, colours.rule, 1) + label(left - 6, y(amount), text, TEXT_SIZE, colours.soft, { "text-anchor": "end" });
   });
   const track = base + TRACK_GAP;
-  const ticks = axisTicks(grid.from, grid.to, right - left).map(({ tick, text }) => label(x(tick), track + 18, text, TEXT_SIZE, colours.soft, CENTRED));
+  const ticks = axisOf(grid, right - left).map(({ tick, text }) => label(x(tick), track + 18, text, TEXT_SIZE, colours.soft, CENTRED));
   const regions = regionsOf(steps);
   const knob = x(value ?? grid.to);
   const plot = [
-    drawRegions(regions, top, base, colours),
+    drawRegions(regions, grid.unit, top, base, colours),
     ...levels,
     ...steps.map((it) => (it.outcome && isHarmed(it.outcome) ? drawHarm(it, base, colours) : "")),
     line(pathOf(steps, measure, y), colours.ink, 2, { class: "values" }),
     box({ left, right, y: track, height: 6 }, { fill: colours.rule }),
     ...ticks,
-    label(0, track + 33, measure.label, TEXT_SIZE, colours.soft),
-    label(width, track + 33, title, TEXT_SIZE, colours.ink, { ...BOLD, "text-anchor": "end" }),
+    isAlone ? "" : label(0, track + 33, measure.label, TEXT_SIZE, colours.soft),
   ];
+  const point = current && { x: x(current.value), y: y(measure.of(current.outcome) ?? 0) };
   const slider = [
+    label(isAlone ? (left + right) / 2 : width, track + 33, title, TEXT_SIZE, colours.ink, { ...BOLD, "text-anchor": isAlone ? "middle" : "end" }),
     box({ left, right: knob, y: track, height: 6 }, { fill: FAULT.fill }),
-    current ? drawCurrent(x(current.value), y(measure.of(current.outcome) ?? 0), track, colours) : "",
+    point ? drawCurrent(point, track, colours) : "",
+    point && isAlone ? drawValue(measure.text(current.outcome), point, { left, right }, colours) : "",
     tag("circle", { class: "knob", cx: knob, cy: track, r: KNOB_RADIUS, fill: FAULT.fill, stroke: colours.ink, "stroke-width": 1.5 }),
     line(`M${round(knob - 2.5)} ${track - 3.5}l-3.5 3.5 3.5 3.5m5-7 3.5 3.5-3.5 3.5`, FAULT.ink, 1.5),
   ];
   const valueAt = (/** @type {number} */ place) => {
     const edge = regions.find((region) => Math.abs(region.left - place) <= EDGE_PIXELS && region.exactStart)?.exactStart;
-    if (edge) return edge;
-    const steps = Math.round((span * Math.min(1, (place - left) / (right - left))) / grid.spacing);
-    return grid.from + Math.max(1, steps) * grid.spacing;
+    return edge ?? onGrid(grid, grid.from + (span * (place - left)) / (right - left));
   };
   return { layers: [plot.join(""), slider.join("")], valueAt };
+}
+
+/** @param {Grid} grid @param {number} width @returns {{ tick: number, text: string }[]} */
+function axisOf({ from, to, unit }, width) {
+  if (unit === "ticks") return axisTicks(from, to, width);
+  const step = roundAbove(((to - from) * AXIS_LABEL_WIDTH) / width);
+  const values = Array.from({ length: Math.floor(to / step) - Math.ceil(from / step) + 1 }, (_, index) => (Math.ceil(from / step) + index) * step);
+  return values.map((tick) => ({ tick, text: valueText(unit, tick) }));
 }
 
 /** @param {Step[]} steps @param {Measure} measure @param {(amount: number) => number} y */
@@ -111,12 +124,12 @@ function regionsOf(steps) {
   return regions;
 }
 
-/** Names each above the plot, where it has room. @param {Region[]} regions @param {number} top @param {number} base @param {Colours} colours */
-function drawRegions(regions, top, base, colours) {
+/** Names each above the plot, where it has room. @param {Region[]} regions @param {Grid["unit"]} unit @param {number} top @param {number} base @param {Colours} colours */
+function drawRegions(regions, unit, top, base, colours) {
   const drawn = regions.map(({ left, right, count, exactStart }, index) => {
     const hue = count === undefined ? colours.soft : colours.views[hueIndex(count)];
     const name = count ? counted(count, "view change") : "no view change";
-    const exact = exactStart === null ? [] : [`${name} from ${secondsText(exactStart)}`];
+    const exact = exactStart === null ? [] : [`${name} from ${unit === "ticks" ? secondsText(exactStart) : valueText(unit, exactStart)}`];
     const texts = count === undefined ? ["no room"] : [...exact, name, ...(count ? [String(count)] : [])];
     // The first and the last label may use the margins.
     const [least, most] = [index === 0 ? 0 : left + 3, right + (index === regions.length - 1 ? MARGIN.right : -2)];
@@ -133,8 +146,15 @@ function drawRegions(regions, top, base, colours) {
 const drawHarm = ({ left, right }, base, colours) =>
   tag("rect", { class: "harm", x: left, y: base, width: Math.max(2, right - left), height: 5, fill: colours.bad });
 
-/** @param {number} x @param {number} y @param {number} track @param {Colours} colours */
-function drawCurrent(x, y, track, colours) {
+/** @param {string} text @param {Point} point @param {{ left: number, right: number }} plot @param {Colours} colours */
+function drawValue(text, { x, y }, { left, right }, colours) {
+  const half = textWidth(text, TEXT_SIZE + 1) / 2;
+  const middle = Math.max(left + half, Math.min(right + MARGIN.right - half, x));
+  return label(middle, y - 13, text, TEXT_SIZE + 1, colours.ink, { ...BOLD, ...CENTRED, ...halo(colours.sheet) });
+}
+
+/** @param {Point} point @param {number} track @param {Colours} colours */
+function drawCurrent({ x, y }, track, colours) {
   const stem = line(`M${round(x)} ${round(y)}V${track}`, colours.ink, 1, { "stroke-dasharray": "2 3" });
   return stem + tag("circle", { cx: x, cy: y, r: 4.5, fill: colours.ink, ...halo(colours.sheet, 3) });
 }

@@ -1,13 +1,22 @@
-/** The values that a fault's curve covers, the horizon that they need, and the ticks to which a drag snaps. */
+/** The values that a curve covers, the horizon that they need, and the ticks to which a drag snaps. */
 
-/** @import { FaultHandle } from "../types.js" */
+import { countText, durationText, percentText } from "../format.js";
+
+/** @import { CurvePoint, FaultHandle, FigureSlider } from "../types.js" */
 
 /**
  * @typedef {"start" | "length"} Quantity
- * @typedef {{ from: number, to: number, spacing: number }} Grid in ticks; its first value is one spacing after `from`
+ * @typedef {object} Grid its values are its ends, and the multiples of `spacing` between them
+ * @property {number} from where its axis starts
+ * @property {number} least its first value
+ * @property {number} to its last value
+ * @property {number} spacing
+ * @property {FigureSlider["unit"]} unit
  */
 
 const CURVE_POINTS = 100;
+/** This many gaps are divided into so many parts, again and again, until they are one unit wide. */
+const REFINED = { gaps: 3, parts: 10 };
 const SPAN_TICKS = 1000;
 /** A grid that is this many times as long as its fault gives way to a finer one. */
 const ZOOM_RATIO = 10;
@@ -29,7 +38,35 @@ export const lengthOf = ({ from, until }) => (until === null ? null : until - fr
 export const amountOf = (fault, quantity) => (quantity === "start" ? fault.from : lengthOf(fault));
 
 /** @param {Grid} grid */
-export const gridValues = ({ from, spacing }) => Array.from({ length: CURVE_POINTS }, (_, index) => from + (index + 1) * spacing);
+export function gridValues({ least, to, spacing }) {
+  const first = Math.floor(least / spacing);
+  const steps = Array.from({ length: Math.ceil(to / spacing) - first }, (_, index) => Math.max(least, (first + index) * spacing));
+  return [...steps, to];
+}
+
+/** @param {Grid} grid @param {number} amount @returns {number} the nearest of its values */
+export const onGrid = ({ least, to, spacing }, amount) => (amount >= to ? to : Math.min(to, Math.max(least, Math.round(amount / spacing) * spacing)));
+
+/** @param {FigureSlider} slider @returns {Grid} */
+export function sliderGrid({ min, max, unit }) {
+  // A range that nearly reaches 0 is easier to read from there.
+  return { from: min <= max / 20 ? 0 : min, least: min, to: max, spacing: roundAbove((max - min) / CURVE_POINTS), unit };
+}
+
+/** @param {Grid["unit"]} unit @param {number} value */
+export const valueText = (unit, value) => ({ ticks: durationText, percent: percentText, count: countText })[unit](value);
+
+/** @param {CurvePoint[]} points by value @returns {number[]} values within the first gaps across which the number of view changes differs */
+export function finerValues(points) {
+  const gaps = points.slice(1).flatMap((point, index) => {
+    const last = points[index];
+    return last.outcome && point.outcome && last.outcome.view_changes !== point.outcome.view_changes ? [[last.value, point.value]] : [];
+  });
+  return gaps.slice(0, REFINED.gaps).flatMap(([from, to]) => {
+    const step = Math.ceil((to - from) / REFINED.parts);
+    return Array.from({ length: Math.ceil((to - from) / step) - 1 }, (_, index) => from + (index + 1) * step);
+  });
+}
 
 /**
  * A grid stays while it has the fault's value, so that the curve does not move under its slider.
@@ -39,7 +76,8 @@ export const gridValues = ({ from, spacing }) => Array.from({ length: CURVE_POIN
  */
 export function gridsFor(fault, old) {
   const length = lengthOf(fault) ?? 0;
-  const grid = (/** @type {number} */ from, /** @type {number} */ span) => ({ from, to: from + span, spacing: span / CURVE_POINTS });
+  /** @type {(from: number, span: number) => Grid} */
+  const grid = (from, span) => ({ from, least: from + span / CURVE_POINTS, to: from + span, spacing: span / CURVE_POINTS, unit: "ticks" });
   const first = Math.max(0, Math.round((fault.from - SPAN_TICKS / 2) / 100) * 100);
   return {
     start: old && old.start.from <= fault.from && fault.from <= old.start.to ? old.start : grid(first, SPAN_TICKS),

@@ -46,12 +46,13 @@ function extentOf({ from, until, has_length: hasLength }, { range, xOf }) {
 }
 
 /**
- * @param {{ fault: FaultHandle, look: Look, ghost: FaultHandle | null, dragged: string | null }} handle ghost: where it was
+ * @param {{ fault: FaultHandle, look: Look, ghost: FaultHandle | null, dragged: string | null, parts?: readonly Part[] }} handle
+ *   ghost: where it was; parts: the only ones that can be dragged
  * @param {Drawing} drawing
  * @param {{ width: number, colours: Colours }} form
  * @returns {{ markup: string, areas: Area[] }}
  */
-export function drawHandle({ fault, look, ghost, dragged }, drawing, { width, colours }) {
+export function drawHandle({ fault, look, ghost, dragged, parts: allowed = ["move", "start", "end"] }, drawing, { width, colours }) {
   const lanes = (drawing.lanes ?? []).filter(({ id }) => (id === null ? look.replicas.length === 0 : look.replicas.includes(id)));
   const rows = lanes.map((lane) => (look.icon === "down" ? lane.role : lane.band));
   const [extent, old] = [extentOf(fault, drawing), ghost && extentOf(ghost, drawing)];
@@ -59,13 +60,14 @@ export function drawHandle({ fault, look, ghost, dragged }, drawing, { width, co
   const { left, right } = extent;
   // A fault that reaches the edge has its grip inside.
   const end = Math.min(right, width - GRIP_WIDTH - 1);
-  const hasStart = fault.has_length && fault.from >= drawing.range.from;
+  const hasStart = allowed.includes("start") && fault.has_length && fault.from >= drawing.range.from;
+  const hasEnd = allowed.includes("end") && fault.has_length;
   const slack = Math.max(0, TARGET - (right - left)) / 2;
-  const [first, last] = [left - slack, Math.min(right + slack, width - (fault.has_length ? TARGET : 0))];
+  const [first, last] = [left - slack, Math.min(right + slack, width - (hasEnd ? TARGET : 0))];
   /** @type {Omit<Area, "top" | "bottom">[]} */
-  const parts = [{ part: "move", left: first, right: last }];
+  const parts = allowed.includes("move") ? [{ part: "move", left: first, right: last }] : [];
   if (hasStart) parts.push({ part: "start", left: first - TARGET, right: first });
-  if (fault.has_length) parts.push({ part: "end", left: last, right: last + TARGET });
+  if (hasEnd) parts.push({ part: "end", left: last, right: last + TARGET });
   const outline = { fill: "none", stroke: colours.ink, "stroke-width": 1.5 };
   const markup = rows.map((row) => {
     const bar = { ...row, left, right };
@@ -75,7 +77,7 @@ export function drawHandle({ fault, look, ghost, dragged }, drawing, { width, co
       faultBox(look.icon, bar, colours) + box(bar, { class: "edited", ...outline }),
       text ? label(left + 5, row.y, text, TEXT_SIZE, faultColours(look.icon, colours).ink, BOLD) : "",
       hasStart ? drawGrip(left - GRIP_WIDTH, row, colours) : "",
-      fault.has_length ? drawGrip(end, row, colours) : "",
+      hasEnd ? drawGrip(end, row, colours) : "",
     ].join("");
   });
   const top = rows[0];

@@ -14,6 +14,7 @@ import { puzzleOf } from "../rule/review.js";
  * @typedef {object} TaskFigure
  * @property {string} link its run
  * @property {URLSearchParams} query the attributes that choose what it shows, which are also keys of the page's URL
+ * @property {string} [page] the query and fragment of its fallback link, if they are not those two
  * @property {number} height
  * @property {string} caption the proposed text alternative
  */

@@ -131,7 +131,7 @@ export function drawOverview({ runs, range }, form) {
     const own = drawRun(run, strips[index], axis, lanesTop, heights);
     if (run.name) own.push(plain(drawName(run.name, bottom, form)));
     if (run.series) own.push(...drawCharts(run.series, scale, axis, chartsTop, heights.chart));
-    parts.push(...(run.branch === undefined ? own.map(({ markup }) => plain(markup)) : own));
+    parts.push(...(run.branch === undefined ? own.map((part) => ({ ...part, targets: [] })) : own));
     bottom += runHeight(run, heights);
   }
   const targets = parts.flatMap((part) => part.targets);

@@ -1,5 +1,6 @@
-/** Fills in a fault's curve in web workers, coarsely first, and then finds the exact ticks at which its view changes differ. */
+/** Fills in a curve in web workers, coarsely first, and then finds the exact values at which its view changes differ. */
 
+import { finerValues } from "../../pure/fault-edit/grid.js";
 import { runMemoryLimit } from "../../sim/engine.js";
 import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
 
@@ -14,26 +15,12 @@ import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
 
 /** For fewer points, a worker takes longer to start than it saves. */
 const POINTS_PER_WORKER = 25;
-/** This many gaps are divided into so many parts, again and again, until they are one tick wide. */
-const REFINED = { gaps: 3, parts: 10 };
 
 /** @template T @param {T[]} items @returns {T[]} ordered so that each prefix spreads over all of them */
 function coarseFirst(items) {
   // The ends come first, and then the multiples of ever smaller powers of two.
   const coarseness = (/** @type {number} */ index) => (index === 0 || index === items.length - 1 ? items.length : index & -index);
   return [...items.keys()].sort((a, b) => coarseness(b) - coarseness(a)).map((index) => items[index]);
-}
-
-/** @param {CurvePoint[]} points @returns {number[]} values within the first gaps across which the number of view changes differs */
-function finerValues(points) {
-  const gaps = points.slice(1).flatMap((point, index) => {
-    const last = points[index];
-    return last.outcome && point.outcome && last.outcome.view_changes !== point.outcome.view_changes ? [[last.value, point.value]] : [];
-  });
-  return gaps.slice(0, REFINED.gaps).flatMap(([from, to]) => {
-    const step = Math.ceil((to - from) / REFINED.parts);
-    return Array.from({ length: Math.ceil((to - from) / step) - 1 }, (_, index) => from + (index + 1) * step);
-  });
 }
 
 export class CurveJob {

@@ -273,7 +273,7 @@ export class FaultEditor {
       const edits = values.map((value) => ({ value, edited: this.#tryEdit({ acts, fault }, changeTo(value)) }));
       const fitting = edits.flatMap(({ value, edited }) => (edited?.fault && amountOf(edited.fault, quantity) === value ? { value, ...edited } : []));
       const shared = Math.min(horizon, ...fitting.map(({ start }) => (start ?? Infinity) - 1));
-      return { cluster: branch.cluster, shared, horizon, group, variants: fitting.map((it) => ({ value: it.value, acts: it.acts })) };
+      return { shared, horizon, group, variants: fitting.map((it) => ({ value: it.value, cluster: branch.cluster, acts: it.acts })) };
     };
     return { key: JSON.stringify([branch.cluster, acts, fault.acts, quantity, grid, horizon, group]), values: gridValues(grid), plan };
   }
@@ -346,7 +346,9 @@ export class FaultEditor {
     const seen = isOfSelected ? horizon : Math.max(base.live.tick, ownHorizon);
     if (!gesture.isNew) gesture.names.set(base.id, fault.acts[0]);
     await revisions.apply(gesture, { ...edited, acts: actsIn(edited.acts), horizon: seen });
-    if (edited.fault && edited.start !== null) gesture.names.set(store.state.run.branch, edited.fault.acts[0]);
+    if (!edited.fault || edited.start === null) return;
+    gesture.names.set(store.state.run.branch, edited.fault.acts[0]);
+    this.#session.noteEdit(edited.fault);
   }
 
   #followWhenResting() {

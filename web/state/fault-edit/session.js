@@ -59,6 +59,11 @@ export class EditSession {
     if (this.value) this.#store.faultEdit.set({ session: null });
   }
 
+  /** Remembers an edit that reached the run. @param {import("../../pure/types.js").FaultHandle} fault as it is now */
+  noteEdit({ acts: [name], has_length: hasLength }) {
+    this.#store.faultEdit.set({ lastEdit: { name, isLength: hasLength && this.value?.quantity !== "start" } });
+  }
+
   /** Cancels a running replay, and frees the memory of a large run. */
   #cancelReplay() {
     if (!this.#isReplaying && this.replayMs < LARGE_RUN_MS) return;
@@ -129,11 +134,10 @@ export class EditSession {
       const { acts, fault } = version;
       const { horizon } = session;
       const lanes = { columns: Math.min(COLUMNS.max, COLUMNS.each * Math.ceil(horizon / COLUMNS.windowTicks)), acts: fault.acts };
-      const variants = [{ value: 0, acts: acts.join("_") }];
+      const variants = [{ value: 0, cluster: branch.cluster, acts: acts.join("_") }];
       const result = await previewer.replay({
         kind: "variants",
         mebibytes: runMemoryLimit(),
-        cluster: branch.cluster,
         shared: fault.from - MARGIN_TICKS,
         horizon,
         group,

@@ -25,6 +25,7 @@ import { Slice } from "./slice.js";
  * @typedef {Version & SessionFields} Session
  * @typedef {object} FaultEditState
  * @property {Session | null} session
+ * @property {{ name: string, isLength: boolean } | null} lastEdit the action that began the fault after it, and what was changed
  * @property {number | null} shorterHurtIn the run in which a shorter partition was made to cost a longer wait
  */
 
@@ -32,6 +33,6 @@ import { Slice } from "./slice.js";
 export class FaultEditSlice extends Slice {
   /** @param {() => void} onChange */
   constructor(onChange) {
-    super({ session: null, shorterHurtIn: null }, onChange);
+    super({ session: null, lastEdit: null, shorterHurtIn: null }, onChange);
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Benchmarks the timeline's fault editor: from a pointer move to its lanes, the frames of a drag, a curve of 100 points,
- * and the memory after each 50 edits. It asserts nothing.
+ * and the memory after each 50 edits. Each drag is then timed in a figure with `adjust`. It asserts nothing.
  *
  * Usage: node web/tools/fault-edit/bench.mjs
  */
@@ -39,17 +39,43 @@ export async function measureEditing(site) {
     const curveMs = await timeCurve(editing, `${run.from}.cut.0-${run.others}`);
     await editing.curveIsComplete();
     const { moves, frames } = await timeDrag(editing);
-    const [p50Ms, p95Ms] = [0.5, 0.95].map((share) => percentile(moves, share));
-    drags.push({ edited: run.edited, p50Ms, p95Ms, framesPerSecond: (1000 * frames) / DRAG_MS, curveMs });
+    drags.push(rowOf(run.edited, { moves, frames, curveMs }));
     await editing.person.close();
+    drags.push(rowOf("  as a figure", await timeFigure(site, run)));
   }
   return { drags, memory: await measureMemory(await openRun(site, RUNS[1])) };
 }
 
+/** @param {string} edited @param {{ moves: number[], frames: number, curveMs: number }} times */
+function rowOf(edited, { moves, frames, curveMs }) {
+  const [p50Ms, p95Ms] = [0.5, 0.95].map((share) => percentile(moves, share));
+  return { edited, p50Ms, p95Ms, framesPerSecond: (1000 * frames) / DRAG_MS, curveMs };
+}
+
+/** @param {(typeof RUNS)[number]} run */
+const linkOf = ({ cluster, others, from }) => `${cluster}&act=${from}.cut.0-${others}_${from + 150}.join.0-${others}`;
+
+/** Its curve is timed from its first lanes. @param {Site} site @param {(typeof RUNS)[number]} run */
+async function timeFigure(site, run) {
+  const { page, close } = await site.open({ viewport: { width: 700, height: 500 } });
+  await page.goto(`${site.url}embed.html?figure=1&to=${run.ticks}#${linkOf(run)}&adjust=${run.from}.length%3D0.1s..10s`);
+  const slider = page.getByRole("slider");
+  await slider.evaluate(() => performance.mark("pressed"));
+  const curveMs = await timePoints(slider);
+  await slider.and(page.locator("[aria-busy=false]")).waitFor();
+  const start = await centreOf(slider);
+  await page.mouse.move(start.x, start.y);
+  await page.mouse.down();
+  const times = await page.locator("vsr-adjust-view").evaluate(dragInPage, { start, count: MOVES, pixels: MOVE_PIXELS, ms: DRAG_MS });
+  await close();
+  return { ...times, curveMs };
+}
+
 /** @param {Site} site @param {(typeof RUNS)[number]} run */
-async function openRun(site, { cluster, others, from, ticks }) {
+async function openRun(site, run) {
+  const { from, ticks } = run;
   const person = await Person.calm(site, { viewport: { width: 1440, height: 900 } });
-  await person.open(`${cluster}&act=${from}.cut.0-${others}_${from + 150}.join.0-${others}&at=${ticks}`);
+  await person.open(`${linkOf(run)}&at=${ticks}`);
   await person.whatHappened.waitFor();
   await person.page.evaluate((tick) => /** @type {any} */ (document.querySelector("vsr-page")).app.commands.seek({ tick, step: 0 }), from + 100);
   return new Editing(person);
@@ -59,7 +85,12 @@ async function openRun(site, { cluster, others, from, ticks }) {
 async function timeCurve(editing, act) {
   await editing.page.evaluate(() => addEventListener("pointerup", () => performance.mark("pressed"), { once: true }));
   await editing.select(act);
-  return editing.curve.evaluate(async (plot, timeoutMs) => {
+  return timePoints(editing.curve);
+}
+
+/** @param {import("playwright-core").Locator} curve */
+function timePoints(curve) {
+  return curve.evaluate(async (plot, timeoutMs) => {
     const [{ startTime }] = performance.getEntriesByName("pressed");
     while (Number(plot.dataset.points) < 100 && performance.now() - startTime < timeoutMs) await new Promise(requestAnimationFrame);
     return performance.now() - startTime;
@@ -79,12 +110,22 @@ async function timeDrag(editing) {
 
 /**
  * Runs in the page. Times single moves until their lanes are laid out, and then counts the frames of a drag that moves in each.
- * @param {any} timeline
+ * @param {any} view the timeline, or a figure
  * @param {{ start: { x: number, y: number }, count: number, pixels: number, ms: number }} drag
  */
-async function dragInPage(timeline, { start, count, pixels, ms }) {
-  const [surface, lanes] = [".surface", ".drawing"].map((selector) => timeline.shadowRoot.querySelector(selector));
-  const { store } = timeline.app;
+async function dragInPage(view, { start, count, pixels, ms }) {
+  const [surface, lanes, slider] = [".surface", ".drawing, .surface > svg:nth-of-type(2)", "[data-replayed]"].map((selector) =>
+    view.shadowRoot.querySelector(selector),
+  );
+  const inEditor = (/** @type {Function} */ resolve) => {
+    const stop = view.app.store.subscribe((/** @type {any} */ { faultEdit: { session } }) => {
+      if (session.preview.fault.until === session.fault.until) resolve(stop());
+    });
+  };
+  const inFigure = (/** @type {Function} */ resolve) => {
+    const observer = new MutationObserver(() => slider.dataset.replayed === slider.ariaValueNow && resolve(observer.disconnect()));
+    observer.observe(slider, { attributes: true });
+  };
   const move = (/** @type {number} */ index) => {
     const clientX = start.x + pixels * (1 + (index % 8));
     surface.dispatchEvent(new PointerEvent("pointermove", { pointerId: 1, pointerType: "mouse", isPrimary: true, clientX, clientY: start.y }));
@@ -95,12 +136,8 @@ async function dragInPage(timeline, { start, count, pixels, ms }) {
     // Input is handled before a frame is rendered, and the replay goes on after that.
     const began = performance.now();
     move(index);
-    await new Promise((resolve) => {
-      const stop = store.subscribe((/** @type {any} */ { faultEdit: { session } }) => {
-        if (session.preview.fault.until === session.fault.until) resolve(stop());
-      });
-    });
-    await timeline.updateComplete;
+    await new Promise(slider ? inFigure : inEditor);
+    await view.updateComplete;
     lanes.getBBox();
     moves.push(performance.now() - began);
   }

@@ -90,7 +90,7 @@ async function writePosterModule(folder) {
  *   without scripts: every step, or else its end
  */
 function drawPosters({ attributes, run, sentences }, poster) {
-  const { act, caption, from, to, show } = attributes;
+  const { act, adjust, caption, from, to, show } = attributes;
   const image = (/** @type {Record<string, string>} */ moment, /** @type {string} */ alt) => {
     const query = new URLSearchParams({ ...attributes, ...moment, settings: act ? `act=${act}` : "" });
     return { svg: poster(`?${query}#${sentences.length > 0 ? encodeURIComponent(run) : run}`), alt };
@@ -99,7 +99,7 @@ function drawPosters({ attributes, run, sentences }, poster) {
   // Only the poster needs a layout for each width.
   const width = String(POSTER_SIZE.width);
   const later = sentences.slice(1).map((sentence, index) => image({ step: String(index + 2), width }, sentence));
-  return { first: first.svg, storyboard: to && show !== "crashes" ? [image({ width }, caption)] : [first, ...later] };
+  return { first: first.svg, storyboard: to && show !== "crashes" && !adjust ? [image({ width }, caption)] : [first, ...later] };
 }
 
 /**
