@@ -1,7 +1,7 @@
 //! Exposes the edits of a run's faults, and the light replay that previews them. Each edit takes the run's share link.
 
-use engine::explain::edit::slider::{self, Adjustment};
-use engine::explain::edit::{self, Edit, outcome};
+use engine::explain::edit::slider::Adjustment;
+use engine::explain::edit::{self, Edit, offers, outcome};
 use engine::ids::Tick;
 use engine::scenario::decode;
 use wasm_bindgen::prelude::*;
@@ -101,8 +101,8 @@ impl RunEditor {
     }
 
     /// Returns the sliders that a figure of the run can have.
-    pub fn slider_offers(&self) -> Result<JsValue, JsError> {
-        to_js(&slider::offers(&self.0))
+    pub fn slider_offers(&self, played: u32, edited: &str) -> Result<JsValue, JsError> {
+        to_js(&offers::offers(&self.0, played.into(), edited))
     }
 
     fn edit(&self, name: &str, change: Edit) -> Result<JsValue, JsError> {

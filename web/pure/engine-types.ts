@@ -2925,7 +2925,6 @@ export type SideVerdict = "commits-without-quorum"
   | "stalls"
   | "unknown";
 
-/** A slider that Share offers for a run. */
 export type SliderOffer = {
   key: string,
   label: string,

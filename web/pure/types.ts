@@ -122,7 +122,7 @@ export type RunEditor = {
   remove(name: string): Engine.Edited;
   repeat(name: string, times: number, every: number, in_turn: boolean): Engine.Edited;
   slider(adjust: string, to: number): Engine.FigureSlider;
-  slider_offers(): Engine.SliderOffer[];
+  slider_offers(played: number, edited: string): Engine.SliderOffer[];
   start_at(name: string, start: number): Engine.Edited;
 };
 

@@ -37,6 +37,7 @@ import { lacksCards, withViolationCards } from "./violation-cards.js";
 
 /**
  * @typedef {import("./engine.js").Glue} Glue
+ * @typedef {import("../pure/fault-edit/figure.js").Adjusting} Adjusting
  * @typedef {import("../pure/types.js").Playground} Playground
  * @typedef {import("../pure/share/figure-poster.js").Pane} Pane
  * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, marks: import("../pure/story/marks.js").Marks | null, step?: import("../pure/share/figure-poster.js").Step, cue?: ReturnType<typeof cueAt>, cued?: ReturnType<typeof cuedTable>, plan?: ReturnType<typeof planCardPicture> }} Moment
@@ -57,12 +58,13 @@ const PANES = { cluster: clusters, compare: () => [], experiment, crashes, "what
 
 /**
  * @param {Glue} glue
- * @param {{ link: string, at: number | null, story: import("../pure/types.js").Telling | null }} run at: the tick in its URL
+ * @param {{ link: string, at: number | null, story: import("../pure/types.js").Telling | null, adjusting?: Adjusting | null }} run
+ *   at: the tick in its URL; adjusting: the replays for `adjust`, if they are already made
  * @param {URLSearchParams} options those of a figure, and `width`, `height`, `at`, `step` and `words`
  * @param {string} faces CSS that embeds the fonts
  * @returns {string} SVG; throws a message for the user
  */
-export function renderPoster(glue, { link, at, story }, options, faces) {
+export function renderPoster(glue, { link, at, story, adjusting }, options, faces) {
   const figure = figureOf(options);
   if (figure.error) throw new Error(figure.error);
   const size = { width: sizeIn(options, "width", POSTER_SIZE.width), height: sizeIn(options, "height", figure.hasSteps ? STEPS.height : POSTER_SIZE.height) };
@@ -73,7 +75,7 @@ export function renderPoster(glue, { link, at, story }, options, faces) {
   const [theirs, ours] = [link, glue.default_link()].map((it) => valueIn(it, "epoch"));
   if (theirs !== null && theirs !== ours)
     throw new Error(`the URL is from epoch ${theirs}, and this engine is epoch ${ours}. Save an image from Share instead`);
-  if (options.has("adjust")) return posterOf([adjustable(glue, link, options)], null, { ...form, height: sizeIn(options, "height", ADJUST_HEIGHT) });
+  if (options.has("adjust")) return posterOf([adjustable(glue, link, options, adjusting)], null, { ...form, height: sizeIn(options, "height", ADJUST_HEIGHT) });
   const views = figureViews(options);
   if (views.join() === "what-happened") {
     const result = tell({ glue, link, options, figure }, at);
@@ -122,10 +124,10 @@ function editor(glue, exercise) {
   return { draw: (form) => drawExercise(info, start ?? info.start, form) };
 }
 
-/** @param {Glue} glue @param {string} link @param {URLSearchParams} query @returns {Pane} */
-function adjustable(glue, link, query) {
+/** @param {Glue} glue @param {string} link @param {URLSearchParams} query @param {Adjusting | null} [known] @returns {Pane} */
+function adjustable(glue, link, query, known) {
   const options = readAdjustOptions(query);
-  const shown = replayAdjusted(glue, link, options);
+  const shown = known ?? replayAdjusted(glue, link, options);
   return { draw: (form) => drawAdjustFigure(shown, options, form).layers.join("") };
 }
 

@@ -34,7 +34,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<crate::explain::edit::outcome::Outcome>();
     types.visit::<crate::explain::edit::slider::Adjusted>();
     types.visit::<crate::explain::edit::slider::Slider>();
-    types.visit::<crate::explain::edit::slider::SliderOffer>();
+    types.visit::<crate::explain::edit::offers::SliderOffer>();
     types.visit::<crate::explain::proof::cause::OutageCard>();
     types.visit::<crate::explain::lanes::Sequence>();
     types.visit::<crate::explain::strip::Strip>();

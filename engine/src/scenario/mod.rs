@@ -47,8 +47,8 @@ pub use pasted::{FoundLink, TEXT_BYTES_MAX, find_link, text_from_bytes};
 #[doc(hidden)]
 pub use pasted::{has_different_runs, sender_note, url_parameter, url_with_note};
 pub use plane::Plane;
-pub(crate) use problem::excerpt_for_error;
 pub use problem::whole_number;
+pub(crate) use problem::{Problem, excerpt_for_error};
 pub(crate) use rate::{MILLION, millionths_to_text};
 pub(crate) use run::TICK_MAX;
 pub use run::{Cursor, Run, Story};

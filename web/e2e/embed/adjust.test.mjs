@@ -38,6 +38,8 @@ test("Share proposes the fault that was edited last, and its reader drags it by 
   await type("To", "0.05");
   await expect(dialog.getByRole("alert")).toContainText("a lower value to a higher one");
   await expect(person.button("Copy code")).toBeDisabled();
+  await type("To", "30");
+  await expect(codeField).toHaveValue(/ to="4000"/);
   await type("To", "8,5");
   await expect(codeField).toHaveValue(/adjust="300\.length=0\.1s\.\.8\.5s"/);
   const code = await codeField.inputValue();

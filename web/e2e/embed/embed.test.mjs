@@ -347,9 +347,9 @@ test("every piece of code in the manual does what it says", async () => {
       const figure = frame.contentFrame();
       await frame.scrollIntoViewIfNeeded();
       if (kind === "html" && !code.includes(" figure")) await figure.getByRole("button", { name: "Play" }).click();
-      if (code.includes('type="range"')) {
-        await page.getByRole("slider").press("End");
-        await figure.getByText("waiting 6 s for a heartbeat").first().waitFor();
+      if (code.includes(" adjust=")) {
+        await figure.getByRole("slider").press("End");
+        await figure.getByText("Heartbeat timeout of 6 s:").last().waitFor();
       } else if (code.includes(" rule=")) {
         await expect(figure.getByRole("textbox")).toHaveValue("log.view");
       } else if (code.includes("what-happened")) {

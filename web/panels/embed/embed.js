@@ -125,7 +125,7 @@ export class Embed extends Panel {
     const { options, exactReplay } = controller;
     const views = this.#views();
     if (options.has("adjust") && !state.notices.broken) {
-      const view = html`<vsr-adjust-view .app=${app} .query=${String(options)} .link=${controller.opened?.link ?? ""}></vsr-adjust-view>`;
+      const view = html`<vsr-adjust-view .app=${app} .query=${String(options)} .opened=${controller.opened}></vsr-adjust-view>`;
       return html`<main class="views">${adjustView(view)}</main>${this.#writtenRules()}`;
     }
     if (controller.isFigure) return this.#figure(controller);

@@ -71,7 +71,7 @@ const placeOf = ({ left, right, top, bottom }) => `left:${left}px;top:${top}px;w
 
 export class AdjustView extends Panel {
   /** @override */
-  static properties = { ...Panel.properties, query: { attribute: false }, link: { attribute: false } };
+  static properties = { ...Panel.properties, query: { attribute: false }, opened: { attribute: false } };
 
   /** @override */
   static styles = [shared, styles];
@@ -101,8 +101,8 @@ export class AdjustView extends Panel {
     super();
     /** The embed's options. */
     this.query = "";
-    /** The author's run. */
-    this.link = "";
+    /** The author's run. Another object opens it anew. @type {{ link: string } | null} */
+    this.opened = null;
   }
 
   /** @override */
@@ -119,16 +119,17 @@ export class AdjustView extends Panel {
     this.#open("", null);
   }
 
-  /** @override */
-  willUpdate() {
-    if (!this.link || !this.isConnected) return;
+  /** @override @param {import("lit").PropertyValues} changed */
+  willUpdate(changed) {
+    if (!this.opened || !this.isConnected) return;
+    if (changed.has("opened")) this.#open("", null);
     const options = new URLSearchParams(this.query);
     try {
       if (!isOn(options, "figure")) throw new Error("adjust needs the attribute figure");
       [this.#options, this.#optionsError] = [readAdjustOptions(options), ""];
       // Another measure needs no new replay.
       const { adjust, to, group } = this.#options;
-      this.#open(JSON.stringify([this.link, adjust, to, group]), this.#options);
+      this.#open(JSON.stringify([adjust, to, group]), this.#options);
     } catch (error) {
       this.#optionsError = messageOf(error);
       this.#open("", null);
@@ -140,7 +141,7 @@ export class AdjustView extends Panel {
     if (key === this.#key) return;
     this.#key = key;
     this.#run?.close();
-    this.#run = options && new AdjustedRun(this.link, options, () => this.requestUpdate());
+    this.#run = options && this.opened && new AdjustedRun(this.opened.link, options, () => this.requestUpdate());
   }
 
   get #error() {

@@ -2,7 +2,7 @@
 
 import { html } from "lit";
 import { live } from "lit/directives/live.js";
-import { ADJUST_HEIGHT } from "../../pure/fault-edit/adjust.js";
+import { ADJUST_HEIGHT, curveTitle } from "../../pure/fault-edit/adjust.js";
 import { LANE_HEIGHT } from "../../pure/fault-edit/figure.js";
 import { valueText } from "../../pure/fault-edit/grid.js";
 import { FIGURE_MEASURES } from "../../pure/fault-edit/measures.js";
@@ -28,6 +28,8 @@ export class AdjustFigure extends TaskFigure {
   /** The last valid one stays in the preview. @type {import("../../pure/figure/task.js").TaskFigure | null} */
   #figure = null;
   #mistake = "";
+  /** It follows a longer range, until the author types one. */
+  #horizon = 0;
 
   constructor() {
     super();
@@ -36,8 +38,8 @@ export class AdjustFigure extends TaskFigure {
   }
 
   /** @param {SliderOffer} offer @returns {Record<Field, string>} */
-  #texts({ min, max, horizon }) {
-    const proposed = { From: min, To: max, "Run length": durationText(horizon) };
+  #texts({ min, max }) {
+    const proposed = { From: min, To: max, "Run length": durationText(this.#horizon) };
     return { ...proposed, ...Object.fromEntries(Object.entries(this.#typed).filter(([, text]) => text.trim())) };
   }
 
@@ -49,25 +51,28 @@ export class AdjustFigure extends TaskFigure {
   /** @override */
   proposal() {
     if (!this.offer) return null;
-    const { key, min, max } = this.offer;
+    const { key, min, max, horizon } = this.offer;
     const [{ edits }, link, texts] = [editorOf(this.app), runLink(this.state), this.#texts(this.offer)];
+    const sliderOf = (/** @type {string} */ adjust, /** @type {number} */ to) => edits.edit(link, (editor) => editor.slider(adjust, to));
     try {
-      const to = edits.readTime("Run length", texts["Run length"]);
-      const { unit } = edits.edit(link, (editor) => editor.slider(`${key}=${min}..${max}`, this.offer?.horizon ?? 0));
-      // In a field, a bare number is seconds. In the attribute it would be ticks.
-      const end = (/** @type {"From" | "To"} */ field) => {
+      const { unit, max: proposedMax } = sliderOf(`${key}=${min}..${max}`, horizon);
+      const [least, most] = /** @type {const} */ (["From", "To"]).map((field) => {
         const text = texts[field].trim();
-        return unit === "ticks" && Number.parseFloat(text.replace(",", ".")) !== 0 ? `${edits.readTime(field, text) / 100}s` : text;
-      };
-      const adjust = `${key}=${end("From")}..${end("To")}`;
-      const slider = edits.edit(link, (editor) => editor.slider(adjust, to));
-      const [least, most] = [slider.min, slider.max].map((value) => valueText(unit, value));
+        // A bare number has the unit that the field showed: seconds or percent.
+        if (unit === "ticks") return /^0[.,]?0*\s*[a-z]*$/i.test(text) ? "0s" : `${edits.readTime(field, text) / 100}s`;
+        return unit === "percent" ? `${text.replace(",", ".").replace(/\s*%$/, "")}%` : text;
+      });
+      const adjust = `${key}=${least}..${most}`;
+      this.#horizon = horizon + (unit === "ticks" ? Math.max(0, Math.ceil(Number.parseFloat(most) - proposedMax / 100)) * 100 : 0);
+      const to = this.#typed["Run length"]?.trim() ? edits.readTime("Run length", texts["Run length"]) : this.#horizon;
+      const slider = sliderOf(adjust, to);
+      const range = [slider.min, slider.max].map((value) => valueText(unit, value)).join(" to ");
       this.#figure = {
         link,
         query: new URLSearchParams({ adjust, to: String(to), measure: this.#measure.name, ...this.#group }),
         page: `#${mergeLink(link, { at: String(to) })}`,
         height: ADJUST_HEIGHT + LANE_HEIGHT * Math.max(0, (this.state.run.frame?.replica_count ?? 0) - 3),
-        caption: `${this.#measure.label} in a simulated cluster, as the ${slider.label.toLowerCase()} goes from ${least} to ${most}.`,
+        caption: `${curveTitle(slider, this.#measure)}, from ${range}, in a simulated cluster.`,
       };
       this.#mistake = "";
     } catch (error) {

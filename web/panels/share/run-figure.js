@@ -7,7 +7,7 @@ import { byTopic } from "../../pure/filter.js";
 import { capitalised } from "../../pure/format.js";
 import { messageOf } from "../../state/errors.js";
 import { editorOf } from "../../state/fault-edit/editor.js";
-import { runLink } from "../../state/what-happened/shown.js";
+import { runLink, toldUntil } from "../../state/what-happened/shown.js";
 import { Panel, shared } from "../panel.js";
 import "./adjust-figure.js";
 import { typed } from "./figure-fields.js";
@@ -49,7 +49,7 @@ export class RunFigure extends Panel {
     const editor = editorOf(this.app);
     try {
       await editor.prepare();
-      this.#offers = editor.edits.edit(runLink(this.state), (edits) => edits.slider_offers());
+      this.#offers = editor.edits.edit(runLink(this.state), (edits) => edits.slider_offers(toldUntil(this.state), this.state.faultEdit.lastEdit?.name ?? ""));
     } catch (error) {
       [this.#offers, this.#error] = [[], messageOf(error)];
     }
@@ -75,15 +75,16 @@ export class RunFigure extends Panel {
 
   /** @override */
   render() {
-    const [offers, chosen] = [this.#offers, this.#chosen];
-    if (!offers) return html`<p class="soft" aria-busy="true">Replaying the run…</p>`;
+    const [offers, chosen] = [this.#offers ?? [], this.#chosen];
+    // A figure that plays need not wait for the offers, unless one of them may take its place.
+    if (!this.#offers && (this.state.faultEdit.lastEdit || choices.get(this.app)?.key)) return html`<p class="soft" aria-busy="true">Loading…</p>`;
     const toggle = () => this.#choose(chosen ? "" : (this.#edited ?? offers[0]).key);
     const option = (/** @type {SliderOffer} */ { key, label }) => html`<option value=${key} .selected=${live(key === chosen?.key)}>${label}</option>`;
     const groups = byTopic(offers.map((offer) => ({ offer, topic: offer.topic ?? "your actions" })));
     const list = html`<select aria-label="What the reader adjusts" @change=${(/** @type {Event} */ event) => this.#choose(typed(event))}>
       ${groups.map(([topic, group]) => html`<optgroup label=${capitalised(topic)}>${group.map(({ offer }) => option(offer))}</optgroup>`)}
     </select>`;
-    const hint = offers.length > 0 ? "a fault’s length or start, or a setting" : this.#error || "only in a run whose actions end within 10 minutes";
+    const hint = this.#offers?.length !== 0 ? "a fault’s length or start, or a setting" : this.#error || "only in a run whose actions end within 10 minutes";
     return html`<div class="row">
         <label class="check"><input type="checkbox" .checked=${live(Boolean(chosen))} ?disabled=${offers.length === 0} @change=${toggle} />Let the reader adjust</label>
         ${chosen ? list : html`<span class="soft">${hint}</span>`}

@@ -205,11 +205,13 @@ export class TaskFigure extends Panel {
   /** @param {Figure & { poster: string }} figure */
   async #savePoster({ link, query, height, poster }) {
     const options = new URLSearchParams({ ...Object.fromEntries(query), height: String(height) });
+    this.#message = "Drawing the poster…";
+    this.requestUpdate();
     try {
       save(svgFile(await drawPoster(link, options, await facesInline(SANS))), poster);
       [this.#savedPoster, this.#message, this.#error] = [poster, "", ""];
     } catch (error) {
-      this.#error = `Cannot draw the poster: ${messageOf(error)}`;
+      [this.#message, this.#error] = ["", `Cannot draw the poster: ${messageOf(error)}`];
     }
     this.requestUpdate();
   }

@@ -30,6 +30,9 @@ export function readAdjustOptions(options) {
   return { adjust: options.get("adjust") ?? "", from: from ?? 0, to, group: options.get("group") ?? "", measure };
 }
 
+/** @param {FigureSlider} slider @param {Measure} measure */
+export const curveTitle = ({ label }, measure) => `${measure.label}, by ${label.replace(/^[A-Z](?=[a-z])/, (letter) => letter.toLowerCase())}`;
+
 /**
  * States what one replay measured, and no cause.
  * @param {FigureSlider} slider

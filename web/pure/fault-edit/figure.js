@@ -4,7 +4,7 @@ import { at, BOLD, fitted, tag } from "../draw/svg.js";
 import { wrapText } from "../share/wrap.js";
 import { drawOverview, overviewHeight } from "../strip/draw.js";
 import { label } from "../strip/marks.js";
-import { sentenceOf } from "./adjust.js";
+import { curveTitle, sentenceOf } from "./adjust.js";
 import { drawCurve } from "./curve.js";
 import { sliderGrid, valueText } from "./grid.js";
 import { drawHandle, lookOf } from "./handle.js";
@@ -70,7 +70,7 @@ export function drawAdjustFigure(adjusting, { from, to, measure }, { width, heig
     { points, grid: sliderGrid(slider), measure, title, value, current: replay, isAlone: true },
     { width: width - 2 * PANEL.padding, height: bottom - origin.y - 2, colours },
   );
-  const heading = `${measure.label}, by ${slider.label.toLowerCase()}`;
+  const heading = curveTitle(slider, measure);
   const frame = [
     tag("rect", { x: 0.5, y: top, width: width - 1, height: bottom - top, rx: 8, fill: colours.sheet, stroke: colours.rule }),
     at({ x: PANEL.padding, y: top + 16 }, fitted(0, heading, NOTE.size, width - 2 * PANEL.padding, colours.ink, { ...BOLD, ...START })),
@@ -98,7 +98,7 @@ function drawWords({ subject, result, rest }, isBad, { width, colours }) {
   // The fonts of a figure are narrower than `wrapText` assumes.
   const notes = count === 2 ? wrapText(rest, width / (0.93 * NOTE.size), 2) : [rest];
   const lines = [
-    ...titles.map((text, row) => fitted((row + 0.5) * TITLE.line, text, TITLE.size, width, colours.ink, { ...BOLD, ...START })),
+    ...titles.map((text, row) => fitted((row + 0.5) * TITLE.line, text, TITLE.size, width, isBad ? colours.bad : colours.ink, { ...BOLD, ...START })),
     ...notes.map((text, row) => label(0, count * TITLE.line + (row + 0.5) * NOTE.line, text, NOTE.size, isBad ? colours.bad : colours.soft)),
   ];
   return { markup: lines.join(""), height: count * (TITLE.line + NOTE.line) + 8 };

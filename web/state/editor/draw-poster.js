@@ -1,7 +1,9 @@
 /** Draws a figure's poster in an engine instance of its own. */
 
+import { readAdjustOptions } from "../../pure/fault-edit/adjust.js";
 import { Engine } from "../../sim/engine.js";
 import { renderPoster } from "../../sim/poster.js";
+import { AdjustedRun } from "../fault-edit/adjusted-run.js";
 
 /**
  * @param {string} link
@@ -11,5 +13,18 @@ import { renderPoster } from "../../sim/poster.js";
  * @returns {Promise<string>} SVG
  */
 export async function drawPoster(link, options, faces, story = null) {
-  return (await Engine.make()).use((glue) => renderPoster(glue, { link, at: null, story }, options, faces));
+  const adjusting = options.has("adjust") ? await replayInWorkers(link, options) : null;
+  return (await Engine.make()).use((glue) => renderPoster(glue, { link, at: null, story, adjusting }, options, faces));
+}
+
+/** A curve's replays would freeze the page. @param {string} link @param {URLSearchParams} options */
+function replayInWorkers(link, options) {
+  return new Promise((resolve, reject) => {
+    const run = new AdjustedRun(link, readAdjustOptions(options), () => {
+      if (run.isBusy) return;
+      if (run.error) reject(new Error(run.error));
+      else resolve(run.shown);
+      run.close();
+    });
+  });
 }

@@ -91,7 +91,7 @@ test("a wrong option is an error that names it", () => {
     [`${adjust}&to=900&vary=replicas=3,5`]: /combined with vary/,
     [`${adjust}&to=900&measure=availability`]: /no measure "availability".*longest_wait/,
     [`${adjust}&to=900&from=900`]: /after from/,
-    [`${adjust}&to=70000`]: /to 60000/,
+    [`${adjust}&to=70000`]: /at most tick 60000/,
     "adjust=301.length=1s..2s&to=900": /expected 300\.length/,
   };
   for (const [query, message] of Object.entries(mistakes)) assert.throws(() => posterWords(query), message, query);

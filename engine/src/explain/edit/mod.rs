@@ -2,6 +2,7 @@
 //! actions, in which every other fault keeps its span.
 
 mod input;
+pub mod offers;
 pub mod outcome;
 pub(crate) mod quantity;
 mod rewrite;

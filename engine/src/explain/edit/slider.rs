@@ -7,16 +7,14 @@ use super::quantity::FaultQuantity;
 use crate::error::InputError;
 use crate::scenario::duration::{duration_text, parse_duration};
 use crate::scenario::{
-    Run, Setting, SettingRange, SliderUnit, Topic, encode, excerpt_for_error, millionths_to_text,
-    range_ends, write_acts,
+    Problem, Run, Setting, SettingRange, SliderUnit, Verb, encode, excerpt_for_error, range_ends,
+    write_acts,
 };
 use crate::trace::labels::capitalised;
 
-const WHAT: &str = "adjust";
+pub(super) const WHAT: &str = "adjust";
 /// Ten minutes. The curve replays the run about a hundred times.
-const HORIZON_MAX: u64 = 60_000;
-/// What a proposed range of a fault covers, unless the fault needs more.
-const SPAN_TICKS: u64 = 1000;
+pub(super) const HORIZON_MAX: u64 = 60_000;
 
 /// What the reader of a figure can drag.
 #[derive(Clone, Debug, Serialize)]
@@ -48,24 +46,6 @@ pub struct Adjusted {
     fault: Option<FaultHandle>,
 }
 
-/// A slider that Share offers for a run.
-#[derive(Clone, Debug, Serialize)]
-#[cfg_attr(test, derive(ts_rs::TS))]
-pub struct SliderOffer {
-    key: String,
-    label: String,
-    /// The ends of its range, as one would type them.
-    min: String,
-    max: String,
-    /// Where a figure should stop, for the run to recover at any value.
-    horizon: u64,
-    /// Of a setting.
-    topic: Option<Topic>,
-    /// The actions that begin its fault.
-    acts: Vec<String>,
-    is_length: bool,
-}
-
 enum Target {
     Settings(SettingRange),
     Fault(FaultQuantity),
@@ -85,11 +65,11 @@ impl<'a> Adjustment<'a> {
     /// # Errors
     /// If the run has no such quantity, or the range is not one.
     pub fn parse(run: &'a Run, text: &str) -> Result<Self, InputError> {
-        let text = text.trim();
-        let (target, min, max) = if FaultQuantity::is_key(text) {
-            let (key, range) = text.split_once(['=', ',', ' ']).unwrap_or((text, ""));
+        let typed = text.trim().to_lowercase();
+        let (key, range) = typed.split_once(['=', ',']).unwrap_or((&typed, ""));
+        let range = story_range(range).map_err(|it| it.at(WHAT))?;
+        let (target, min, max) = if FaultQuantity::is_key(key) {
             let quantity = FaultQuantity::find(run, WHAT, key)?;
-            let range = range.trim_start_matches(['=', ' ']).to_lowercase();
             let ends = range_ends(&range).map_err(|it| it.at(WHAT))?;
             let [min, max] =
                 ends.map(|end| parse_duration(end, 0, HORIZON_MAX).map_err(|it| it.at(WHAT)));
@@ -101,7 +81,24 @@ impl<'a> Adjustment<'a> {
             };
             (Target::Fault(quantity), min?.max(least), max?)
         } else {
-            let range = SettingRange::parse(&text.to_lowercase()).map_err(|it| it.at(WHAT))?;
+            let line = format!("{}, {range}", key.replace('/', " and "));
+            let range = SettingRange::parse(&line).map_err(|it| it.at(WHAT))?;
+            let unit = range.settings[0].slider_unit();
+            if range.settings.iter().any(|it| it.slider_unit() != unit) {
+                return Err(InputError::new(
+                    WHAT,
+                    excerpt_for_error(key),
+                    "settings with one unit",
+                ));
+            }
+            if let Some(setting) = range.settings.iter().find(|&&it| is_set_by_action(run, it)) {
+                let found = format!("an action of the run also sets {}", setting.name());
+                return Err(InputError::new(
+                    WHAT,
+                    found,
+                    "a setting that stays the same throughout the run",
+                ));
+            }
             let (min, max) = (range.min.into(), range.max.into());
             (Target::Settings(range), min, max)
         };
@@ -125,11 +122,17 @@ impl<'a> Adjustment<'a> {
         let ends = [self.at(self.min)?, self.at(self.max)?];
         let earliest = ends[1].fault.as_ref().map_or(1, |it| it.from.0 + 1);
         if !(earliest..=HORIZON_MAX).contains(&horizon) {
-            let expected = match earliest {
-                1 => format!("a tick from 1 to {HORIZON_MAX}"),
-                _ => format!("a tick from {earliest}, when the fault has begun, to {HORIZON_MAX}"),
+            let [first, last] =
+                [earliest, HORIZON_MAX].map(|it| format!("tick {it} ({})", duration_text(it)));
+            let expected = match horizon < earliest {
+                true => format!("at least {first}, so that everything can begin"),
+                false => format!("at most {last}"),
             };
-            return Err(InputError::new("to", horizon.to_string(), expected));
+            return Err(InputError::new(
+                "the run's length (to)",
+                duration_text(horizon),
+                expected,
+            ));
         }
         let (label, lead, unit, own) = match &self.target {
             Target::Fault(quantity) => {
@@ -143,10 +146,12 @@ impl<'a> Adjustment<'a> {
                 )
             }
             Target::Settings(SettingRange { settings, .. }) => {
-                let labels = Vec::from_iter(settings.iter().map(|it| it.label().to_lowercase()));
                 let label = match settings[..] {
-                    [only] => only.label().to_owned(),
-                    _ => capitalised(labels.join(" and ")),
+                    [only] => label_of(only),
+                    _ => {
+                        let labels = settings.iter().map(|&it| label_of(it).to_lowercase());
+                        capitalised(Vec::from_iter(labels).join(" and "))
+                    }
                 };
                 let own = settings[0].read(self.run).into();
                 (
@@ -192,129 +197,42 @@ impl<'a> Adjustment<'a> {
     }
 }
 
-fn typed(unit: SliderUnit, value: u64) -> String {
-    match unit {
-        SliderUnit::Ticks => duration_text(value).replace(' ', ""),
-        SliderUnit::Percent => millionths_to_text(value.try_into().unwrap_or(0)),
-        SliderUnit::Count => value.to_string(),
+/// Rewrites `1..6s` as a story's `Input:` line has it: `1s to 6s`. A unit that is given once applies to both ends.
+fn story_range(range: &str) -> Result<String, Problem> {
+    let mut separators = ["..=", "...", "..", "…", "–"].into_iter();
+    let separator = separators.find(|it| range.contains(it));
+    let range = separator.map_or(range.into(), |it| range.replacen(it, " to ", 1));
+    let [min, max] = range_ends(&range)?.map(|it| it.replace(' ', ""));
+    let is_number = |it: char| it.is_ascii_digit() || it == '.';
+    let unit = match min.chars().all(is_number) {
+        true => max.trim_start_matches(is_number),
+        false => "",
+    };
+    let zero = |end: &str| if end.starts_with('.') { "0" } else { "" };
+    Ok(format!("{}{min}{unit} to {}{max}", zero(&min), zero(&max)))
+}
+
+/// From that action on, the run would not have the slider's value.
+pub(super) fn is_set_by_action(run: &Run, setting: Setting) -> bool {
+    let scripted = run.story.actions().iter().map(|it| it.action);
+    let mut actions = scripted.chain(run.acts.iter().map(|it| it.action));
+    actions.any(|it| matches!(it.verb, Verb::Set(other, _) if other == setting))
+}
+
+/// A figure has no heading that names the setting's topic.
+pub(super) fn label_of(setting: Setting) -> String {
+    match setting {
+        Setting::PartitionStability | Setting::UnpartitionStability => {
+            format!("{} of partitions", setting.label())
+        }
+        _ => setting.label().into(),
     }
-}
-
-/// A slider for each fault's length and start, and then for each setting, with a range that is valid in this run.
-#[must_use]
-pub fn offers(run: &Run) -> Vec<SliderOffer> {
-    let faults = FaultQuantity::all(run);
-    let ends = faults
-        .iter()
-        .map(|it| it.fault.until.unwrap_or(it.fault.from).0);
-    let last = ends
-        .chain(run.acts.iter().map(|it| it.tick.0))
-        .max()
-        .unwrap_or(0);
-    let failover = u64::from(super::failover_ticks(run));
-    let horizon = |end: u64| {
-        (end.max(last) + failover)
-            .max(SPAN_TICKS)
-            .next_multiple_of(100)
-    };
-    let of_faults = faults.iter().filter_map(|quantity| {
-        let FaultHandle { from, until, .. } = quantity.fault;
-        let length = until.map_or(0, |it| it.0 - from.0);
-        let wanted = match quantity.is_length {
-            true => [
-                10.min(length.max(1)),
-                (length + length / 4)
-                    .next_multiple_of(SPAN_TICKS / 2)
-                    .max(SPAN_TICKS),
-            ],
-            false => {
-                let first = from.0.saturating_sub(SPAN_TICKS / 2) / 100 * 100;
-                [first.max(10).min(from.0), first + SPAN_TICKS]
-            }
-        };
-        let reach = |ticks| quantity.value_of(&quantity.nearest(run, WHAT, ticks).ok()?.fault?);
-        let min = if until.is_none() && quantity.is_length {
-            10
-        } else {
-            wanted[0]
-        };
-        let (min, max) = (reach(min)?, reach(wanted[1])?);
-        (min < max).then(|| SliderOffer {
-            key: quantity.key(),
-            label: format!("{} at {}", quantity.label(), duration_text(from.0)),
-            min: typed(SliderUnit::Ticks, min),
-            max: typed(SliderUnit::Ticks, max),
-            horizon: horizon(max + if quantity.is_length { from.0 } else { length }),
-            topic: None,
-            acts: quantity.fault.acts.clone(),
-            is_length: quantity.is_length,
-        })
-    });
-    let mut settings = Vec::from_iter(Setting::all().filter(|it| it.is_numeric()));
-    vsr::collections::sort_by_key(&mut settings, |it| {
-        (it.topic() != Topic::Timeouts, it.topic(), *it as usize)
-    });
-    let of_settings = settings.into_iter().filter_map(|setting| {
-        let [min, max] = proposed_range(run, setting)?.map(u64::from);
-        let longer = if setting.is_timeout() {
-            max - u64::from(setting.read(run))
-        } else {
-            0
-        };
-        Some(SliderOffer {
-            key: setting.name().into(),
-            label: setting.label().into(),
-            min: typed(setting.slider_unit(), min),
-            max: typed(setting.slider_unit(), max),
-            horizon: horizon(last + longer + SPAN_TICKS / 2),
-            topic: Some(setting.topic()),
-            acts: Vec::new(),
-            is_length: false,
-        })
-    });
-    Vec::from_iter(
-        of_faults
-            .chain(of_settings)
-            .filter(|it| it.horizon <= HORIZON_MAX),
-    )
-}
-
-/// From a fifth of a timeout to twice it, and otherwise the range of the setting's slider in the page.
-fn proposed_range(run: &Run, setting: Setting) -> Option<[u32; 2]> {
-    let (own, (low, high)) = (setting.read(run), setting.range().into_inner());
-    let wanted = match setting.slider_max() {
-        _ if setting.is_timeout() => [own / 5, 2 * own],
-        Some(most) => [low, most.max(own)],
-        None if setting.is_probability() => [low, high],
-        None => [own / 4, 4 * own.max(2)],
-    };
-    let range = SettingRange {
-        settings: vec![setting],
-        min: low,
-        max: high,
-    };
-    // Another setting may limit this one. The run's own value is valid, so halving the distance to it ends.
-    let [min, max] = wanted.map(|end| {
-        let nearer = |&it: &u32| {
-            (it != own).then(|| {
-                if it.abs_diff(own) == 1 {
-                    own
-                } else {
-                    it.midpoint(own)
-                }
-            })
-        };
-        let mut values = std::iter::successors(Some(end.clamp(low, high)), nearer);
-        values
-            .find(|&it| range.apply(run, it).is_ok())
-            .unwrap_or(own)
-    });
-    (min < max).then_some([min, max])
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::explain::edit::offers::{SliderOffer, offers};
     use crate::scenario::decode;
 
     const CUT: &str = "300.cut.0-12_720.join.0-12";
@@ -349,14 +267,17 @@ mod tests {
             assert_eq!(ends(text), Ok((10, 420, 1_000)), "{text}");
         }
         assert_eq!(ends("300.length=0..2s"), Ok((1, 200, 200)));
-        assert_eq!(ends("loss=0..10%"), Ok((0, 0, 100_000)));
+        assert_eq!(ends("300.length=.5..10s"), Ok((50, 420, 1_000)));
+        assert_eq!(ends("loss=1..10 %"), Ok((10_000, 10_000, 100_000)));
     }
 
     #[test]
     fn a_wrong_slider_names_its_cause() {
         let several = "300.crash.0_300.crash.1_400.send.c0.hi_900.restart.0_1000.crash.0";
         for (acts, text, horizon, cause) in [
-            (CUT, "", 1_500, "such as heartbeat-wait=1s..6s"),
+            (CUT, "", 1_500, "a range such as"),
+            (CUT, "retry/loss=1..6", 1_500, "one unit"),
+            ("5.set.loss.100", "loss=0..1", 1_500, "also sets loss"),
             (
                 CUT,
                 "hearbeat-wait=1s..6s",
@@ -379,9 +300,9 @@ mod tests {
                 CUT,
                 "300.start=1s..20s",
                 1_500,
-                "to: 1500; expected a tick from 2001",
+                "15 s; expected at least tick 2001",
             ),
-            (CUT, "300.length=1s..2s", 60_001, "to 60000"),
+            (CUT, "300.length=1s..2s", 60_001, "at most tick 60000"),
             (
                 several,
                 "300.length=1s..2s",
@@ -423,7 +344,7 @@ mod tests {
             "heartbeat-wait=30&heartbeat=10&pipeline=5&act=2000.pause.0_2003.resume.0_2100.send.c0.hi".into(),
         ] {
             let run = decode(&format!("v=1&{url}")).unwrap();
-            let offers = offers(&run);
+            let offers = offers(&run, 0, "");
             assert!(offers.len() > 50 && offers[0].is_length, "{url}");
             for SliderOffer { key, min, max, horizon, .. } in offers {
                 let adjustment = Adjustment::parse(&run, &format!("{key}={min}..{max}")).unwrap();
@@ -434,5 +355,24 @@ mod tests {
                 assert!(is_endless || own.as_ref() == Ok(&run), "{key} in {url}");
             }
         }
+    }
+
+    #[test]
+    fn an_offer_lasts_through_the_script_and_through_what_was_played() {
+        let horizons = |url: &str, played| {
+            let run = decode(&format!("v=1&{url}")).unwrap();
+            offers(&run, played, "").iter().map(|it| it.horizon).min()
+        };
+        assert!(horizons("do=3000.crash.0_a900.restart.0", 0) > Some(4_400));
+        assert_eq!(horizons("faults=chaos", 4_000), Some(4_000));
+        assert_eq!(horizons("faults=chaos", 400_000), Some(6_000));
+    }
+
+    #[test]
+    fn of_very_many_faults_the_first_and_the_edited_one_are_offered() {
+        let pauses = (1..=200).map(|it| format!("{0}0.pause.0_{0}5.resume.0", 2 * it));
+        let run = run_of(&Vec::from_iter(pauses).join("_"));
+        let offers = offers(&run, 0, "3000.pause.0");
+        assert!(offers.len() < 120 && offers.iter().any(|it| it.key == "3000.length"));
     }
 }

@@ -5,10 +5,9 @@ use crate::scenario::problem::Problem;
 use crate::scenario::run::Run;
 use crate::scenario::{excerpt_for_error, suggest};
 
-/// Splits `1s..6s`, `1 s to 6 s` or `1-6` into its ends.
+/// Splits `1 s to 6 s` or `1-6` into its ends.
 pub(crate) fn range_ends(text: &str) -> Result<[&str; 2], Problem> {
-    let mut separators = ["..=", "...", "..", "…", " to ", "-", "–"].into_iter();
-    let ends = separators.find_map(|it| text.split_once(it));
+    let ends = text.split_once(" to ").or_else(|| text.split_once('-'));
     let (min, max) = ends.ok_or_else(|| Problem::invalid(text, "a range such as 1s..6s"))?;
     Ok([min.trim(), max.trim()])
 }
@@ -22,7 +21,7 @@ pub(crate) struct SettingRange {
 }
 
 impl SettingRange {
-    /// Reads `heartbeat-wait=1s..6s`, or `delay-min and delay-mean, 20 ms to 100 ms`.
+    /// Reads `heartbeat-wait, 1 s to 6 s`, or `delay-min and delay-mean, 20 ms to 100 ms`.
     pub(crate) fn parse(text: &str) -> Result<Self, Problem> {
         let malformed = || {
             Problem::invalid(
@@ -31,13 +30,8 @@ impl SettingRange {
             )
         };
         let digit = text.find(|it: char| it.is_ascii_digit());
-        let at_digit = || digit.map(|at| text.split_at(at));
-        let (names, range) = text
-            .split_once('=')
-            .filter(|it| !it.0.ends_with('.'))
-            .or_else(at_digit)
-            .ok_or_else(malformed)?;
-        let names = names.split([' ', ',', '/']);
+        let (names, range) = text.split_at(digit.ok_or_else(malformed)?);
+        let names = names.split([' ', ',']);
         let names = names.filter(|word| !["", "and", "from"].contains(word));
         let settings: Vec<Setting> = names.map(numeric_setting).collect::<Result<_, _>>()?;
         let first = settings.first().ok_or_else(malformed)?;
