@@ -215,7 +215,7 @@ test("what a card refers to is on its screen: a read's result, the group, timest
   await person.button("Next poll").waitFor();
   // A share URL without a view opens on its card's picture.
   await person.open("v=1&story=tick&at=61");
-  await assertOnScreen(page.getByRole("img", { name: /^Tasks at poll 1 of tick 61/ }));
+  await assertOnScreen(page.getByRole("img", { name: /^The phases of tick 61/ }));
 });
 
 test("a challenge's card leaves the whole cluster in view, and no card covers Find bugs", async () => {

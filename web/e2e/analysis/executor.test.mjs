@@ -146,14 +146,18 @@ test("Tasks follows a story's cards, whose polls show after a reload, a fault to
   await person.page.locator("vsr-card button.main").click();
   await see(person, "Tick 60,");
   await person.page.locator("vsr-card button.main").click();
-  await see(person, "Tick 61, poll 1 of 2");
-  await person.button("Next poll").click();
-  await see(person, "Tick 61, poll 2 of 2");
-  await person.picture("executor-story");
-  await expect(person.page.locator("vsr-card").getByText("A packet wakes a pump")).toBeVisible();
+  await see(person, "Tick 61, 2 polls");
   await person.page.locator("vsr-card button.main").click();
-  await person.page.locator("vsr-card").getByText("Two tasks are ready at once").waitFor();
+  await person.page.locator("vsr-card").getByText("Next tick: timers fire").waitFor();
+  await person.page.locator("vsr-card button.main").click();
+  await see(person, "Tick 62, poll 1 of 5");
+  await person.page.locator("vsr-card button.main").click();
+  await person.page.locator("vsr-card").getByText("Two packets arrive at once").waitFor();
   await see(person, "Tick 62, 5 polls");
+  await person.button("Next poll").click();
+  await see(person, "Tick 62, poll 2 of 5");
+  await person.picture("executor-story");
+  await expect(person.page.locator("vsr-card").getByText("Two packets arrive at once")).toBeVisible();
 
   const picture = (root) => root.locator("vsr-card-picture .task.running").getByText("forwards it to pump 2");
   await person.visit("v=1&story=hop&at=61");

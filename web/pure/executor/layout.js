@@ -5,7 +5,7 @@
 
 import { textWidth } from "../draw/svg.js";
 import { foldIdle, isAsleep, lanesOf } from "./lanes.js";
-import { awaitLabels, PHASES } from "./text.js";
+import { awaitLabels, PHASES, TICK_PHASES } from "./text.js";
 import { isActive } from "./trace.js";
 
 /**
@@ -38,7 +38,6 @@ const DENSITIES = [
   { words: null, hasNames: true, gap: 10 },
   { words: null, hasNames: false, gap: 8 },
 ];
-const DRAWN_PHASES = /** @type {TickPhase[]} */ (Object.keys(PHASES).slice(1));
 
 /** @param {number} width */
 export const fontSize = (width) => (width < 600 ? 11.5 : 13);
@@ -130,7 +129,7 @@ function place(models, density, detailed, width) {
   for (const [index, tick] of ticks.entries()) {
     if (index > 0 && ticks[index - 1] < tick - 1) add(tick - 1, null, right + FOLD_WIDTH);
     const titleEnd = right + textWidth(`tick ${tick}`, size) + 2 * PADDING;
-    for (const phase of DRAWN_PHASES) {
+    for (const phase of TICK_PHASES) {
       const end = Math.max(...placers.map((placer) => placer.placePhase(tick, phase, right)));
       const isNamed = density.words !== null && tick === detailed;
       const name = isNamed ? textWidth(PHASES[phase].labels.at(density.words ?? 0) ?? "", size - 1) + 2 * PADDING : 0;

@@ -27,6 +27,9 @@ export const PHASES = {
   drain: { labels: ["packets leave", "leave"], text: "The tick ends, and what its tasks sent enters the network." },
 };
 
+/** In order. The start of a tick is a state, and no phase. */
+export const TICK_PHASES = /** @type {TickPhase[]} */ (Object.keys(PHASES).slice(1));
+
 /** @type {Partial<Record<TaskVerb, string>>} */
 export const TASK_KINDS = {
   pump: "A pump is the event loop of a replica’s shard. Each poll handles its timers, or one item from its inbox.",
@@ -50,6 +53,9 @@ export function targetText({ group, op, object }) {
 export function taskLabel({ replica, kind, name, shard }, shards) {
   return kind === "pump" && shards > 1 ? `R${replica} pump ${shard}` : `R${replica} ${name}`;
 }
+
+/** Without what it works on. @param {Task} task @param {number} shards */
+export const shortTaskLabel = (task, shards) => taskLabel({ ...task, name: task.kind }, shards);
 
 /** @param {TaskView} task */
 export const taskStatus = (task) => (task.waits_for === null ? "ready" : `waiting for ${task.waits_for}`);

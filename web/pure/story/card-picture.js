@@ -2,6 +2,10 @@
 
 import { closeUpText, readCloseUp } from "../executor/close-up.js";
 import { drawCloseUp } from "../executor/draw-close-up.js";
+import { drawPhases } from "../executor/draw-phases.js";
+import { drawStreams } from "../executor/draw-streams.js";
+import { phasesText, readPhases } from "../executor/phases.js";
+import { COMPARED_TICKS, readStreams, streamsText } from "../executor/streams.js";
 import { secondsText } from "../format.js";
 import { mergeLink, valueIn } from "../link.js";
 import { KINDS } from "../message-kinds.js";
@@ -40,6 +44,8 @@ const TRACED_TICKS = 64;
 const MESSAGE_TICKS_MAX = 2000;
 /** Long enough for the disk write that follows the last message. */
 const MESSAGE_MARGIN_TICKS = 5;
+/** The tags with which `Show: tasks` and `Show: seed` draw these instead. */
+const TAGS = { phases: "tick phases", streams: "seed streams" };
 
 /** @param {Telling | null | undefined} story @param {Moment} moment @returns {Plan | null} null for the cluster */
 export function planCardPicture(story, moment) {
@@ -60,6 +66,10 @@ function tasksPlan(story, query, { link, card, tick, isAtCard }) {
     links: [link],
     tick: Math.max(0, last - (isAtCard ? TRACED_TICKS : 1)),
     read([source]) {
+      if (story.tags.includes(TAGS.phases)) {
+        const phases = readPhases(source, last, query);
+        return { draw: (form) => drawPhases(phases, form), text: phasesText(phases) };
+      }
       const closeUp = readCloseUp(source, last, query, replicas);
       return { draw: (form) => drawCloseUp(closeUp, form), text: closeUpText(closeUp) };
     },
@@ -105,12 +115,26 @@ function runsPlan(story, query, { link, tick }) {
     const name = seed === "this" ? own : `Seed ${seed}`;
     return seeds.indexOf(seed) < index ? `${name} again` : name;
   });
+  const links = seeds.map((seed) => (seed === "this" ? link : mergeLink(settings, { seed })));
+  if (story.tags.includes(TAGS.streams)) return streamsPlan(links, names, Math.max(1, tick));
   return {
-    links: seeds.map((seed) => (seed === "this" ? link : mergeLink(settings, { seed }))),
+    links,
     tick,
     read(sources) {
       const runs = sources.map((source, index) => readSeed(source, names[index]));
       return { draw: (form) => drawSeeds(runs, form), text: seedsText(runs) };
+    },
+  };
+}
+
+/** @param {string[]} links @param {string[]} names @param {number} tick @returns {Plan} */
+function streamsPlan(links, names, tick) {
+  return {
+    links,
+    tick: Math.max(0, tick - COMPARED_TICKS),
+    read(sources) {
+      const streams = readStreams(sources, names, tick);
+      return { draw: (form) => drawStreams(streams, form), text: streamsText(streams) };
     },
   };
 }
