@@ -130,7 +130,7 @@ test("from the front page, nine actions and some sentences make a stepped figure
   await person.button("Clog").click();
   await page.getByRole("button", { name: /^Link/ }).first().press("Enter");
   await openTab();
-  await page.getByPlaceholder(/clog/i).first().waitFor();
+  await expect(page.getByLabel("Sentence of step 1", { exact: true })).toHaveValue(/clog/i);
   const strip = page.locator("vsr-range-strip");
   const { width } = await strip.boundingBox();
   await strip.dragTo(strip, { sourcePosition: { x: 10, y: 50 }, targetPosition: { x: width / 3, y: 50 } });

@@ -202,3 +202,65 @@ test("a sentence is corrected in an indented Markdown post and stays text, as it
   await frameOf(page, "[link]").getByText(typed).waitFor();
   await close();
 });
+
+test("a proposed sentence is text, which follows its step until one word of it is changed", async () => {
+  const { person, dialog, sentence } = await openFigureEditor(host.site);
+  const [field, moment] = ["Code", "Moment of step 1"].map((label) => dialog.getByLabel(label, { exact: true }));
+  await expect(sentence).toHaveValue(/R0.* crashed/);
+  await moment.fill("100");
+  await expect(sentence).toHaveValue(/^(?!.*crashed)./);
+  const proposed = await sentence.inputValue();
+  await sentence.press("Home");
+  await sentence.pressSequentially("So: ");
+  await moment.fill("200");
+  await expect(sentence).toHaveValue(`So: ${proposed}`);
+  await expect(field).toHaveValue(/^## So: .*\n(?: {4}.*\n)*Wait: tick 200$/m);
+  await sentence.fill("");
+  await expect(field).toHaveValue(/^(?!.*So: )./s);
+  await expect(sentence).toHaveValue("");
+  await sentence.blur();
+  await expect(sentence).toHaveValue(/./);
+  await person.close();
+});
+
+test("What I see takes the range, the tick or the card's picture that is on screen, and can be undone", async () => {
+  const person = await Person.calm(host.site);
+  const run = "v=1&load=0.2&act=300.crash.0&at=900";
+  const cases = [
+    [run, "?view=messages&range=780-860", / show="messages" from="780" to="860" caption=/],
+    [run, "?table=disk", / show="logs" .*table="disk" from="900" to="900"/],
+    ["v=1&story=tick", "?card=5", /^Tags: .*tick phases.*^Wait: tick 62\nShow: tasks, before poll 2$/ms],
+  ];
+  for (const [link, query, code] of cases) {
+    await person.open(link, query);
+    await person.idle();
+    const dialog = await person.share("Figure");
+    const field = dialog.getByLabel("Code", { exact: true });
+    await expect(field).toHaveValue(/./);
+    const proposed = await field.inputValue();
+    await person.button("What I see").click();
+    await expect(field).toHaveValue(code);
+    await dialog.getByRole("button", { name: "Undo" }).click();
+    await expect(field).toHaveValue(proposed);
+  }
+  await person.close();
+});
+
+test("a story's figure answers its quiz, and has the buttons of a card that waits for its reader", async () => {
+  const [[quiz], [walkthrough]] = [await postsOf("v=1&story=tick", ["Figure"]), await postsOf("v=1&story=clog-it", ["Figure"])];
+  const { page, embed, close } = await host.post(quiz + walkthrough, { reducedMotion: "reduce", viewport: { width: 360, height: 740 } });
+  await embed.getByRole("slider").waitFor();
+  await page
+    .locator("vsr-playground")
+    .first()
+    .evaluate((element) => element.step(5));
+  await embed.getByText("A draw from the seeded PRNG").waitFor();
+  await embed.locator(".phase.current").getByText("Packets arrive").waitFor();
+
+  await page.locator("vsr-playground").last().scrollIntoViewIfNeeded();
+  const second = frameOf(page, "vsr-playground >> nth=1");
+  await second.getByRole("slider").press("End");
+  for (const name of ["Clog R0–R1", "Write “pear”", "Clog R0–R2"]) await second.getByRole("button", { name }).click();
+  await second.getByText("Both links are clogged").waitFor();
+  await close();
+});

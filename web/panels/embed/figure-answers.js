@@ -1,4 +1,7 @@
-/** The answers of a decision in a figure. They stay after a choice, so that one press plays the other. */
+/**
+ * The buttons of a figure: the answers of a decision, and the actions of a card that waits for its reader.
+ * Answers stay after a choice, so that one press plays the other.
+ */
 
 import { css, html, nothing } from "lit";
 import { chosenAnswer } from "../../pure/story/chosen-answer.js";
@@ -52,6 +55,8 @@ export class FigureAnswers extends Panel {
   render() {
     const { caption } = this.state.story;
     const story = branchOf(this.state)?.telling;
+    const asked = caption?.told.isWaiting ? story?.cards[caption.told.number - 1] : caption?.told.outcome;
+    if (story && asked?.invites.length) return this.#actions(asked.invites, story);
     const [first] = story?.alternatives ?? [];
     if (!story || !first) return nothing;
     const shown = caption?.told.number ?? 0;
@@ -65,6 +70,14 @@ export class FigureAnswers extends Panel {
       return html`<button lang=${lang} aria-pressed=${index === chosen} @click=${() => this.#decide(card, index)}>${text}</button>`;
     });
     return html`<div role="group" aria-label="Answers" dir=${dir}>${buttons}</div>`;
+  }
+
+  /** @param {import("../../pure/types.js").StoryCard["invites"]} invites @param {import("../../pure/types.js").Telling} story */
+  #actions(invites, story) {
+    const { audience } = this.app;
+    const { lang, dir } = languageOf(invites[0].text, story.language);
+    const buttons = invites.map(({ text, act }) => html`<button lang=${lang} @click=${() => audience.perform(act)}>${text}</button>`);
+    return html`<div role="group" aria-label="Actions" dir=${dir}>${buttons}</div>`;
   }
 
   /** @param {number} card @param {number} answer */

@@ -1,10 +1,11 @@
 /** What a figure with steps has under its picture: one sentence, a play button and the slider of its story's cards. */
 
 import { css, html, noChange, nothing } from "lit";
+import { answerAt } from "../../pure/figure/answer.js";
 import { sentencesOf } from "../../pure/share/figure.js";
 import { isStoryText } from "../../pure/story/card-marks.js";
 import { languageOf } from "../../pure/story/language.js";
-import { hasStoryEnded, cardInMotion } from "../../pure/story/playback.js";
+import { cardInMotion, hasStoryEnded, narratingCard } from "../../pure/story/playback.js";
 import { branchOf } from "../../state/store.js";
 import "../guided/steps.js";
 import { lazy } from "../lazy.js";
@@ -38,8 +39,13 @@ export class FigureSteps extends Panel {
         font-size: 16.5px;
         font-weight: 600;
       }
-      b {
+      b,
+      .answer {
         color: var(--ink);
+      }
+      .answer,
+      .spacer span {
+        display: block;
       }
       .spacer {
         visibility: hidden;
@@ -47,7 +53,7 @@ export class FigureSteps extends Panel {
       .spacer::before {
         content: attr(data-title);
       }
-      .spacer::after {
+      .spacer span::before {
         content: attr(data-text);
       }
       .answers {
@@ -96,6 +102,7 @@ export class FigureSteps extends Panel {
     // There is no card while the run of another answer opens.
     if (!caption || !story) return noChange;
     const { title, text } = cardInMotion(caption, story) ?? caption;
+    const answer = isStoryText(caption) && !caption.told.outcome ? answerAt(story, narratingCard(caption, story)) : "";
     const { steps, current } = this.app.audience.steps;
     const command = isPlaying || caption.told.restMs !== null ? "pause" : "play";
     const playLabel = hasStoryEnded(caption) ? "Replay" : "Play";
@@ -107,8 +114,8 @@ export class FigureSteps extends Panel {
     const buttons = figure?.decides && answers(html`<vsr-figure-answers .app=${this.app}></vsr-figure-answers>`);
     const { lang, dir } = languageOf(`${title} ${text}`, isStoryText(caption) ? story.language : undefined);
     return html`<div class="words" lang=${lang} dir=${dir}>
-        <p class="soft"><b>${title}</b> ${text}</p>
-        ${sentences.map((each) => html`<p class="spacer" data-title=${each.title} data-text=${each.text}></p>`)}
+        <p class="soft"><b>${title}</b> ${text} <span class="answer">${answer}</span></p>
+        ${sentences.map((each) => html`<p class="spacer" data-title=${each.title}><span data-text=${each.text}></span><span data-text=${each.answer ?? ""}></span></p>`)}
       </div>
       ${buttons ? html`<div class="answers">${buttons}</div>` : nothing}
       <div class="bar">

@@ -21,11 +21,12 @@ import { speedParameters } from "../../pure/speed.js";
 import { writeTable } from "../../pure/table/choice.js";
 import { FigureDraft } from "../../state/editor/figure-draft.js";
 import { messageOf } from "../../state/errors.js";
-import { branchOf } from "../../state/store.js";
+import { branchOf, tableChoice } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import "./embeds-copy.js";
 import { exportStyles } from "./export-styles.js";
 import { ALTERNATIVE_MAX, codeField, copyCode, FORMAT_CHOICES, HEIGHT, parseHeight, posterNote, select, typed } from "./figure-fields.js";
+import { onScreen } from "./on-screen.js";
 import { frameSource, posterUrl } from "./own-copy.js";
 import "./public-address.js";
 import "./range-strip.js";
@@ -35,6 +36,7 @@ import { fragmentForm } from "../../pure/share/url-forms.js";
 
 const FIGURE_VIEWS = /** @type {const} */ (["what-happened", "cluster", "logs", "clients", "charts", "messages", "executor", "crashes", "experiment"]);
 const TOOLS = ["crash", "restart", "partition", "clog", "heal"];
+/** How much longer than its proposal a sentence can be. */
 const TEXT_MAX = 160;
 const WRITES_OFFERED = 4;
 /** The preview reloads once typing has paused for this long. */
@@ -137,7 +139,9 @@ export class FigureMaker extends Panel {
   #shownStep = 0;
   #message = "";
   #error = "";
-  /** What New figure discarded, until the next edit. @type {FigureDraft["edits"] | null} */
+  /** The step whose sentence the author has cleared to type another, from 1; 0 if none. */
+  #clearedStep = 0;
+  /** What New figure or What I see discarded, until the next edit. @type {FigureDraft["edits"] | null} */
   #discarded = null;
 
   get #draft() {
@@ -207,7 +211,9 @@ export class FigureMaker extends Panel {
     const query = new URLSearchParams(speedParameters(this.state.playback));
     const request = this.#draft.edits.options.show === "experiment" && this.state.jobs.experimentState?.request;
     if (request) writeExperiment(request, "", query, this.state.jobs.forms.experiment?.distribution);
-    if (this.#draft.edits.options.show === "logs") writeTable(this.state.selection.table, query);
+    // Steps would outlast the table that the open card has chosen.
+    const table = this.#draft.isStepped ? this.state.selection.table : tableChoice(this.state);
+    if (this.#draft.edits.options.show === "logs") writeTable(table, query);
     return Object.fromEntries(query);
   }
 
@@ -299,11 +305,25 @@ export class FigureMaker extends Panel {
     const [{ steps }, number] = [this.#draft, index + 1];
     const { tick, sentence } = steps[index];
     const change = (/** @type {object} */ fields) => this.#edit(() => this.#draft.setSteps(steps.with(index, { ...steps[index], ...fields })), TYPING_MS);
-    const [min, max] = [steps[index - 1] ? steps[index - 1].tick + 1 : recording.axis.from, steps[index + 1] ? steps[index + 1].tick - 1 : recording.axis.to];
+    const [min, max] = [
+      steps[index - 1] ? steps[index - 1].tick + 1 : Math.min(tick, recording.axis.from),
+      steps[index + 1] ? steps[index + 1].tick - 1 : recording.axis.to,
+    ];
+    const proposed = proposedSentence(recording, steps[index]);
+    const reword = (/** @type {Event} */ event) => {
+      this.#clearedStep = typed(event) === "" ? number : 0;
+      change({ sentence: typed(event) === proposed ? "" : typed(event) });
+    };
+    const leave = () => {
+      this.#clearedStep = 0;
+      this.requestUpdate();
+    };
+    const field = html`<input type="text" dir="auto" maxlength=${proposed.length + TEXT_MAX} aria-label="Sentence of step ${number}"
+      .value=${live(sentence || (this.#clearedStep === number ? "" : proposed))} @focus=${() => this.#showStep(number)} @input=${reword} @blur=${leave} />`;
+    const end = steps.length === 1 ? "At" : index === 0 ? "From" : "To";
     return html`<div class="step">
       <b class="num">${number}</b>
-      <input type="text" dir="auto" maxlength=${TEXT_MAX} aria-label="Sentence of step ${number}" placeholder=${proposedSentence(recording, steps[index])} ?disabled=${!hasSentence}
-        .value=${live(sentence)} @focus=${() => this.#showStep(number)} @input=${(/** @type {Event} */ event) => change({ sentence: typed(event) })} />
+      ${hasSentence ? field : html`<span>${end} ${secondsText(tick)}</span>`}
       <input type="range" aria-label="Moment of step ${number}" aria-valuetext=${secondsText(tick)} min=${min} max=${max} .value=${live(String(tick))}
         @focus=${() => this.#showStep(number)} @input=${(/** @type {Event} */ event) => change({ tick: Number(typed(event)), proposed: "" })} />
       <button class="quiet" aria-label="Remove step ${number}" ?disabled=${steps.length === 1} @click=${() => this.#edit(() => this.#draft.setSteps(steps.toSpliced(index, 1)))}>×</button>
@@ -350,8 +370,16 @@ export class FigureMaker extends Panel {
         <input type="number" min=${HEIGHT.min} max=${HEIGHT.max} step="10" .value=${String(height)} @change=${setHeight}
           @blur=${(/** @type {Event} */ { target }) => Object.assign(target ?? {}, { value: this.#draft.height })} />
       </label>
-      <button class="new" @click=${this.#resetOrUndo}>${this.#discarded ? "Undo" : "New figure"}</button>
+      <button class="new" title="Start from the view and the tick or range that are on screen" @click=${this.#adoptScreen}>What I see</button>
+      <button @click=${this.#resetOrUndo}>${this.#discarded ? "Undo" : "New figure"}</button>
     </div>`;
+  }
+
+  #adoptScreen() {
+    const edits = this.#discarded ?? this.#draft.edits;
+    this.#draft.adopt(onScreen(this.state));
+    this.#record();
+    [this.#discarded, this.#shownStep] = [edits, 0];
   }
 
   #resetOrUndo() {

@@ -2,8 +2,9 @@
 
 /** @typedef {{ width: number, height: number, colours: import("../strip/marks.js").Colours }} Form */
 /**
- * @typedef {{ from: number, to: number, isOnePage?: boolean, isFollowing?: boolean }} Range in ticks.
- *   isOnePage: Tasks follows one write; isFollowing: Tasks and Messages follow the write that each step marks
+ * @typedef {{ from: number, to: number, isOnePage?: boolean, isFollowing?: boolean, isShort?: boolean }} Range in ticks.
+ *   isOnePage: Tasks follows one write; isFollowing: Tasks and Messages follow the write that each step marks;
+ *   isShort: Tasks has read all of it
  */
 
 /** The least length of a strip without an end. */

@@ -12,7 +12,8 @@ import { MOMENT_KINDS, NOTABLE_KINDS, ROUTINE_KINDS, statementsOf, subjectPrepar
  * @import { Moment, Strip, WhatHappened, WriteFrame } from "../types.js"
  * @import { Marks } from "../story/marks.js"
  * @import { Range } from "./forms.js"
- * @typedef {{ tick: number, sentence: string, proposed?: string }} Step sentence: empty until the author types one
+ * @typedef {{ tick: number, sentence: string, proposed?: string, picture?: import("./card-lines.js").PictureLines }} Step
+ *   sentence: empty until the author changes the proposed one; picture: that of a card, in the cluster's place
  * @typedef {object} Recording a run, played ahead of the shown tick
  * @property {string} settings URL keys
  * @property {{ tick: number, action: string }[]} actions from tick 0
@@ -106,7 +107,7 @@ export function storyOfSteps(recording, steps, title, view = "cluster") {
   const words = writes.flatMap(({ text }) => text ?? []);
   const waits = statementsOf(recording.happened).filter(({ kind }) => kind === "wait");
   const hasSubject = followsSubject(recording, steps);
-  const cards = steps.flatMap(({ tick, sentence }, index) => {
+  const cards = steps.flatMap(({ tick, sentence, picture }, index) => {
     const own = actions.filter((action) => action.tick <= tick && action.tick > (steps[index - 1]?.tick ?? -1));
     const script = codeBlock(own.map(({ tick, action }) => `${tick}.${action}`));
     const title = sentence.trim() || proposedSentence(recording, steps[index]);
@@ -116,9 +117,12 @@ export function storyOfSteps(recording, steps, title, view = "cluster") {
     const marks = hasSubject ? withSubject(recording, named, tick, view) : named;
     // The attribute `group` cannot choose a topic partition that the run has yet to create.
     const group = index === 0 && shownGroup(recording.group) ? `Group: ${recording.group}` : "";
-    return [`## ${escapeMarkdown(title)}`, script, `Wait: tick ${tick}`, escapeMarkdown(marksLine(marks)), group];
+    // A `Show:` line lasts until the next one.
+    const lines = picture?.lines ?? [...(steps[index - 1]?.picture ? ["Show: cluster"] : []), marksLine(marks)];
+    return [`## ${escapeMarkdown(title)}`, script, `Wait: tick ${tick}`, ...lines.map(escapeMarkdown), group];
   });
   const settings = recording.settings.replaceAll("&", " ").trim();
+  const tags = steps.find(({ picture }) => picture)?.picture?.tags.join(", ");
   // It has no blank lines, at which some Markdown parsers end the HTML around it in a list or a quote.
-  return `${[`# ${escapeMarkdown(title)}`, `Settings: \`${settings}\``, ...cards].filter(Boolean).join("\n")}\n`;
+  return `${[`# ${escapeMarkdown(title)}`, tags && `Tags: ${escapeMarkdown(tags)}`, `Settings: \`${settings}\``, ...cards].filter(Boolean).join("\n")}\n`;
 }

@@ -12,7 +12,7 @@ import { wrapText } from "./wrap.js";
 /**
  * @typedef {import("./pictures.js").Form & { look: Look }} PaneForm
  * @typedef {{ draw: (form: PaneForm) => string, heading?: string }} Pane heading: for runs side by side
- * @typedef {{ title: string, text: string }} Words
+ * @typedef {{ title: string, text: string, answer?: string }} Words
  * @typedef {{ width: number, height: number }} Box
  * @typedef {object} Step
  * @property {Words} shown
@@ -95,6 +95,7 @@ function drawWords(words, width, look) {
   const parts = [
     { content: words.title, size: STEPS.title, colour: PALETTES[look].ink, weight: BOLD, narrowing: 0.89 },
     { content: words.text, size: STEPS.text, colour: PALETTES[look].soft, weight: {}, narrowing: 0.86 },
+    { content: words.answer ?? "", size: STEPS.text, colour: PALETTES[look].ink, weight: {}, narrowing: 0.86 },
   ];
   let [markup, height] = ["", 0];
   for (const { content, size, colour, weight, narrowing } of parts) {

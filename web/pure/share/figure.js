@@ -2,6 +2,7 @@
 
 import { withDecision } from "../decisions/choice.js";
 import { controlsIn, isOn } from "../embed-options.js";
+import { answerAt } from "../figure/answer.js";
 import { focusedStill } from "../focus/still.js";
 import { KINDS } from "../message-kinds.js";
 import { figureViews } from "./embed-views.js";
@@ -108,9 +109,11 @@ export function widened({ axisFrom, hasSteps, hidesExtras, hidesOthers }, range)
   return { ...range, from, isOnePage, isFollowing: isOnePage && hidesOthers };
 }
 
-/** @param {import("../types.js").Telling} story @returns {{ title: string, text: string }[]} all that a step can say */
+/** @param {import("../types.js").Telling} story @returns {{ title: string, text: string, answer?: string }[]} all that a step can say */
 export function sentencesOf(story) {
-  const { cards, questions, alternatives = [] } = story.answered?.story ?? story;
+  const whole = story.answered?.story ?? story;
+  const { questions, alternatives = [] } = whole;
+  const cards = whole.cards.map((card, index) => ({ ...card, answer: answerAt(whole, index + 1) }));
   return [...cards, ...questions.flatMap(({ outcomes }) => outcomes), ...alternatives.flatMap((each) => each.cards)];
 }
 

@@ -5,7 +5,7 @@
 
 import { tasksPicture } from "../executor/draw.js";
 import { WRITE_TICKS_MAX, writeTasksPicture } from "../executor/essentials.js";
-import { withTicks } from "../executor/layout.js";
+import { withoutIdleTicks, withTicks } from "../executor/layout.js";
 import { readTasks, windowAround } from "../executor/trace.js";
 import { stripRange } from "../figure/forms.js";
 import { entriesOnly } from "../logs/essentials.js";
@@ -18,6 +18,7 @@ import { readMessages } from "../messages/read.js";
 import { at, BOLD, fitted } from "../draw/svg.js";
 import { overviewPicture, readOverview } from "../strip/picture.js";
 import { AUTOMATIC } from "../table/choice.js";
+import { LIMITS } from "../timeline/zoom.js";
 
 /**
  * @import { Source as TaskSource } from "../executor/trace.js"
@@ -59,11 +60,13 @@ import { AUTOMATIC } from "../table/choice.js";
 
 /** The engine retains the events of this many ticks, even of a busy cluster. */
 const MESSAGE_PAGE_TICKS = 200;
-/** A range up to this length is read whole, so that no page cuts a failover in two. */
-const MESSAGE_TICKS_MAX = 2000;
+/** A range up to this length is read whole, as on the timeline, so that no page cuts a failover in two. */
+const MESSAGE_TICKS_MAX = LIMITS.messages.max;
 /** In a long range, a followed write is read in windows that move by this much, and so overlap. */
 const FOLLOWING = { ticks: 2000, stride: 500, ahead: 100 };
 const TASK_PAGE_TICKS = 4;
+/** A range up to this length is one picture, if each of its ticks that is not idle can have this width. */
+const TASK_RANGE = { ticks: 500, tickWidth: 80 };
 /** Keeps the descenders of an axis or a key inside the box. */
 const BOTTOM_MARGIN = 4;
 const NAME_HEIGHT = 20;
@@ -104,6 +107,8 @@ export const PICTURES = {
         return { tick: Math.max(0, window.from - 1), range: window };
       }
       const isOnePage = Boolean(range.isOnePage) && tick <= range.to && range.to - range.from <= WRITE_TICKS_MAX;
+      const isShort = !isFitted && !isOnePage && tick >= range.from && tick <= range.to && range.to - range.from <= TASK_RANGE.ticks;
+      if (isShort) return { tick: Math.max(0, range.from - 1), range: { from: range.from, to: range.to, isShort } };
       const [from, to] = isFitted || isOnePage ? [range.from, range.to] : windowAround(Math.max(1, tick), range);
       return { tick: Math.max(0, from - 1), range: { from, to, isOnePage } };
     },
@@ -117,8 +122,12 @@ export const PICTURES = {
       const { range, now, names } = context;
       const write = range.isOnePage && runs.length === 1 && writeTasksPicture(runs[0], context);
       if (write) return write;
-      const [from, to] = range.isOnePage ? windowAround(Math.max(1, now), range) : [0, Infinity];
       const named = runs.map(({ ticks }, index) => ({ ticks, name: names[index] }));
+      if (range.isShort && range.to - range.from >= TASK_PAGE_TICKS) {
+        const active = withoutIdleTicks(named, [range.from, range.to]);
+        if (active[0].ticks.length * TASK_RANGE.tickWidth <= context.width) return tasksPicture(active, context);
+      }
+      const [from, to] = range.isOnePage || range.isShort ? windowAround(Math.max(1, now), range) : [0, Infinity];
       const shown = withTicks(named, (tick) => tick >= from && tick <= to);
       return tasksPicture(shown, context);
     },

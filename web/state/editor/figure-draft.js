@@ -9,7 +9,7 @@ import { figureOf } from "../../pure/share/figure.js";
 import { POSTER_SIZE, STEPS } from "../../pure/share/figure-poster.js";
 import { codeOf } from "../../pure/share/still-code.js";
 import { marksAt } from "../../pure/story/card-marks.js";
-import { isWalkthrough } from "../../pure/story/outcomes.js";
+import { pictureCueAt } from "../../pure/story/picture-cue.js";
 import { narrationFor } from "../../pure/story/playback.js";
 import { packStory, withStory } from "../../pure/story/url.js";
 import { whatHappenedHeight } from "../../pure/what-happened/picture.js";
@@ -27,6 +27,7 @@ import { recordFigure } from "./figure-recording.js";
  * @import { Range } from "../../pure/figure/forms.js"
  * @import { Recording, Step } from "../../pure/figure/steps.js"
  * @import { Telling } from "../../pure/types.js"
+ * @typedef {{ show: string, steps: Step[] }} OnScreen a view, with one step for a tick or two for a range
  * @typedef {object} Made
  * @property {string} link with the text of its story
  * @property {URLSearchParams} query
@@ -42,8 +43,8 @@ const COLUMN_WIDTH = 680;
 const CRASH_GRID_HEIGHT = 470;
 /** The usual height fits three replicas. With more, labels would cover arrows and each other. */
 const LARGE_CLUSTER = { replicas: 3, extraHeight: 120 };
-/** Cards have more words than steps, and may have answers or a rule editor. */
-const STORY_HEIGHT = 600;
+/** Cards have more words than steps, and may have buttons or a rule editor. */
+const STORY_HEIGHT = { told: 540, asking: 600 };
 
 /** @type {WeakMap<object, FigureDraft>} */
 const drafts = new WeakMap();
@@ -143,6 +144,18 @@ export class FigureDraft {
     this.edits.options.show = options.show;
   }
 
+  /**
+   * Starts another figure from what is on screen, with nothing hidden. Record it again, since the strip may not reach that far.
+   * @param {OnScreen} seen
+   */
+  adopt({ show, steps }) {
+    this.reset();
+    // Only a step can draw a card's picture.
+    Object.assign(this.edits, { keepsStory: false, hasSteps: steps.some(({ picture }) => picture) });
+    Object.assign(this.edits.options, { show, hide: "" });
+    this.setSteps(steps);
+  }
+
   /** @returns {Step[]} the author's for this view, or else a proposal with those of their sentences that it covers */
   get steps() {
     const { steps, options } = this.edits;
@@ -182,7 +195,7 @@ export class FigureDraft {
 
   get height() {
     const { height, show } = this.edits.options;
-    if (this.keptStory) return Number(height) || STORY_HEIGHT;
+    if (this.keptStory) return Number(height) || STORY_HEIGHT[asksReader(this.keptStory) ? "asking" : "told"];
     const answer = this.isStill && this.recording?.answer;
     if (answer) return Number(height) || whatHappenedHeight(answer, COLUMN_WIDTH);
     if (show === "crashes") return Number(height) || CRASH_GRID_HEIGHT;
@@ -232,7 +245,7 @@ export class FigureDraft {
     const poster = this.#planPoster(recording, query);
     const story = this.isStepped ? await parseStory(storyOfSteps(recording, steps, caption.trim() || "Figure", show)) : null;
     if (story) checkStory(story, steps);
-    const first = show === "cluster" && (await open(story?.link ?? this.#link, steps[0].tick, () => true));
+    const first = show === "cluster" && !steps[0].picture && (await open(story?.link ?? this.#link, steps[0].tick, () => true));
     if (first) query.set("still", stillOf(first, query, story && marksAt(story, 1)));
     return { link: story ? withStory(story.link, await packStory(story.words)) : this.#link, query, story, poster };
   }
@@ -251,7 +264,7 @@ export class FigureDraft {
   /** @param {Record<string, string>} more */
   #query(more) {
     const { steps, edits } = this;
-    const range = edits.options.show === "experiment" ? {} : { from: steps[0].tick, to: steps[steps.length - 1].tick };
+    const range = edits.options.show === "experiment" ? {} : { from: String(steps[0].tick), to: String(steps[steps.length - 1].tick) };
     const timing = this.isStepped ? { steps: 1, loop: "" } : range;
     const height = this.height === this.#elementHeight ? "" : this.height;
     const axis = this.recording && this.isStepped && !this.keptStory && axisOf(this.recording, edits.options.show, steps);
@@ -270,13 +283,15 @@ export class FigureDraft {
    */
   #planPoster(recording, query) {
     const [{ steps }, { show }] = [this, this.edits.options];
-    const index = posterStep(recording, steps, show);
-    const { tick, sentence } = steps[index];
+    // Without steps, a time axis is one picture, which is complete at its end.
+    const isOnePicture = !this.isStepped && (show === "messages" || show === "executor");
+    const index = isOnePicture ? steps.length - 1 : posterStep(recording, steps, show);
+    const { tick, sentence, picture } = steps[index];
     const options = new URLSearchParams(`${query}&${this.isStepped ? `step=${index + 1}&words=no` : `at=${tick}`}`);
     for (const key of ["caption", "controls", "loop", "speed", "idle"]) options.delete(key);
     const link = mergeLink(this.#link, { at: tick });
     // The cluster emphasises what its sentence names.
-    const shown = [link, options, steps[0].tick, show === "cluster" ? sentence : ""].join();
+    const shown = [link, options, steps[0].tick, show === "cluster" ? sentence : "", ...(picture?.lines ?? [])].join();
     return { name: posterName(show, shown), options, link };
   }
 
@@ -293,13 +308,23 @@ async function makeOfStory(kept, cluster, query) {
   const changes = changedKeys(kept.link, cluster);
   const changed = mergeLink(written.link, changes);
   const story = { ...narrationFor(written, changed), link: changed };
-  const tools = query.get("controls") ?? (story.questions.some(isWalkthrough) ? "crash restart partition clog heal" : "");
-  query.set("controls", `decide ${tools}`.trim());
-  const options = new URLSearchParams(`${query}&step=1&words=no`);
+  if (asksReader(story)) query.set("controls", `decide ${query.get("controls") ?? ""}`.trim());
+  const options = new URLSearchParams(`${query}&step=${posterCard(story)}&words=no`);
   options.delete("caption");
   const poster = { name: posterName(query.get("show") ?? "", story.link + options), options, link: cluster };
   const link = mergeLink(story.link, { epoch: await currentEpoch() });
   return { link: withStory(link, await packStory(markdown)), query, story, changes, poster };
+}
+
+/** @param {Telling} story @returns {boolean} whether it has a decision, a card that waits for an action, or a rule to write */
+function asksReader({ alternatives, questions, marked }) {
+  return Boolean(alternatives?.length) || questions.length > 0 || marked.some(({ write }) => write);
+}
+
+/** @param {Telling} story @returns {number} the last card with a picture of its own, which is the fullest, unless that gives an answer away */
+function posterCard(story) {
+  const last = story.cards.findLastIndex((_, index) => pictureCueAt(story, index + 1)) + 1;
+  return asksReader(story) ? 1 : Math.max(1, last);
 }
 
 /** @param {Record<string, unknown>} options those that are empty are left out */

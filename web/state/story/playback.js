@@ -3,6 +3,7 @@
  * the run, so seeking and playing agree. This module never advances the run.
  */
 
+import { answerAt } from "../../pure/figure/answer.js";
 import { actsUpTo, mergeLink, tickOf } from "../../pure/link.js";
 import { speedIn } from "../../pure/speed.js";
 import { violationMentions } from "../../pure/stage/status-subject.js";
@@ -290,7 +291,7 @@ export class StoryPlayback {
    */
   stand(card) {
     const content = this.#story?.cards[card];
-    if (!content || this.#isDismissed || !this.#pausesAt(card)) return;
+    if (!this.#story || !content || this.#isDismissed || !this.#pausesAt(card)) return;
     const { isPlaying, figure } = this.#store.state.playback;
     this.#enter(card);
     this.#card = card;
@@ -306,7 +307,10 @@ export class StoryPlayback {
     const isLessonQuiz = content.answers.length > 0 && isInCourse(this.#story?.telling);
     const hasControl = isLessonQuiz || Boolean(input ?? button ?? fuzz);
     const awaitsAnswer = figure ? asksReader && figure.decides : asksReader || hasControl;
-    this.#autoAdvanceMs = this.#waitsForPress || !isPlaying || staysOpen || awaitsAnswer ? null : readingMs(content);
+    // A figure states the answer to a quiz, so its reader needs no time to think.
+    const answer = figure ? answerAt(this.#story.telling, card) : "";
+    const read = answer ? { ...content, text: `${content.text} ${answer}`, answers: [] } : content;
+    this.#autoAdvanceMs = this.#waitsForPress || !isPlaying || staysOpen || awaitsAnswer ? null : readingMs(read);
     this.#store.playback.pause();
     this.#show(this.#pausedCaption(card, content));
   }

@@ -39,3 +39,29 @@ test("following another write proposes its steps beside the typed ones", async (
   assert.deepEqual(proposed, defaultSteps(draft.recording, "cluster"));
   assert.equal(draft.steps.find(({ sentence }) => sentence).tick, typed.tick);
 });
+
+/** @returns what Share makes of a run after What I see, and the words of its poster */
+async function adopted(link, show, ticks) {
+  const app = await openPage(link);
+  const draft = await editedDraft(app);
+  draft.adopt({ show, steps: ticks.map((tick) => ({ tick, sentence: "" })) });
+  await draft.record(app, always);
+  const made = await draft.make({}, app.copies.open);
+  made.poster.options.set("width", "680");
+  const { from, to, steps, hide } = Object.fromEntries(made.query);
+  return { options: { from, to, steps, hide }, svg: await draft.poster(made, "") };
+}
+
+test("What I see keeps a tick or a range, hides nothing, and has all of it on its poster", async () => {
+  const link = "v=1&load=0&act=60.send.c0.hi_300.crash.0&at=2900";
+  const plain = { steps: undefined, hide: undefined };
+  for (const tick of [0, 815]) {
+    const { options } = await adopted(link, "cluster", [tick]);
+    assert.deepEqual(options, { from: `${tick}`, to: `${tick}`, ...plain });
+  }
+  const messages = await adopted(link, "messages", [50, 2800]);
+  assert.deepEqual(messages.options, { from: "50", to: "2800", ...plain });
+  assert.match(messages.svg, /StartView/);
+  const { svg } = await adopted(link, "executor", [100, 150]);
+  for (const tick of [100, 150]) assert.match(svg, new RegExp(`>(tick )?${tick}<`));
+});
