@@ -192,7 +192,7 @@ export class ClipExport extends Panel {
     const choices = this.#choices;
     const ending = choices?.suggested.range.ending;
     const ranges = {
-      suggested: ending === "no-fault" ? "Up to now" : ending === "violation" ? "Violation" : "Last fault",
+      suggested: ending === "no-fault" ? "Up to now" : ending === "violation" ? "Violation" : this.#showsActions ? "Your actions" : "Last fault",
       ...(choices?.story && { story: "Whole story" }),
       ...(this.#choice === "custom" && { custom: "Custom" }),
     };
@@ -228,12 +228,17 @@ export class ClipExport extends Panel {
     </fieldset>`;
   }
 
+  get #showsActions() {
+    return Boolean(branchOf(this.state)?.acts.length) && this.#choices?.suggested.range.ending !== "violation";
+  }
+
   #summary() {
     const { shots, error, fitsUntil } = this.#plan;
     const shorten = this.#edit(() => this.#setTime("to", secondsText(fitsUntil ?? 0)));
     if (error) return html`<strong>${error}</strong>${fitsUntil ? html`<button @click=${shorten}>End at ${secondsText(fitsUntil)}</button>` : nothing}`;
     if (!shots || !this.#choices) return html`<span class="soft">Replaying the run…</span>`;
-    const what = { suggested: ENDINGS[this.#choices.suggested.range.ending], story: "with every card of the story", custom: "of playback" }[this.#choice];
+    const suggested = this.#showsActions ? "of your actions and their effects" : ENDINGS[this.#choices.suggested.range.ending];
+    const what = { suggested, story: "with every card of the story", custom: "of playback" }[this.#choice];
     return html`<span class="soft">${Math.round(lengthOf(shots) / 1000)} s ${what}.</span>`;
   }
 

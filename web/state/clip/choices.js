@@ -1,4 +1,4 @@
-/** What can be made into a clip of the run on screen: its last fault, or its whole story. */
+/** What can be made into a clip of the run on screen: its actions or last fault, or its whole story. */
 
 import { mergeLink, tickOf } from "../../pure/link.js";
 import { isWalkthrough } from "../../pure/story/outcomes.js";
@@ -29,7 +29,8 @@ export async function clipChoices({ store, now, copies }, isWanted) {
   const { caption } = store.state.story;
   const branch = branchOf(store.state);
   if (!frame || !branch) return null;
-  const shown = { tick: frame.tick, faults: now.faultHistory(0) ?? frame.active_faults, violation: frame.violations[0]?.tick };
+  const actions = branch.acts.map(tickOf);
+  const shown = { tick: frame.tick, faults: now.faultHistory(0) ?? frame.active_faults, actions, violation: frame.violations[0]?.tick };
   const run = { link: linkOf(branch, null), group: frame.group };
   const story = caption && (await storyOf(branch, isWanted));
   const range = await suggestRange(run, shown, isWanted, copies.open);

@@ -1,6 +1,7 @@
-/** Suggests the range of a clip: the last fault and the cluster's reaction to it. */
+/** Suggests the range of a clip: the visitor's actions, or else the last fault, and the cluster's reaction. */
 
 import { inSlices } from "../../sim/replay.js";
+import { whatHappenedIn } from "../../sim/what-happened.js";
 
 /**
  * @typedef {import("../../pure/types.js").FaultSpan} FaultSpan
@@ -15,6 +16,8 @@ const TAIL_TICKS = 4;
 const ROUTINE_TICKS = 60;
 /** An older fault is too far from a violation to share a clip with it. */
 const CAUSE_TICKS_MAX = 2000;
+/** An action this long before the last one would not fit into the same clip. */
+const ACTIONS_TICKS_MAX = 3000;
 /** How long after a fault to look for a recovery: at least the first, and up to the shown tick within the second. */
 const RECOVERY_TICKS = { min: 3000, max: 20_000 };
 /** The least time for which a group must stay healthy without a commit to count as idle. */
@@ -25,25 +28,31 @@ const TURNS = ["action", "fault", "crash", "kill", "restart", "retry", "timeout"
 /**
  * The range may end after the shown tick, since the run's future is determined.
  * @param {{ link: string, group: string }} run
- * @param {{ tick: number, faults: FaultSpan[], violation: number | undefined }} shown the faults so far, and the tick of the first violation
+ * @param {{ tick: number, faults: FaultSpan[], actions: number[], violation: number | undefined }} shown the faults so far, and the ticks of the
+ *   visitor's actions and of the first violation
  * @param {() => boolean} isWanted
  * @param {import("../../sim/replay.js").OpenRun} open
  * @returns {Promise<SuggestedRange | null>} null if cancelled
  */
-export async function suggestRange({ link, group }, { tick, faults, violation }, isWanted, open) {
+export async function suggestRange({ link, group }, { tick, faults, actions, violation }, isWanted, open) {
   const leadIn = (/** @type {number} */ start) => Math.max(0, start - LEAD_TICKS);
+  const firstActionFor = (/** @type {number} */ end) => actions.find((at) => at <= end && end - at <= ACTIONS_TICKS_MAX);
   if (violation !== undefined) {
-    const cause = lastStart(faults.filter(({ from }) => from <= violation && violation - from <= CAUSE_TICKS_MAX));
+    const cause = firstActionFor(violation) ?? lastStart(faults.filter(({ from }) => from <= violation && violation - from <= CAUSE_TICKS_MAX));
     return { from: leadIn(cause ?? violation - ROUTINE_TICKS), to: violation, ending: "violation" };
   }
-  // Among random faults, the visitor's own is the one that they want to show.
-  const fault = lastStart(faults.filter(({ by }) => by === "person")) ?? lastStart(faults);
+  const fault = actions.at(-1) ?? lastStart(faults);
   if (fault === undefined) return { from: Math.max(0, tick - ROUTINE_TICKS), to: Math.max(tick, ROUTINE_TICKS), ending: "no-fault" };
   const sim = await open(link, fault, isWanted);
   if (!sim) return null;
   const horizon = Math.min(fault + RECOVERY_TICKS.max, Math.max(fault + RECOVERY_TICKS.min, tick));
   const end = await inSlices(recoverySearch(sim, group, fault, horizon), isWanted);
-  return end && { from: leadIn(fault), ...end };
+  if (!end) return null;
+  const first = firstActionFor(fault) ?? fault;
+  if (first === fault || end.ending === "violation" || end.ending === "stall") return { from: leadIn(first), ...end };
+  // An earlier action may still have an effect, such as the retry of a write after the heal.
+  const told = await whatHappenedIn(link, fault, { looksAhead: true }, isWanted);
+  return told && { from: leadIn(first), ...end, to: Math.max(end.to, Math.min(horizon, told.until)) };
 }
 
 /** @param {FaultSpan[]} faults */

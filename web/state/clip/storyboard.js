@@ -14,6 +14,7 @@ import { cuedTable } from "../../pure/table/choice.js";
 import { inSlices, replayRun } from "../../sim/replay.js";
 import { Player } from "../player.js";
 import { Store } from "../store.js";
+import { END_STORY } from "../story/exit.js";
 import { cardCaptions, faultCaption, HOLD_MS_MAX, holdMs, lengthOf, makeReadable, SHOT_MS, statusCaption } from "./captions.js";
 import { addCardPictures } from "./card-pictures.js";
 import { addDecisions } from "./decisions.js";
@@ -273,11 +274,14 @@ function flowingPace(span, left, ms) {
  * @param {Sim} sim
  * @param {number} after faults up to this tick get no milestone
  * @param {number} narratedUntil up to this tick, cards replace the protocol's milestones
- * @returns {Sim} what the player needs of the simulator, with a milestone for each tick that has a fault or undoes one
+ * @returns {Sim} what the player needs of the simulator, with a milestone for each tick that has a fault, undoes one or has another action
  */
 function withFaults(sim, after, narratedUntil) {
   const milestones = (/** @type {number} */ from) => {
-    const faults = sim.moments(from, ["fault", "crash", "kill", "restart"]).filter(({ tick }) => tick > after);
+    const moments = sim.moments(from, ["fault", "crash", "kill", "restart", "action"]).filter(({ tick }) => tick > after);
+    const effects = moments.filter(({ kind }) => kind !== "action");
+    // An action that is no fault, such as a write, has no other moment that tells it.
+    const faults = effects.length > 0 ? effects : moments.filter(({ by, act, tick }) => by === "person" && act !== END_STORY && tick > narratedUntil);
     const others = sim.milestones(from).filter(({ row }) => row.tick > narratedUntil);
     if (faults.length === 0) return others;
     const text = faults.map((fault) => fault.text).join(" ");

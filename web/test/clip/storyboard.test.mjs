@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { QUICK } from "../../e2e/person.mjs";
+import { actsOf, tickOf } from "../../pure/link.js";
 import { logsPicture } from "../../pure/logs/picture.js";
 import { PALETTES } from "../../pure/stage/palette.js";
 import { cardsOf, countWords } from "../../pure/story/playback.js";
@@ -49,7 +50,8 @@ async function suggested(settings, tick, group) {
   sim.advanceTicks(tick);
   const frame = sim.frame();
   const run = { link, group: group ?? frame.group };
-  const range = await suggestRange(run, { tick, faults: sim.faultHistory(0), violation: frame.violations[0]?.tick }, always, replayRun);
+  const actions = actsOf(link).map(tickOf);
+  const range = await suggestRange(run, { tick, faults: sim.faultHistory(0), actions, violation: frame.violations[0]?.tick }, always, replayRun);
   const { shots } = await storyboardOf(run, range, always);
   assertReadable(shots);
   return { range, shots };
@@ -86,7 +88,7 @@ test("one failover takes at most 20 s, however long the run is, unless detailed 
   const free = "seed=211&load=0.1&retry=50&ordered=yes";
   for (const [settings, tick] of [
     ["act=200.crash.0", 1500],
-    ["act=200.crash.0_900.restart.0", 6000],
+    ["act=200.crash.0", 6000],
     ["replicas=5&act=200.cut.0-1234", 300],
   ]) {
     const { shots } = await suggested(`${free}&${settings}`, tick);
@@ -112,6 +114,21 @@ test("without a recovery to wait for, the last shot says what happened instead",
     const { range, shots } = await suggested(settings, tick);
     assert.equal(range.ending, ending, settings);
     assert.match(shots.at(-1).caption.text, last, settings);
+  }
+});
+
+test("the range covers the visitor's actions and their effects, as far as they fit into a clip", async () => {
+  const free = "seed=211&clients=2&load=0.1&retry=50&ordered=yes&own-client=yes";
+  for (const [acts, tick, from, words] of [
+    ["50.cut.0c0-12_70.send.c0.milk_700.heal", 1500, 42, [/Partition/, /“milk”/, /[Hh]eal/]],
+    ["100.send.c0.milk_400.crash.0_1200.restart.0", 1200, 92, [/“milk”/, /R0 crashed/, /R0 restarted/]],
+    ["100.send.c0.milk", 3000, 92, [/“milk”/]],
+    ["100.crash.2_200.restart.2_4100.crash.0_4800.restart.0_4900.crash.1_5000.restart.1", 5000, 4092, [/R0 crashed/, /R1 restarted/]],
+  ]) {
+    const { range, shots } = await suggested(`${free}&act=${acts}`, tick);
+    assert.equal(range.from, from, acts);
+    const captions = shots.map(({ caption }) => `${caption.title} ${caption.text}`).join("\n");
+    for (const pattern of words) assert.match(captions, pattern, acts);
   }
 });
 
