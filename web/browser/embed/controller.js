@@ -25,6 +25,7 @@ import { FigurePlayer, storyForSteps } from "./figure.js";
 import { Inbox, isRepeatable } from "./inbox.js";
 import { listenToEmbedKeys } from "./keys.js";
 import { isChallenge, posterTick, showPoll } from "./opening.js";
+import { leaveSwipesToHost } from "./paging.js";
 import { LISTENING, report, optionsInUrl, runInUrl } from "./parent.js";
 import { positionForHost } from "./position.js";
 import { sourceText } from "./rendered-story.js";
@@ -137,7 +138,8 @@ export class EmbedController {
     listenToEmbedKeys(this.#app);
     reportStatus(this.#app, () => this.#reveal.isDrawing);
     reportState(this.#app);
-    reportFailures(this.#app);
+    reportFailures(this.#app, () => this.#reveal.isDrawing);
+    leaveSwipesToHost();
     const at = this.options.get("at") || "0";
     this.enqueue({ type: "load", run: runInUrl(), settings: at === "0" ? this.options.get("settings") : `at=${at}` });
     window.dispatchEvent(new Event(LISTENING));

@@ -14,9 +14,6 @@ export const embedStyles = css`
     flex: none;
   }
   ${viewLayout}
-  vsr-logs {
-    overflow: hidden auto;
-  }
   .views > * {
     contain: size;
   }

@@ -17,7 +17,8 @@ const TABLE = /** @satisfies {Record<string, View>} */ (
       label: "Two runs side by side",
       height: (/** @type {number} */ replicas, /** @type {number} */ width) => (clusterHeight(replicas) + 50) * (width > 560 ? 1 : 2),
     },
-    messages: { label: "Messages", height: () => 200 },
+    // On a phone, its controls wrap.
+    messages: { label: "Messages", height: (/** @type {number} */ replicas, /** @type {number} */ width) => (width < 600 ? 160 + 27 * replicas : 200) },
     charts: { label: "Charts", height: () => 200 },
     executor: { label: "Tasks", height: () => 400 },
     experiment: { label: "Compare results", height: () => 420, hidesRun: true },
