@@ -48,6 +48,8 @@ const OPTIONS = [
 const SWITCHES = ["autoplay", "figure", "loop", "steps"];
 const PROPERTIES = [...KEYS, ...OPTIONS, "link", "theme", "site", "width", "height", "autoplay", "poster"];
 const VISIBILITY_POLL_MS = 250;
+/** A frame that has loaded says that it is ready within this time, unless it has an error page or lacks its script. */
+const ANSWER_MS = 2000;
 /** This many figures with posters keep their frames far from the viewport, so that scrolling back to one does not start it again. */
 const KEPT_MAX = 7;
 /** Those figures, the one that was near the viewport longest ago first. @type {Set<PlaygroundElement>} */
@@ -88,7 +90,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   /** Gives the element its size. */
   #box = document.createElement("div");
   /** A figure shows it while its frame loads, and in print. Until then it is hidden, so that it is not downloaded early. */
-  #poster = Object.assign(new Image(), { alt: "", loading: "lazy", onclick: () => this.#press() });
+  #poster = Object.assign(new Image(), { alt: "", loading: "lazy", onclick: () => this.#press(), onerror: () => this.#frame?.classList.remove("failed") });
   #progress = Object.assign(document.createElement("label"), { textContent: "Loading… " });
   /** A figure gets a frame only within a screen of the viewport, so that a long article needs little memory. */
   #isNear = false;
@@ -160,9 +162,30 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   }
 
   #press() {
+    if (this.#frame?.matches(".failed")) this.#unload();
     this.#progress.firstChild?.replaceWith("Starting… ");
     this.#command({ type: "start" });
   }
+
+  /** The frame replaces the poster, unless a download has failed. */
+  #reveal() {
+    this.#frame?.classList.remove("loading");
+  }
+
+  /** The poster would hide an author's mistake, which the frame explains. @param {string} reason @param {unknown} isDownload */
+  #fail(reason, isDownload) {
+    const { isConnected, complete, naturalWidth } = this.#poster;
+    const keepsPoster = isDownload && isConnected && (!complete || naturalWidth > 0);
+    if (keepsPoster && this.#frame?.matches(".loading")) this.#frame.classList.add("failed");
+    this.#reveal();
+    this.dispatchEvent(new CustomEvent("failed", { detail: { reason }, bubbles: true }));
+  }
+
+  /** A frame has no error event. */
+  #awaitAnswer = () => {
+    const frame = this.#frame;
+    setTimeout(() => frame === this.#frame && this.#pending && this.#fail("The simulator failed to load.", true), ANSWER_MS);
+  };
 
   #keep() {
     if (!this.#isNear || !this.#isOn("figure") || !this.getAttribute("poster")) return;
@@ -260,7 +283,9 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     const isNewRun = run !== before.run || settings !== before.settings;
     const isFigure = this.#isOn("figure");
     const poster = isFigure && this.getAttribute("poster");
-    if (poster && this.#poster.getAttribute("src") !== poster) this.#poster.src = poster;
+    // The fragment tells an SVG poster that it needs no background of its own.
+    const src = poster && (poster.includes("#") ? poster : `${poster}#on-${theme}`);
+    if (src && this.#poster.getAttribute("src") !== src) this.#poster.src = src;
     this.#poster.alt = this.title || this.getAttribute("caption") || "VSR Playground";
     if (!poster) this.#poster.remove();
     else if (!this.#poster.isConnected) this.#root.append(this.#poster);
@@ -277,6 +302,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
       this.#poster.loading = "eager";
       this.#frame = document.createElement("iframe");
       this.#frame.className = poster ? "loading" : "";
+      this.#frame.onload = this.#awaitAnswer;
       this.#frame.allow = "clipboard-write";
       this.#frame.referrerPolicy = "no-referrer";
       // Unlike a query, a frame's name is not sent to the host, and survives its redirects.
@@ -348,9 +374,11 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
       (this.getAttribute("show")?.match(/\b(?!cl|ha)\w/g)?.length ?? Number(this.matches(":not([show]):is([table],[ops])"))) +
       1.5 * Number(!this.matches("[show],[table],[ops]") && TABLE_STORIES.split(" ").includes(/story=([\w-]+)/.exec(this.#applied.run)?.[1] ?? "")) +
       Number(/challenge=|Goal:/.test(this.#applied.run));
+    // A story fits on one screen. Otherwise, three views are under each other on a phone, and need more.
+    const phoneMax = extras >= 2 && !/story=|challenge=|text=|^# /m.test(this.#applied.run) ? ",1400px - 100vw" : "";
     const size = height
       ? `height:${height}`
-      : `aspect-ratio:5/3;max-height:520px;min-height:min(max(640px,100svh - 16px),max(${this.#neededHeight}px,clamp(420px,1000px - 100vw,520px) + ${extras * 160}px))`;
+      : `aspect-ratio:5/3;max-height:520px;min-height:min(max(640px,100svh - 16px${phoneMax}),max(${this.#neededHeight}px,clamp(420px,1000px - 100vw,${phoneMax ? 600 : 520}px) + ${extras * 160}px))`;
     // The grid keeps `aspect-ratio` from turning the minimum height into a minimum width of the host's column.
     const layout =
       this.#isUnclosed && this.innerHTML.trim()
@@ -362,7 +390,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     const dot = "appearance:none;width:1em;height:1em;border-radius:50%;overflow:clip;animation:pulse .6s infinite alternate";
     const progress = `label{position:absolute;${place};font:13px system-ui;pointer-events:none}progress{${dot}}@keyframes pulse{to{opacity:.2}}@media screen{.loading~label{display:block}}`;
     // An SVG poster gets the whole box, since it has a layout for each width. A frame is transparent only if it has its element's colour scheme.
-    const figure = `iframe,img{color-scheme:${this.#applied.theme}}img{width:100%;object-fit:contain}img[src*=".svg"]{object-fit:fill}.loading{opacity:0}@media screen{[loading=lazy],iframe:not(.loading)~img{display:none}}@media print{img{color-scheme:light}iframe:has(~img){display:none}}`;
+    const figure = `iframe,img{color-scheme:${this.#applied.theme}}img{width:100%;object-fit:contain}img[src*=".svg"]{object-fit:fill}.loading{opacity:0}.failed{display:none}@media screen{[loading=lazy],iframe:not(.loading,.failed)~img{display:none}}@media print{img{color-scheme:light}iframe:has(~img){display:none}}`;
     this.#sheet.replaceSync(
       `:host{display:block;position:relative;width:${length("width") || "100%"};max-width:100%}:host([hidden]),label{display:none}iframe{display:block;width:100%;border:0;border-radius:8px}slot[name]{display:block;position:absolute;bottom:0;background:Canvas}${layout}${isFigure ? figure + progress : ""}`,
     );
@@ -387,6 +415,8 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         this.#pending = null;
         this.#fallback.remove();
         for (const command of pending) this.#send(command);
+        // It has answered late.
+        this.#frame.classList.replace("failed", "loading");
         if (this.#frame.className) this.#root.append(this.#progress);
         this.#prepare();
         break;
@@ -395,7 +425,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         this.#isStarted = true;
         break;
       case "drawn":
-        this.#frame.className = "";
+        this.#reveal();
         break;
       case "height":
         this.#neededHeight = data.needed ?? 0;
@@ -412,12 +442,10 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         emit("refused", { action: data.action, reason: data.reason });
         break;
       case "failed":
-        // The poster would hide the frame's message.
-        this.#frame.className = "";
-        emit("failed", { reason: data.reason });
+        this.#fail(data.reason, data.isDownload);
         break;
       case "status": {
-        if (!data.isDrawing) this.#frame.className = "";
+        if (!data.isDrawing) this.#reveal();
         const { status, link } = data;
         const isNewStep = status.step !== null && status.step !== this.#status?.step;
         this.#isStarted = true;

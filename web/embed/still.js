@@ -5,7 +5,7 @@
 
 import { FRONT_PAGE, isEmbedsOnly } from "../browser/site.js";
 import { openInNewTab } from "../browser/new-tab.js";
-import { LISTENING, onSeen, optionsInUrl, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
+import { LISTENING, NOT_LOADED, onSeen, optionsInUrl, preferredHeight, report, runInUrl } from "../browser/embed/parent.js";
 import { sourceText } from "../browser/embed/rendered-story.js";
 import { secondsText } from "../pure/format.js";
 import { FIGURE_THEME, isOn, optionsOf } from "../pure/embed-options.js";
@@ -48,6 +48,8 @@ let theme = query.get("theme") || (isFigure ? FIGURE_THEME : "");
 let story = null;
 let isStarted = false;
 let isPressed = false;
+/** The running embed could not download what it needs, and only a new document tries again. */
+let needsReload = false;
 /** Shown instead of the poster. */
 let error = "";
 let reported = "";
@@ -180,6 +182,10 @@ async function show() {
 }
 
 function press() {
+  if (needsReload) {
+    dispatchEvent(new Event("vsr-reload"));
+    return location.reload();
+  }
   if (isPressed) return void start();
   isPressed = true;
   deliver(written({ type: "start" }));
@@ -204,13 +210,17 @@ async function start() {
   } catch {
     await globalThis.recoverFromRedeploy?.();
     play.hidden = self.origin === "null";
-    caption.textContent = play.hidden ? "This page's sandbox blocks the simulator." : "The simulator failed to load.";
-    caption.dir = "ltr";
-    caption.role = "alert";
-    report({ type: "failed", reason: caption.textContent });
-    play.ariaBusy = null;
+    const reason = play.hidden ? "This page's sandbox blocks the simulator." : "The simulator failed to load.";
+    showFailure(reason);
+    report({ type: "failed", reason, isDownload: true });
     isStarted = false;
   }
+}
+
+/** The poster stays, and Play tries again. @param {string} reason */
+function showFailure(reason) {
+  Object.assign(caption, { textContent: reason, dir: "ltr", role: "alert" });
+  play.ariaBusy = null;
 }
 
 /** @param {MessageEvent} event */
@@ -228,6 +238,10 @@ sheet.replaceSync(POSTER_CSS);
 document.adoptedStyleSheets = [sheet];
 addEventListener("message", receive);
 addEventListener(LISTENING, () => pending.splice(0).forEach(deliver));
+addEventListener(NOT_LOADED, (event) => {
+  needsReload = true;
+  showFailure(/** @type {CustomEvent<string>} */ (event).detail);
+});
 addEventListener("hashchange", () => {
   // Other options need a new document, as they do in the query.
   if (`${new URLSearchParams(optionsInUrl())}` !== `${query}`) return location.reload();

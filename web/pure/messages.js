@@ -36,7 +36,7 @@ const TEXT_MAX = 4000;
  * @typedef {{ type: "ready" } | { type: "height", height: number, needed?: number | null } | { type: "status", status: Status, link?: string | null, isDrawing?: boolean }
  *   | { type: "pressed" } | { type: "drawn" }
  *   | { type: "key", key: string, code: string, keyCode: number, shiftKey: boolean, altKey: boolean, ctrlKey: boolean, metaKey: boolean }
- *   | { type: "state", link: string } | { type: "refused", action: string, reason: string } | { type: "failed", reason: string }} Report a message from the embed to the host page
+ *   | { type: "state", link: string } | { type: "refused", action: string, reason: string } | { type: "failed", reason: string, isDownload?: boolean | null }} Report a message from the embed to the host page
  */
 
 /** @typedef {(value: unknown) => boolean} Validator */
@@ -94,7 +94,7 @@ const REPORTS = {
   },
   refused: { action: isStringUpTo(TEXT_MAX), reason: isStringUpTo(RUN_MAX) },
   state: { link: isStringUpTo(RUN_MAX) },
-  failed: { reason: isStringUpTo(RUN_MAX) },
+  failed: { reason: isStringUpTo(RUN_MAX), isDownload: isNullOr(isBoolean) },
 };
 
 /**

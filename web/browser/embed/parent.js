@@ -6,6 +6,8 @@ import { queryForm } from "../../pure/share/url-forms.js";
 
 /** The window event by which the running embed takes over the host's commands from the poster. */
 export const LISTENING = "vsr-listening";
+/** The window event by which it tells the poster that a download failed. Its `detail` is the message. */
+export const NOT_LOADED = "vsr-not-loaded";
 
 /** @param {import("../../pure/messages.js").Report} message */
 export function report(message) {

@@ -1,9 +1,10 @@
 /** Sends the `status` and `state` messages of a running embed to the host page. */
 
 import { TICK_MS } from "../../pure/format.js";
+import { failureListeners } from "../../pure/on-demand.js";
 import { branchOf } from "../../state/store.js";
 import { shownPrimary } from "./act.js";
-import { report } from "./parent.js";
+import { NOT_LOADED, report } from "./parent.js";
 
 /** @typedef {import("../../state/parts.js").App} App */
 
@@ -96,12 +97,22 @@ export function failureOf({ run: { phase, failure }, notices: { broken }, playba
   return figure?.error ? `This figure’s ${figure.error}.` : "";
 }
 
-/** @param {App} app */
-export function reportFailures({ store }) {
+/** @param {Readonly<import("../../state/store.js").State>} state @returns {boolean} whether the failure is no mistake of the author's, so the poster is right */
+export const lacksDownload = ({ run, notices }) => run.phase === "failed" || Boolean(notices.broken?.retry);
+
+/** @param {App} app @param {() => boolean} isDrawing whether a figure still waits for its views */
+export function reportFailures({ store }, isDrawing) {
   let known = "";
   store.subscribe((state) => {
     const reason = failureOf(state);
-    if (reason !== "" && reason !== known) report({ type: "failed", reason });
+    if (reason !== "" && reason !== known) {
+      const isDownload = lacksDownload(state);
+      report({ type: "failed", reason, isDownload });
+      if (isDownload) dispatchEvent(new CustomEvent(NOT_LOADED, { detail: reason }));
+    }
     known = reason;
+  });
+  failureListeners.add((reason) => {
+    if (isDrawing()) report({ type: "failed", reason, isDownload: true });
   });
 }

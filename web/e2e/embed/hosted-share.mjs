@@ -74,7 +74,7 @@ export async function assertSharedFiguresWork(page, { posters, codes, playground
     const figure = page.locator(`vsr-playground[show=${VIEWS[index]}]`);
     await figure.scrollIntoViewIfNeeded();
     // One is in the fallback link, for feeds, and the element shows the other.
-    const images = figure.locator(`img[src$="${name}"]`);
+    const images = figure.locator(`img[src*="${name}"]`);
     await expect(images).toHaveCount(2);
     await poll(() => images.evaluateAll((all) => all.every((image) => image.naturalWidth > 0)), `${name} loads`).toBe(true);
     const href = await figure.locator("a[slot=fallback]").getAttribute("href");

@@ -78,7 +78,7 @@ test("a typed write is proposed as What happened, until the author chooses a vie
   await person.open(`${link}&at=270`);
   const dialog = await person.share("Figure");
   const [view, field] = [dialog.getByRole("combobox", { name: "View" }), dialog.getByLabel("Code", { exact: true })];
-  await expect(field).toHaveValue(new RegExp(` show="what-happened" to="${told.until}" height="\\d+"`));
+  await expect(field).toHaveValue(new RegExp(` show="what-happened" to="${told.until}" height="`));
   await expect(dialog.getByLabel("Sentence of step 1", { exact: true })).toBeHidden();
   const code = await field.inputValue();
   for (const text of [told.headline, ...told.steps.map((step) => step.text)]) assert.ok(code.includes(text), text);

@@ -19,7 +19,7 @@ import { FRONT_PAGE } from "../../browser/site.js";
 import { EmbedController } from "../../browser/embed/controller.js";
 import { hasCardPictures } from "../../browser/embed/opening.js";
 import { preferredHeight, report, runInUrl } from "../../browser/embed/parent.js";
-import { failureOf } from "../../browser/embed/reports.js";
+import { failureOf, lacksDownload } from "../../browser/embed/reports.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { controlsIn, isFreeRun, unknownControls } from "../../pure/embed-options.js";
 import { writtenLabel } from "../../pure/rule/written.js";
@@ -119,6 +119,7 @@ export class Embed extends Panel {
   render() {
     const { app, state } = this;
     const controller = this.#controller;
+    if (lacksDownload(state) && document.querySelector("#still")) return nothing;
     if (state.run.phase === "failed") return html`<p class="note" role="alert">${failureOf(state)}</p>`;
     if (state.run.earlier) return state.run.earlier.address ? nothing : html`<p class="note" role="status">${state.run.earlier.text}</p>`;
     if (state.run.phase === "loading" || !controller || this.#isCovered) return nothing;
@@ -249,7 +250,7 @@ export class Embed extends Panel {
       [...this.renderRoot.children].some((child) => child.matches("vsr-details")),
     );
     document.documentElement.classList.toggle("figure", this.#controller?.isFigure ?? false);
-    if (!this.#isCovered) document.querySelector("#still")?.remove();
+    if (!this.#isCovered && !lacksDownload(this.state)) document.querySelector("#still")?.remove();
     this.style.setProperty("--replicas", String(this.state.run.frame?.replica_count ?? 3));
     if (this.#hasCard) this.#measureBar();
     this.#sizes.disconnect();

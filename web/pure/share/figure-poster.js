@@ -1,9 +1,10 @@
-/** The poster of a figure: its pictures as one SVG image without a background, in the theme of the page that shows it. */
+/** The poster of a figure: its pictures as one SVG image, in the theme of the reader or of the element that shows it. */
 
 import { drawField, fieldSize } from "../bugs/field.js";
 import { PALETTES } from "../stage/palette.js";
 import { at, BOLD, escaped, fitted, tag, text } from "../draw/svg.js";
 import { languageOf } from "../story/language.js";
+import { fluidHeightOf, heightAt } from "../what-happened/fluid-height.js";
 import { drawWhatHappened, whatHappenedHeight } from "../what-happened/picture.js";
 import { FONTS } from "./picture.js";
 import { wrapText } from "./wrap.js";
@@ -45,6 +46,11 @@ const RULES_LINE = 20;
 /** Up to this width, two runs stand under each other. */
 const STACKED_WIDTH = 560;
 const THEMES = "@media (prefers-color-scheme:dark){.light{display:none}.dark{display:inline}}";
+/** An image cannot see the page behind it, so it has a background. The element names its page's theme in the URL, as `#on-dark`, to drop that. */
+const BACKGROUNDS = { light: PALETTES.light.sheet, dark: PALETTES.dark.stage };
+const CLEAR = "#on-light:target~.light,#on-dark:target~.dark{display:none}";
+/** A box of another shape has margins around the view box. */
+const EVERYWHERE = { x: -10_000, y: -10_000, width: 20_000, height: 20_000 };
 
 /**
  * @param {Pane[]} panes two runs stand side by side, and other views under each other
@@ -154,15 +160,15 @@ export function seedsPosterOf(failed, form) {
 }
 
 /**
- * The live figure grows to fit its steps, so each width's layout has the height that the figure would have.
+ * The live figure is higher in a narrow column, so each width's layout has the height that the figure would have.
  * @param {import("../types.js").WhatHappened} result
  * @param {Omit<Form, "height">} form
- * @param {number | null} given the author's height; null to fit the content
+ * @param {number | null} given the figure's height; null to fit the content
  */
 export function whatHappenedPosterOf(result, form, given) {
-  const own = { width: form.width, height: given ?? whatHappenedHeight(result, form.width) };
-  const others = TOLD_WIDTHS.map((width) => ({ width, height: Math.max(given ?? 0, whatHappenedHeight(result, width)) }));
-  const boxes = [own, ...others].sort((a, b) => a.width / a.height - b.width / b.height);
+  const boxAt = (/** @type {number} */ width) => ({ width, height: given ? heightAt(fluidHeightOf(result, given), width) : whatHappenedHeight(result, width) });
+  const own = given && !form.isFluid ? { width: form.width, height: given } : boxAt(form.width);
+  const boxes = [own, ...TOLD_WIDTHS.map(boxAt)].sort((a, b) => a.width / a.height - b.width / b.height);
   return themed({ ...form, ...own }, (look, width, height) => drawWhatHappened(result, { width, height, colours: PALETTES[look] }), boxes);
 }
 
@@ -207,9 +213,12 @@ function themed(form, draw, boxes = FLUID_WIDTHS.map((width) => ({ width, height
     const drawIn = (/** @type {Look} */ look) => draw(look, box.width, box.height);
     return isFixed ? drawIn(theme) : variant("light", true, drawIn("light")) + variant("dark", false, drawIn("dark"));
   };
+  const background = (/** @type {Look} */ look, isDefault = true) =>
+    tag("g", { id: `on-${look}` }) + variant(look, isDefault, tag("rect", { ...EVERYWHERE, fill: BACKGROUNDS[look] }));
+  const backgrounds = isFixed ? background(theme) : background("light") + background("dark", false);
   const narrowerThan = (/** @type {number} */ index) => boxes[index - 1] ?? { width: 0, height };
   const layouts = form.isFluid ? boxes.map((box, index) => fluidLayout(form, box, narrowerThan(index), inThemes(box))) : [];
-  const style = tag("style", {}, (isFixed ? "" : THEMES) + layouts.map(({ rule }) => rule).join("") + faces);
-  const content = style + (layouts.map(({ markup }) => markup).join("") || inThemes(form));
+  const style = tag("style", {}, (isFixed ? "" : THEMES) + CLEAR + layouts.map(({ rule }) => rule).join("") + faces);
+  const content = style + backgrounds + (layouts.map(({ markup }) => markup).join("") || inThemes(form));
   return tag("svg", { xmlns: "http://www.w3.org/2000/svg", width, height, viewBox: `0 0 ${width} ${height}`, "font-family": FONTS }, content);
 }

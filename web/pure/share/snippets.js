@@ -10,6 +10,7 @@ import { queryForm } from "./url-forms.js";
  * @property {string} image the file name of the saved image
  * @property {string} caption
  * @property {number} height
+ * @property {string} [fluidHeight] a CSS length that replaces `height` in a narrow column. It may use `cqw`
  */
 /** @typedef {"html" | "element" | "markdown" | "mdx" | "vue" | "hugo" | "mdbook" | "url" | "image-markdown" | "image-html"} FileKind */
 
@@ -31,6 +32,21 @@ export const FILE_KINDS = {
 };
 
 const STYLE = "border:0;border-radius:8px";
+/** Makes `cqw` refer to the post's column. A container has no width of its own. */
+export const CONTAINER = { "container-type": "inline-size", width: "100%" };
+
+/**
+ * @param {string} kind of file
+ * @param {Record<string, string>} style by CSS property
+ * @returns {string} an attribute, with a space before it; empty for no style
+ */
+export function styleAttribute(kind, style) {
+  const entries = Object.entries(style);
+  if (entries.length === 0) return "";
+  if (kind !== "mdx") return ` style="${entries.map((entry) => entry.join(":")).join(";")}"`;
+  const camelCase = (/** @type {string} */ name) => name.replace(/-(.)/g, (_, letter) => letter.toUpperCase());
+  return ` style={{ ${entries.map(([name, value]) => `${camelCase(name)}: "${value}"`).join(", ")} }}`;
+}
 
 /**
  * Some hosts drop the query when they redirect `embed.html`. A frame keeps its name, so the name repeats the options.
@@ -64,17 +80,18 @@ export const scriptUrl = (address) => address.replace(/[^/?#]*([?#].*)?$/s, "emb
  * @param {Embed} embed
  * @returns {string}
  */
-export function codeFor(kind, { address, isOwnCopy = false, page, image, caption, height }) {
+export function codeFor(kind, { address, isOwnCopy = false, page, image, caption, height, fluidHeight }) {
   const name = caption.trim() || "VSR Playground";
   const [href, title, text] = [escaped(page), escaped(name), inline(name)];
   const frame = `${frameAttributes(address, isOwnCopy)} title="${title}" width="100%" height="${height}"`;
+  const contained = (/** @type {string} */ iframe) => (fluidHeight ? `<div${styleAttribute(kind, CONTAINER)}>${iframe}</div>` : iframe);
   switch (kind) {
     case "url":
       return address;
     case "image-markdown":
       return `[![${text}](${image})](${page.replaceAll("(", "%28").replaceAll(")", "%29")})`;
     case "image-html":
-      return `<a href="${href}"><img src="${escaped(image)}" alt="${title}" width="600"></a>`;
+      return `<a href="${href}"><img src="${escaped(image)}" alt="${title}" width="600" style="max-width:100%"></a>`;
     case "element":
     case "vue": {
       // Private parameters become attributes too, since earlier copies refuse them in `link`.
@@ -83,8 +100,10 @@ export function codeFor(kind, { address, isOwnCopy = false, page, image, caption
       const script = kind === "vue" ? "" : `<script src="${escaped(scriptUrl(address))}"></script>\n`;
       return `${script}<vsr-playground ${attributes.join(" ")}><a slot="fallback" href="${href}">${text}</a></vsr-playground>`;
     }
-    case "mdx":
-      return withLink(`<iframe ${frame} style={{ border: 0, borderRadius: 8 }} allow="clipboard-write" />`, href, text);
+    case "mdx": {
+      const more = fluidHeight ? `, height: "${fluidHeight}"` : "";
+      return withLink(contained(`<iframe ${frame} style={{ border: 0, borderRadius: 8${more} }} allow="clipboard-write" />`), href, text);
+    }
     case "hugo": {
       const hugoTitle = '{{ .Get "title" | htmlUnescape }}';
       const template = `<iframe src="{{ .Get "src" | safeURL }}" title="${hugoTitle}" width="100%" height="{{ .Get "height" }}" style="${STYLE}" allow="clipboard-write"></iframe>`;
@@ -92,8 +111,10 @@ export function codeFor(kind, { address, isOwnCopy = false, page, image, caption
       const shortcode = withLink(template, '{{ or (.Get "href") (.Get "src") | safeURL }}', hugoTitle);
       return `${shortcode}\n\n{{< vsr src=${quoted(address)} href=${quoted(page)} title=${quoted(name)} height="${height}" >}}`;
     }
-    default:
-      return withLink(`<iframe ${frame} style="${STYLE}" allow="clipboard-write"></iframe>`, href, text);
+    default: {
+      const more = fluidHeight ? `;height:${fluidHeight}` : "";
+      return withLink(contained(`<iframe ${frame} style="${STYLE}${more}" allow="clipboard-write"></iframe>`), href, text);
+    }
   }
 }
 

@@ -213,7 +213,7 @@ test("sentences stay text in a Markdown post, also in a list or a quote", () => 
   const steps = sentences.map((sentence, index) => ({ tick: 299 + index, sentence }));
   const markdown = storyOfSteps(failover.recording, steps, sentences[0]);
   const address = `/vsr/embed.html?${new URLSearchParams({ figure: 1, steps: 1, caption: sentences[0] })}#v=1&text=x`;
-  const code = figureCode("element", { address, page: "/vsr/", image: "a.svg", caption: sentences[0], markdown });
+  const code = figureCode("element", { address, page: "/vsr/", image: "a.svg", caption: sentences[0], markdown, height: 440 });
   assert.doesNotMatch(code, /[{}]|text=/);
 
   const renderer = new MarkdownIt({ html: true, typographer: true, linkify: true });
@@ -226,4 +226,18 @@ test("sentences stay text in a Markdown post, also in a list or a quote", () => 
     assert.deepEqual([story.cards.map(({ title }) => title), story.problems], [sentences, []]);
     for (const setting of ["load=0.2", "seed=1", "300.crash.0"]) assert.ok(story.link.includes(setting), story.link);
   }
+});
+
+test("in every format, the fallback image has the figure's box, and MDX has its styles as objects", () => {
+  const figure = { address: "/vsr/embed.html?figure=1#v=1", page: "/vsr/", image: "a.svg", caption: "A", markdown: "", height: 320 };
+  for (const format of ["element", "vue", "hugo"]) {
+    assert.match(figureCode(format, figure), /<img [^>]* width="100%" height="320" style="display:block;margin:0;height:320px"/, format);
+  }
+  const style = 'style={{ display: "block", margin: "0", height: "320px" }}';
+  assert.ok(figureCode("mdx", figure).includes(`width="100%" height="320" ${style}`));
+  assert.ok(figureCode("mdx", { ...figure, image: "" }).includes(`${style}>A</a>`), "the link holds the place of a missing poster");
+  assert.match(
+    figureCode("mdx", { ...figure, told: failover.recording.answer }),
+    /<div style=\{\{ containerType: "inline-size", width: "100%" \}\}>.* height="clamp\(/,
+  );
 });
