@@ -13,6 +13,7 @@ import { tableCues, writeTable } from "../../pure/table/choice.js";
 import { comparisonOf } from "../../pure/comparison.js";
 import { CONTROLS, controlsIn, isFreeRun } from "../../pure/embed-options.js";
 import { EMBEDDABLE, VIEWS, viewsIn } from "../../pure/share/embed-views.js";
+import { secondsText } from "../../pure/format.js";
 import { changedKeys, mergeLink, runOf, valueIn } from "../../pure/link.js";
 import { FORMATS, figureCode, intactStory } from "../../pure/figure/snippet.js";
 import { splitStory } from "../../pure/story/url.js";
@@ -21,6 +22,7 @@ import { writeExercise } from "../../pure/rule/exercise.js";
 import { isPicture } from "../../pure/share/pictures.js";
 import { experimentCode, pictureCoder, posterCode, SKETCH_LENGTH_MAX } from "../../pure/share/poster-code.js";
 import { codeFor, FILE_KINDS, frameName } from "../../pure/share/snippets.js";
+import { startOfPlay } from "../../pure/share/starts.js";
 import { captionedStill } from "../../pure/share/picture.js";
 import { codeOf } from "../../pure/share/still-code.js";
 import { PictureReader } from "../../state/analysis/picture-reader.js";
@@ -29,7 +31,7 @@ import { linkOf } from "../../state/branches.js";
 import { messageOf } from "../../state/errors.js";
 import { fragmentForm } from "../../pure/share/url-forms.js";
 import { stillAt } from "../../state/preview-still.js";
-import { branchOf } from "../../state/store.js";
+import { branchOf, challengeOf } from "../../state/store.js";
 import { Panel, shared } from "../panel.js";
 import { shownCue, shownMarks } from "../stage/pointing.js";
 import { imageName } from "./portrait.js";
@@ -42,6 +44,8 @@ import { sceneOf } from "./scenes.js";
 /** @typedef {import("../../pure/share/snippets.js").FileKind} FileKind */
 
 const HEIGHT = { min: 240, usual: 420, combined: 560, max: 900 };
+/** On a phone, views are under each other. */
+const STACKED = { views: 3, height: 920, each: 240, below: 560 };
 const CAPTION_MAX = 200;
 /** The formats that can hold a story as Markdown. @type {Partial<Record<FileKind, keyof typeof FORMATS>>} */
 const STORY_FORMATS = { element: "element", markdown: "element", mdbook: "element", mdx: "mdx", vue: "vue", hugo: "hugo" };
@@ -83,6 +87,8 @@ export class Post extends Panel {
   #controls = null;
   /** @type {import("../../pure/share/embed-views.js").ViewName[]} */
   #views = [];
+  /** Whether Play starts at the shown tick. Null until the author chooses. @type {boolean | null} */
+  #startsHere = null;
   #compare = "";
   #second = { still: "", error: "" };
   #message = "";
@@ -145,6 +151,7 @@ export class Post extends Panel {
       image: imageName(this.state, "png"),
       caption: this.#caption,
       height,
+      ...(this.#height === null && this.#views.length >= STACKED.views && { fluidHeight: stackedHeight(this.#views.length, height) }),
     };
     const story = this.#ownStory;
     const format = story && STORY_FORMATS[this.#kind];
@@ -213,6 +220,7 @@ export class Post extends Panel {
         (name) => name.charAt(0).toUpperCase() + name.slice(1),
         (list) => (this.#controls = list || "none"),
       )}
+      ${this.#startField()}
       <label ?hidden=${this.#isImage}>Theme
         <select @change=${this.#edit((value) => (this.#theme = value))}>
           ${Object.entries(THEMES).map(([theme, label]) => html`<option value=${theme}>${label}</option>`)}
@@ -223,6 +231,43 @@ export class Post extends Panel {
           @change=${this.#edit((value) => (this.#height = Math.min(HEIGHT.max, Math.max(HEIGHT.min, Number(value) || HEIGHT.usual))))} />
       </label>
     </div>`;
+  }
+
+  #startField() {
+    const earlier = this.#earlierStart;
+    if (earlier === null || this.#isImage) return nothing;
+    const isHere = this.#start === null;
+    return html`<label>Start at
+      <select @change=${this.#edit((value) => (this.#startsHere = value === "here"))}>
+        <option value="earlier" .selected=${!isHere}>${earlier === 0 ? "The beginning" : `Before anything happens: ${secondsText(earlier)}`}</option>
+        <option value="here" .selected=${isHere}>This moment: ${secondsText(this.state.run.shown.tick)}</option>
+      </select>
+    </label>`;
+  }
+
+  /** @returns {number | null} the tick from which Play shows all that the author did; null unless that is before the shown one */
+  get #earlierStart() {
+    const branch = branchOf(this.state);
+    const isStill = this.#views.every((view) => VIEWS[view].hidesRun || view === "what-happened");
+    if (!branch || isStill || this.#views.includes("crashes") || challengeOf(this.state)) return null;
+    const tick = branch.telling ? 0 : startOfPlay(branch.acts, this.app.now.faultHistory(0) ?? []);
+    return tick !== null && tick < this.state.run.shown.tick ? tick : null;
+  }
+
+  /** @returns {number | null} where Play starts; null for the shown tick */
+  get #start() {
+    const { caption } = this.state.story;
+    // An author who has selected a poll, zoomed in or stopped in the middle of a story means that moment.
+    const isInStory = caption !== null && !isFreeRun(caption, false) && branchOf(this.state)?.acts.length === 0;
+    const isMomentMeant = isInStory || Object.keys(this.#momentOptions()).length > 0;
+    return (this.#startsHere ?? isMomentMeant) ? null : this.#earlierStart;
+  }
+
+  /** @returns {Record<string, string>} the options that name something at the shown tick */
+  #momentOptions() {
+    const poll = this.#views.includes("executor") && new URLSearchParams(viewQuery(this.state, "executor")).get("poll");
+    const { follow, range, view = "clients" } = Object.fromEntries(new URLSearchParams(viewQuery(this.state)));
+    return { ...(poll && { poll }), ...(range && this.#views.some((name) => name === view) && { range }), ...(follow && { follow }) };
   }
 
   /**
@@ -262,7 +307,8 @@ export class Post extends Panel {
     if (show === "bug" || show === "rule") return mergeLink("v=1", { epoch: valueIn(link, "epoch") });
     // An embed tries the crashes from its tick on.
     const hasCrashes = show === "crashes" && crashes?.branch === this.state.run.branch;
-    return hasCrashes ? mergeLink(link, { at: crashes.range.from, hash: null }) : link;
+    const start = hasCrashes ? crashes.range.from : this.#start;
+    return start === null ? link : mergeLink(link, { at: start || null, hash: null });
   }
 
   /** @returns {string | null} the URL of the frame */
@@ -291,12 +337,10 @@ export class Post extends Panel {
     query.set("caption", this.#caption);
     if (this.#views.join(" ") !== "cluster" || this.#storyShowsLogs) query.set("show", this.#views.join(" "));
     if (this.#views.includes("compare") && this.#compare !== "") query.set("compare", this.#compare);
-    const poll = this.#views.includes("executor") && new URLSearchParams(viewQuery(this.state, "executor")).get("poll");
-    if (poll) query.set("poll", poll);
+    if (this.#start === null) for (const [key, value] of Object.entries(this.#momentOptions())) query.set(key, value);
+    // Without actions, What happened would end where Play starts.
+    else if (this.#views.includes("what-happened") && !branch?.acts.length) query.set("to", String(frame.tick));
     if (this.#views.includes("logs")) writeTable(this.state.selection.table, query);
-    const { follow, range, view = "clients" } = Object.fromEntries(new URLSearchParams(viewQuery(this.state)));
-    if (range && this.#views.some((name) => name === view)) query.set("range", range);
-    if (follow) query.set("follow", follow);
     if (group !== null) query.set("group", group);
     if (this.#controls !== null) query.set("controls", this.#controls);
     return address.href;
@@ -346,6 +390,13 @@ export class Post extends Panel {
     this.#message = isCopied ? "Copied." : "Clipboard access was denied. The code is selected, so you can copy it yourself.";
     this.requestUpdate();
   }
+}
+
+/** @param {number} views @param {number} height in a wide column @returns {string} a CSS length */
+function stackedHeight(views, height) {
+  const stacked = STACKED.height + (views - STACKED.views) * STACKED.each;
+  // The factor makes it a step.
+  return `clamp(${height}px, (${STACKED.below + 1}px - 100cqw) * ${stacked}, ${stacked}px)`;
 }
 
 customElements.define("vsr-post", Post);

@@ -1,5 +1,7 @@
 /** The ticks at which the recipient of a share URL can start, besides the tick on screen. */
 
+import { tickOf } from "../link.js";
+
 /** Long enough to see the healthy cluster, and short enough that the fault follows soon after Play. */
 const LEAD_TICKS = 20;
 
@@ -16,4 +18,14 @@ export function startsBefore(faults) {
   const starts = first.from === last.from ? [start("fault")] : [start("last fault", last), start("first fault")];
   // The beginning is always on offer.
   return starts.filter(({ tick }) => tick > 0);
+}
+
+/**
+ * @param {string[]} acts the author's
+ * @param {import("../types.js").FaultSpan[]} faults all faults up to the shown tick
+ * @returns {number | null} just before the first action, or without any the first fault; null if there is neither
+ */
+export function startOfPlay(acts, faults) {
+  const first = acts.length > 0 ? tickOf(acts[0]) : faults.reduce((least, { from }) => Math.min(least, from), Number.POSITIVE_INFINITY);
+  return Number.isFinite(first) ? Math.max(0, first - LEAD_TICKS) : null;
 }
