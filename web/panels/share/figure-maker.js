@@ -370,7 +370,7 @@ export class FigureMaker extends Panel {
         <input type="number" min=${HEIGHT.min} max=${HEIGHT.max} step="10" .value=${String(height)} @change=${setHeight}
           @blur=${(/** @type {Event} */ { target }) => Object.assign(target ?? {}, { value: this.#draft.height })} />
       </label>
-      <button class="new" title="Start from the view and the tick or range that are on screen" @click=${this.#adoptScreen}>What I see</button>
+      <button class="new" title="Start from the view and the moment or range that are on screen" @click=${this.#adoptScreen}>What I see</button>
       <button @click=${this.#resetOrUndo}>${this.#discarded ? "Undo" : "New figure"}</button>
     </div>`;
   }
