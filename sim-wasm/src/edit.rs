@@ -2,6 +2,7 @@
 
 use engine::explain::edit::slider::Adjustment;
 use engine::explain::edit::{self, Edit, offers, outcome};
+use engine::fuzz::compare;
 use engine::ids::Tick;
 use engine::scenario::decode;
 use wasm_bindgen::prelude::*;
@@ -103,6 +104,16 @@ impl RunEditor {
     /// Returns the sliders that a figure of the run can have.
     pub fn slider_offers(&self, played: u32, edited: &str) -> Result<JsValue, JsError> {
         to_js(&offers::offers(&self.0, played.into(), edited))
+    }
+
+    /// Returns the starts and lengths of the run's faults that an experiment can vary.
+    pub fn fault_choices(&self) -> Result<JsValue, JsError> {
+        to_js(&compare::fault_choices(&self.0))
+    }
+
+    /// Returns the values to compare for one of those, among them the current one.
+    pub fn suggested_values(&self, key: &str) -> Result<String, JsError> {
+        Ok(compare::suggested_values(&self.0, key)?)
     }
 
     fn edit(&self, name: &str, change: Edit) -> Result<JsValue, JsError> {

@@ -1,6 +1,6 @@
 //! Exposes the results of an experiment. Workers measure the runs, and the page passes them in here.
 
-use engine::fuzz::compare::{Experiment, Measurement, Metric, Plan, Results};
+use engine::fuzz::compare::{Experiment, Measurement, Metric, Results};
 use wasm_bindgen::prelude::*;
 
 use crate::to_js;
@@ -8,7 +8,7 @@ use crate::to_js;
 /// Summarises the runs of one experiment.
 #[wasm_bindgen]
 pub struct ExperimentResults {
-    plan: Plan,
+    experiment: Experiment,
     results: Results,
 }
 
@@ -22,13 +22,23 @@ impl ExperimentResults {
     pub fn new(link: &str, vary: &str, seeds: &str, ticks: &str) -> Result<Self, JsError> {
         let experiment = Experiment::new(link, vary, seeds, ticks)?;
         Ok(Self {
-            plan: experiment.plan(),
             results: Results::new(&experiment),
+            experiment,
         })
     }
 
+    /// Sets the outage threshold, before any run is added. Empty text keeps the default.
+    ///
+    /// # Errors
+    /// If it is no duration.
+    pub fn set_threshold(&mut self, text: &str) -> Result<(), JsError> {
+        self.experiment.set_outage_threshold(text)?;
+        self.results = Results::new(&self.experiment);
+        Ok(())
+    }
+
     pub fn plan(&self) -> Result<JsValue, JsError> {
-        to_js(&self.plan)
+        to_js(&self.experiment.plan())
     }
 
     /// Adds a run from a `measured` report.

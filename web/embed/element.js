@@ -26,6 +26,7 @@ const OPTIONS = [
   "vary",
   "seeds",
   "ticks",
+  "threshold",
   "measure",
   "adjust",
   "figure",

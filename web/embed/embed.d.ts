@@ -53,6 +53,8 @@ export interface PlaygroundOptions {
   seeds: string | number;
   /** The length of each run of an experiment. */
   ticks: string | number;
+  /** The longest wait that an experiment does not count as an outage, such as `500ms`. */
+  threshold: string | number;
   /** What an experiment plots, such as `availability` or `failover`. */
   measure: string;
   /** What the reader of a figure drags: `heartbeat-wait=1s..6s`, or `300.length=0.1s..10s` for the fault at tick 300. It needs `to`. */

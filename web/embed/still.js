@@ -29,7 +29,7 @@ const part = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.
 const [picture, caption, play, leave] = [part("picture"), part("caption"), part("play"), /** @type {HTMLAnchorElement} */ (part("leave"))];
 
 /** The options that the full page also reads from its URL. */
-const PAGE_KEYS = /^(poll|table|ops|group|follow|range|bug|first|rule|expr|review|attack|vary|seeds|ticks|measure|base)$/;
+const PAGE_KEYS = /^(poll|table|ops|group|follow|range|bug|first|rule|expr|review|attack|vary|seeds|ticks|threshold|measure|base)$/;
 
 const isFigure = isOn(query, "figure");
 /** The author's poster, which replaces ours once it has loaded. */

@@ -620,6 +620,14 @@ export type DiskOperation = {
   after: number | null,
 };
 
+/** What an experiment with a hung, slow or full disk assumes. */
+export type DiskStalls = {
+  /** In words. */
+  assumption: string,
+  /** Null if all such faults are random, since no setting pauses replicas at random. */
+  with_pauses: WithPauses | null,
+};
+
 export type DiskStatus = {
   /** The disk ignores fsync. */
   lies: boolean,
@@ -731,9 +739,15 @@ export type ExperimentCell = {
 
 /** What an experiment will run, for the heading of its results. */
 export type ExperimentPlan = {
-  /** The run's actions in words. */
+  /** The question that it answers. */
+  title: string,
+  /** What differs between the variants, such as `fault profile`. */
+  varied: string,
+  /** The run's actions in one line. */
   scenario: string,
-  /** The settings that all variants share and that are not the default, in words. */
+  /** Each of them in words. */
+  actions: Array<string>,
+  /** The cluster's size, and the other settings that all variants share and that are not the default, in words. */
   settings: Array<string>,
   /** The first seed, as text because it may not fit a JavaScript number. */
   first_seed: string,
@@ -743,10 +757,12 @@ export type ExperimentPlan = {
   runs: number,
   /** The length of each run, unless it is still recovering then. */
   ticks: number,
-  /** A longer wait for a reply is an outage in the original run. Each variant reports its own. */
+  /** A longer wait for a reply is an outage, in every variant. */
   outage_threshold_ticks: number,
   /** How the variants' runs differ from the original, besides the varied settings. */
   notes: Array<string>,
+  /** Null unless a run can have a hung, slow or full disk. */
+  disk_stalls: DiskStalls | null,
   /** What the figures leave out. */
   caveat: string,
 };
@@ -768,6 +784,14 @@ export type ExperimentTable = {
   /** The index of that result's row. */
   lead: number,
   rows: Array<ExperimentRow>,
+};
+
+/** A fault's start or length, as something to vary. */
+export type FaultChoice = {
+  /** Such as `300.length`. */
+  key: string,
+  /** Such as `Length of the partition at 3 s`. */
+  label: string,
 };
 
 /** A fault of the user, or another action that can be moved, as its actions describe it. */
@@ -1539,7 +1563,9 @@ export type Metric = "failover"
   | "new_view"
   | "normal_latency_p50"
   | "normal_latency_p99"
-  | "outage_per_fault";
+  | "outage_per_fault"
+  | "throughput"
+  | "longest_wait";
 
 /** How one metric compares with the first variant. */
 export type MetricDifference = {
@@ -3327,6 +3353,10 @@ export type Survival = {
   disk_faults: number,
   view_changes: number,
   commits: number,
+  /** Without session registrations, which also commit. */
+  replies: number,
+  /** Seeds without any such reply, and so without an acknowledged write. */
+  seeds_without_replies: number,
   /** Actions that were impossible at their tick. */
   skipped_actions: number,
   /** Seeds whose faults destroyed acknowledged ops, which is no violation. */
@@ -3584,6 +3614,8 @@ export type VariantSummary = {
   /** The varied settings as in a URL, such as `replicas=3`. */
   variant: string,
   label: string,
+  /** What its fault profile does. It is empty unless the profile is varied. */
+  detail: string,
   /** Whether a replication quorum and a view change quorum can miss each other. */
   unsafe_quorums: boolean,
   /** The number of runs. */
@@ -3602,9 +3634,13 @@ export type VariantSummary = {
   runs_with_stranded_clients: number,
   /** One sample per run, which is 0 without an outage. */
   longest_outage_ticks: Percentiles | null,
+  /** One sample per run, whether or not it was an outage. */
+  longest_wait_ticks: Percentiles | null,
+  /** Replies per second of the run length, without session registrations, averaged over the runs. */
+  throughput: number,
   /** A client's time in outages per fault on the primary, averaged over the runs. `None` if an outage never ended. */
   outage_per_fault_ticks: number | null,
-  /** A longer wait for a reply is an outage. If the runs' networks differ, this is the highest. */
+  /** A longer wait for a reply is an outage. It is the same in every variant. */
   outage_threshold_ticks: number,
   /** Over the requests of all runs, corrected for coordinated omission. */
   latency_ticks: Percentiles | null,
@@ -3825,6 +3861,13 @@ export type WhatHappened = {
   request: NarratedRequest | null,
   /** A subject that has become more important since this one was chosen. */
   offer: OfferedSubject | null,
+};
+
+/** The same comparison, in which a replica is paused for as long as an action has its disk hung, slow or full. */
+export type WithPauses = {
+  /** The fragment of the run to repeat. */
+  link: string,
+  vary: string,
 };
 
 /** A preset mix of client requests, aimed at topic partitions, the metadata group or both. */

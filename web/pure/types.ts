@@ -94,7 +94,7 @@ export type Order =
   | { kind: "sweep"; run: string; first: number; last: number; step: number; ticks: number; isAll?: boolean; isSingle: boolean; reportsSurvival?: boolean }
   | { kind: "shrink"; run: string; invariant?: string; isFaultsOnly?: boolean; seconds: number }
   | { kind: "search"; run: string; goal: string; tools: string; budget?: string; worker: number; workers: number; seconds: number; script?: string }
-  | { kind: "compare"; run: string; vary: string; seeds: string; ticks: string; first: number; step: number }
+  | { kind: "compare"; run: string; vary: string; seeds: string; ticks: string; threshold?: string; first: number; step: number }
   | { kind: "crash-points"; run: string; from: number; to: number; together: boolean; first: number; step: number }
   | { kind: "check-rule"; rules: string; attack?: string; seeds?: number }
   | { kind: "odds"; run: string; of: string; end: number; futures: number };
@@ -107,6 +107,7 @@ export type ExperimentResults = {
   link_before_fault(variant: number, seedOffset: number): string | undefined;
   plan(): Engine.ExperimentPlan;
   points(metric: Engine.Metric): Engine.RunPoint[][];
+  set_threshold(text: string): void;
   summaries(): Engine.VariantSummary[];
   table(): Engine.ExperimentTable;
 };
@@ -117,6 +118,7 @@ export type RunEditor = {
   adjusted(adjust: string, value: number): Engine.Adjusted;
   end_at(name: string, end: number | null | undefined): Engine.Edited;
   fault(name: string): Engine.FaultHandle | null;
+  fault_choices(): Engine.FaultChoice[];
   free(): void;
   move_to(name: string, start: number): Engine.Edited;
   remove(name: string): Engine.Edited;
@@ -124,6 +126,7 @@ export type RunEditor = {
   slider(adjust: string, to: number): Engine.FigureSlider;
   slider_offers(played: number, edited: string): Engine.SliderOffer[];
   start_at(name: string, start: number): Engine.Edited;
+  suggested_values(key: string): string;
 };
 
 /** The methods of `Playground` in `sim-wasm`. */

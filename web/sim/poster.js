@@ -295,13 +295,14 @@ function experiment({ glue, link, options }) {
   if (!request) throw new Error("an experiment needs vary, such as vary=replicas=3,5,7");
   const measure = measureIn(options);
   if (measureError(measure)) throw new Error(measureError(measure));
-  const { base: run, vary, seeds, ticks } = request;
+  const { base: run, vary, seeds, ticks, threshold = "" } = request;
   const results = new glue.ExperimentResults(run, vary, seeds, ticks);
-  runJob(glue, { kind: "compare", run, vary, seeds, ticks, first: 0, step: 1 }, (report) => {
+  results.set_threshold(threshold);
+  runJob(glue, { kind: "compare", run, vary, seeds, ticks, threshold, first: 0, step: 1 }, (report) => {
     for (const text of report.kind === "measured" ? report.runs : []) results.add(text);
   });
-  const [summaries, table] = [results.summaries(), results.table()];
-  return [{ draw: (form) => drawDistribution({ summaries, table, points: (metric) => results.points(metric) }, form, measure) }];
+  const [plan, summaries, table] = [results.plan(), results.summaries(), results.table()];
+  return [{ draw: (form) => drawDistribution({ plan, summaries, table, points: (metric) => results.points(metric) }, form, measure) }];
 }
 
 /** @param {Subject} subject @returns {Pane[]} */

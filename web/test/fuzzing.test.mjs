@@ -33,7 +33,7 @@ test("the fault phase outlasts the last action", () => {
 });
 
 test("a seed that passed with lost data is not said to have survived", () => {
-  const text = survivalText({ crashes: 6, view_changes: 0, commits: 9, seeds_with_loss: 1, seeds_stalled: 0 }, 2, 0);
+  const text = survivalText({ crashes: 6, view_changes: 0, commits: 9, replies: 4, seeds_without_replies: 0, seeds_with_loss: 1, seeds_stalled: 0 }, 2, 0);
   assert.match(text, /^2 seeds went through 6 crashes, .* In 1 seed, faults destroyed/);
 });
 

@@ -4,7 +4,7 @@ use std::sync::Mutex;
 
 use base64::Engine as _;
 use engine::error::InputError;
-use engine::fuzz::compare::{Experiment, Results, RunFigures, VariantSummary};
+use engine::fuzz::compare::{Experiment, Plan, Results, RunFigures, VariantSummary};
 use engine::scenario::url_parameter;
 use indicatif::ProgressBar;
 use rayon::iter::{ParallelBridge as _, ParallelIterator as _};
@@ -27,7 +27,8 @@ struct JsonLine<'a> {
 }
 
 pub(crate) fn run(arguments: &CompareArgs) -> Result<u8, InputError> {
-    let experiment = prepare(arguments)?;
+    let request = Request::of(arguments)?;
+    let experiment = request.prepare()?;
     let (plan, stop) = (experiment.plan(), Stop::on_signals());
     let results = Mutex::new(Results::new(&experiment));
     let progress = ProgressBar::new(plan.runs.into());
@@ -45,6 +46,7 @@ pub(crate) fn run(arguments: &CompareArgs) -> Result<u8, InputError> {
     progress.finish_and_clear();
     measured?;
     let results = results.into_inner().expect("no panic");
+    let assumption = request.disk_assumption(&plan);
     if arguments.json {
         for (index, summary) in results.summaries().iter().enumerate() {
             let line = JsonLine {
@@ -57,10 +59,10 @@ pub(crate) fn run(arguments: &CompareArgs) -> Result<u8, InputError> {
     } else if arguments.csv {
         out::text(&results.to_csv());
     } else {
-        out::text(&comparison::report(&plan, &results));
+        out::text(&comparison::report(&plan, &results, &assumption));
     }
     if arguments.json || arguments.csv {
-        for note in &plan.notes {
+        for note in assumption.iter().chain(&plan.notes) {
             out::note!("note: {note}");
         }
     }
@@ -70,31 +72,79 @@ pub(crate) fn run(arguments: &CompareArgs) -> Result<u8, InputError> {
     Ok(stop.exit_code(true))
 }
 
-/// Takes each argument from its flag, or else from an experiment's URL.
-fn prepare(arguments: &CompareArgs) -> Result<Experiment, InputError> {
-    let given = arguments.link.text();
-    let mut link = links::read_with_text(given)?.link;
-    if url_parameter(given, "vary").is_some() {
-        if let Some(base) = url_parameter(given, "base") {
-            let bytes = base64::engine::general_purpose::STANDARD_NO_PAD.decode(&base);
-            link = bytes.map_or(base, String::from_utf8_lossy_owned);
+/// An experiment as it was typed. An empty value is the default.
+struct Request {
+    link: String,
+    vary: String,
+    seeds: String,
+    ticks: String,
+    threshold: String,
+}
+
+impl Request {
+    /// Takes each argument from its flag, or else from an experiment's URL.
+    fn of(arguments: &CompareArgs) -> Result<Self, InputError> {
+        let given = arguments.link.text();
+        let mut link = links::read_with_text(given)?.link;
+        if url_parameter(given, "vary").is_some() {
+            if let Some(base) = url_parameter(given, "base") {
+                let bytes = base64::engine::general_purpose::STANDARD_NO_PAD.decode(&base);
+                link = bytes.map_or(base, String::from_utf8_lossy_owned);
+            }
+            // Here the position only says where the page was paused.
+            let is_position = |pair: &&str| pair.starts_with("at=") || pair.starts_with("hash=");
+            let pairs: Vec<&str> = link.split('&').filter(|pair| !is_position(pair)).collect();
+            link = pairs.join("&");
         }
-        // Here the position only says where the page was paused.
-        let is_position = |pair: &&str| pair.starts_with("at=") || pair.starts_with("hash=");
-        let pairs: Vec<&str> = link.split('&').filter(|pair| !is_position(pair)).collect();
-        link = pairs.join("&");
+        let value = |flag: &Option<String>, key| flag.clone().or_else(|| url_parameter(given, key));
+        let vary = (!arguments.vary.is_empty()).then(|| arguments.vary.join(";"));
+        Ok(Self {
+            link,
+            vary: value(&vary, "vary").unwrap_or_default(),
+            seeds: value(&arguments.seeds, "seeds").unwrap_or(SEEDS_DEFAULT.to_owned()),
+            ticks: value(&arguments.ticks, "ticks").unwrap_or_default(),
+            threshold: value(&arguments.threshold, "threshold").unwrap_or_default(),
+        })
     }
-    let flagged = (!arguments.vary.is_empty()).then(|| arguments.vary.join(";"));
-    let vary = flagged.or(url_parameter(given, "vary")).unwrap_or_default();
-    let seeds = arguments.seeds.clone().or(url_parameter(given, "seeds"));
-    let ticks = arguments.ticks.clone().or(url_parameter(given, "ticks"));
-    let seeds = seeds.as_deref().unwrap_or(SEEDS_DEFAULT);
-    let ticks = ticks.unwrap_or_default();
-    Experiment::new_monitored(&link, &vary, seeds, &ticks, MONITOR).map_err(|mut error| {
-        let is_flag = error.what.starts_with("vary") || ["seeds", "ticks"].contains(&&*error.what);
-        if is_flag {
-            error.what.insert_str(0, "--");
+
+    fn prepare(&self) -> Result<Experiment, InputError> {
+        let as_flag = |mut error: InputError| {
+            let is_flag = error.what.starts_with("vary")
+                || ["seeds", "ticks", "threshold"].contains(&&*error.what);
+            if is_flag {
+                error.what.insert_str(0, "--");
+            }
+            error
+        };
+        let mut experiment =
+            Experiment::new_monitored(&self.link, &self.vary, &self.seeds, &self.ticks, MONITOR)
+                .map_err(as_flag)?;
+        experiment
+            .set_outage_threshold(&self.threshold)
+            .map_err(as_flag)?;
+        Ok(experiment)
+    }
+
+    /// The lines that say what a result with disk stalls assumes, and how to run it with pauses.
+    fn disk_assumption(&self, plan: &Plan) -> Vec<String> {
+        let Some(stalls) = &plan.disk_stalls else {
+            return Vec::new();
+        };
+        let mut lines = vec![stalls.assumption.clone()];
+        if let Some(other) = &stalls.with_pauses {
+            let mut line = "The same comparison with pauses: workload-fuzz compare".to_owned();
+            let flags = [
+                ("link", &other.link),
+                ("vary", &other.vary),
+                ("seeds", &self.seeds),
+                ("ticks", &self.ticks),
+                ("threshold", &self.threshold),
+            ];
+            for (flag, value) in flags.iter().filter(|it| !it.1.is_empty()) {
+                line += &format!(" --{flag} '{}'", value.replace('\'', r"'\''"));
+            }
+            lines.push(line);
         }
-        error
-    })
+        lines
+    }
 }

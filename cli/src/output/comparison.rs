@@ -7,7 +7,8 @@ use super::summary::counted;
 const HISTOGRAM_BARS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 const HISTOGRAM_COLUMNS: u64 = 20;
 
-pub(crate) fn report(plan: &Plan, results: &Results) -> String {
+/// `assumption` qualifies the main figures, so its lines follow them directly.
+pub(crate) fn report(plan: &Plan, results: &Results, assumption: &[String]) -> String {
     let summaries = results.summaries();
     let finished: u32 = summaries.iter().map(|it| it.seeds).sum();
     let settings = match plan.settings.join(", ") {
@@ -15,7 +16,8 @@ pub(crate) fn report(plan: &Plan, results: &Results) -> String {
         settings => settings,
     };
     let mut text = format!(
-        "Scenario: {}; {settings}\n{} per variant, from seed {}; runs of {}\n",
+        "{}\nScenario: {}; {settings}\n{} per variant, from seed {}; runs of {}\n",
+        plan.title,
         plan.scenario,
         counted(plan.seeds.into(), "seed", "seeds"),
         plan.first_seed,
@@ -28,8 +30,14 @@ pub(crate) fn report(plan: &Plan, results: &Results) -> String {
         return text;
     }
     text += &main_figures(&summaries, results);
+    if !assumption.is_empty() {
+        text += &format!("\n{}\n", assumption.join("\n"));
+    }
     text += &failover(&summaries, results);
     let header = |title| [title, "p50", "p90", "p99", "max"];
+    text += &table(&header("Longest wait"), &summaries, |_, it| {
+        percentile_cells(it.longest_wait_ticks)
+    });
     text += &table(&header("Normal latency"), &summaries, |_, it| {
         percentile_cells(it.normal_latency_ticks)
     });
@@ -46,17 +54,9 @@ pub(crate) fn report(plan: &Plan, results: &Results) -> String {
     {
         text += &format!("{note}\n");
     }
-    let mut thresholds = Vec::from_iter(
-        summaries
-            .iter()
-            .map(|it| duration_text(it.outage_threshold_ticks.into())),
-    );
-    if thresholds.iter().all(|it| *it == thresholds[0]) {
-        thresholds.truncate(1);
-    }
     text + &format!(
-        "An outage is a client's wait of more than {} for a reply. Verdicts compare with the first variant, seed by seed.\n{}\n",
-        thresholds.join(" / "),
+        "An outage is a client's wait of more than {} for a reply (--threshold). Verdicts compare with the first variant, seed by seed.\n{}\n",
+        duration_text(plan.outage_threshold_ticks.into()),
         plan.caveat.replace(". ", ".\n"),
     )
 }
@@ -129,6 +129,7 @@ fn examples(summaries: &[VariantSummary], results: &Results) -> String {
                 damage,
                 run.longest_outage_ticks,
                 run.failover_ticks,
+                run.longest_wait_ticks,
                 run.latency_p99_ticks,
             )
         });
@@ -142,6 +143,9 @@ fn examples(summaries: &[VariantSummary], results: &Results) -> String {
 fn notes(summary: &VariantSummary) -> Vec<String> {
     let mut notes = Vec::new();
     let label = &summary.label;
+    if !summary.detail.is_empty() {
+        notes.push(format!("{label}: {}.", summary.detail));
+    }
     if summary.unsafe_quorums {
         notes.push(format!(
             "{label}: unsafe. A replication quorum and a view change quorum can miss each other."

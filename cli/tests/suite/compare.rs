@@ -155,6 +155,104 @@ fn outage_and_latency_equal_those_computed_from_the_client_history() {
     }
 }
 
+/// A run's replies within `length` and its longest wait, from the clients' rows of its trace alone.
+fn replies_and_longest_wait(run: &Value, length: u64) -> (u64, u64) {
+    let (mut replies, mut longest) = (0, 0);
+    let mut waiting_since = BTreeMap::new();
+    for row in trace(run).iter().filter(|row| row["class"] == "client") {
+        let (tick, connection) = (
+            number(&row["tick"]),
+            (row["client"].as_u64(), row["group"].as_u64()),
+        );
+        if ["sent request", "requested a session"]
+            .iter()
+            .any(|it| text(row).starts_with(it))
+        {
+            waiting_since.entry(connection).or_insert(tick);
+        } else if !row["waited_ticks"].is_null() {
+            replies += u64::from(tick <= length && !text(row).contains("session registration"));
+            let from = waiting_since.remove(&connection).filter(|&it| it <= length);
+            longest = longest.max(from.map_or(0, |from| tick - from));
+        }
+    }
+    let is_unanswered = waiting_since.values().any(|&from| from <= length);
+    (replies, if is_unanswered { u64::MAX } else { longest })
+}
+
+#[test]
+fn throughput_and_the_longest_wait_equal_those_computed_from_the_traces() {
+    let mut all_waits = Vec::new();
+    for arguments in [
+        format!(
+            "v=1&{QUICK}&clients=2&act=100.cut.0-12_150.heal --vary 100.length=200ms,3s;replicas=3,5 --ticks 730"
+        ),
+        format!("v=1&{QUICK}&act=100.crash.0_100.crash.1 --vary 100.crash.1.length=2s,forever"),
+        "v=1&load=1&retry=50 --vary faults=none,heavy --ticks 900 --threshold 1min".to_owned(),
+    ] {
+        for variant in &compare(&format!("--seeds 2 --link {arguments}")) {
+            let length = number(&variant["ticks"]);
+            let is_close = |value: &Value, replies: f64| {
+                (value.as_f64().unwrap() - replies * 100.0 / length as f64).abs() <= 0.001
+            };
+            let (mut total, mut waits) = (0, Vec::new());
+            for run in variant["runs"].as_array().unwrap() {
+                let (replies, wait) = replies_and_longest_wait(run, length);
+                assert!(
+                    replies > 0 && is_close(&run["throughput"], replies as f64),
+                    "{replies} {run}"
+                );
+                assert_eq!(
+                    run["longest_wait_ticks"].as_u64().unwrap_or(u64::MAX),
+                    wait,
+                    "{run}"
+                );
+                total += replies;
+                waits.push(wait);
+            }
+            assert!(is_close(&variant["throughput"], total as f64 / 2.0));
+            all_waits.extend(&waits);
+            assert_eq!(variant["longest_wait_ticks"], percentiles(waits));
+        }
+    }
+    assert!(all_waits.contains(&u64::MAX) && all_waits.iter().any(|&it| it < OUTAGE_TICKS));
+}
+
+#[test]
+fn one_threshold_holds_for_all_variants_and_comes_from_the_flag_or_the_url() {
+    let url =
+        "https://example.org/?view=experiment#v=1&load=1&vary=faults=none,heavy&seeds=1&ticks=300";
+    for (rest, ticks) in [
+        ("", 200),
+        ("&threshold=500ms", 50),
+        ("&threshold=1s --threshold 30", 30),
+    ] {
+        let variants = compare(&format!("{url}{rest}"));
+        let thresholds = variants
+            .iter()
+            .map(|it| number(&it["outage_threshold_ticks"]));
+        assert_eq!(Vec::from_iter(thresholds), [ticks; 2], "{rest}");
+    }
+}
+
+#[test]
+fn a_disk_stall_states_its_assumption_and_the_offered_command_finds_a_view_change() {
+    let report = stdout(&run_cli(
+        "compare v=1&load=0.2&act=500.hang.0_700.hang.0.off --vary heartbeat-wait=600ms,5s --seeds 2",
+    ));
+    assert!(
+        report.contains("keeps sending heartbeats while its disk stalls"),
+        "{report}"
+    );
+    let (_, offer) = report
+        .split_once("with pauses: workload-fuzz compare ")
+        .unwrap();
+    let variants = compare(&offer.lines().next().unwrap().replace('\'', ""));
+    assert_eq!(
+        [&variants[0]["view_changes"], &variants[1]["view_changes"]],
+        [2, 0]
+    );
+}
+
 #[test]
 fn replay_of_a_run_reports_the_same_outage() {
     let run = &compare("--link v=1&act=300.crash.0 --vary replicas=3 --seeds 1 --ticks 1500")[0]["runs"]
@@ -340,13 +438,9 @@ fn url_of_an_experiment_needs_no_flags_and_csv_has_a_row_per_run() {
             .skip(1)
             .filter(|(key, _)| *key != "violations")
         {
-            assert_eq!(
-                cell,
-                variant["runs"][index % 2][key]
-                    .to_string()
-                    .trim_matches('"'),
-                "{key}"
-            );
+            let value = variant["runs"][index % 2][key].to_string();
+            let value = value.strip_suffix(".0").unwrap_or(&value);
+            assert_eq!(cell, value.trim_matches('"'), "{key}");
         }
     }
 }
@@ -370,6 +464,14 @@ fn run_without_a_crash_has_no_failover() {
 fn bad_input_gets_one_error() {
     for (arguments, named) in [
         ("v=1&seed=1", "--vary: nothing"),
+        (
+            "v=1&seed=1 --vary loss=0 --threshold soon",
+            "--threshold: soon",
+        ),
+        (
+            "v=1&act=9.crash.0 --vary 8.length=1s",
+            "--vary: 8.length names no fault",
+        ),
         ("v=1&seed=1 --vary hartbeat=1,2", "expected heartbeat"),
         (
             "v=1&replicas=5&act=9.crash.4 --vary replicas=5,3",
@@ -391,7 +493,7 @@ fn examples_in_the_help_run() {
         .lines()
         .filter_map(|line| line.strip_prefix("  workload-fuzz "));
     let examples: Vec<String> = lines.map(|line| line.replace('\'', "")).collect();
-    assert_eq!(examples.len(), 2, "{help}");
+    assert_eq!(examples.len(), 3, "{help}");
     for example in examples {
         assert!(run_cli(&example).status.success(), "{example}");
     }

@@ -88,7 +88,8 @@ const KEYS: [(&str, &str); 13] = [
         outage_per_fault_ticks longest_outage_ticks availability_ppm failover_ticks new_view_ticks
         detection_ticks view_change_ticks client_retry_ticks view_changes normal_latency_ticks replies
         latency_histogram latency_ticks.count latency_ticks.sum latency_ticks.p50 latency_ticks.p90
-        latency_ticks.p99 latency_ticks.max",
+        latency_ticks.p99 latency_ticks.max throughput longest_wait_ticks.p50 runs.throughput
+        runs.longest_wait_ticks",
     ),
     ("replay v=1&act=100.crash.0_101.crash.1&at=1500 --json", "stall"),
     ("story two-logs --json", "answers"),

@@ -107,6 +107,10 @@ pub struct Survival {
     disk_faults: u64,
     view_changes: u64,
     commits: u64,
+    /// Without session registrations, which also commit.
+    replies: u64,
+    /// Seeds without any such reply, and so without an acknowledged write.
+    seeds_without_replies: u64,
     /// Actions that were impossible at their tick.
     skipped_actions: u64,
     /// Seeds whose faults destroyed acknowledged ops, which is no violation.
@@ -124,6 +128,8 @@ impl Survival {
         self.disk_faults += totals.disk_faults;
         self.view_changes += totals.view_changes;
         self.commits += totals.commits;
+        self.replies += totals.replies;
+        self.seeds_without_replies += u64::from(totals.replies == 0);
         self.skipped_actions += totals.acts_refused;
         self.seeds_with_loss += u64::from(!sim.simulator().losses().is_empty());
         self.seeds_stalled += u64::from(sim.verdict().kind == VerdictKind::Excused);

@@ -54,6 +54,7 @@ fn visit_exports(types: &mut Declarations) {
     types.visit::<crate::explain::select::history::History>();
     types.visit::<crate::explain::select::happened::WhatHappened>();
     types.visit::<crate::frame::Vocabulary>();
+    types.visit::<crate::fuzz::compare::FaultChoice>();
     types.visit::<crate::fuzz::compare::Metric>();
     types.visit::<crate::fuzz::compare::Plan>();
     types.visit::<crate::fuzz::compare::Point>();

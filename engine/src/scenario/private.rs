@@ -4,7 +4,7 @@
 //! fragment, after the run's own keys. They are not part of the run.
 
 /// A test generates `web/pure/share/private-parameters.js` from this list.
-pub(crate) const PRIVATE_PARAMETERS: [&str; 23] = [
+pub(crate) const PRIVATE_PARAMETERS: [&str; 24] = [
     "note",
     "compare",
     "name",
@@ -13,6 +13,7 @@ pub(crate) const PRIVATE_PARAMETERS: [&str; 23] = [
     "base",
     "seeds",
     "ticks",
+    "threshold",
     "first",
     "expr",
     "attack",

@@ -19,8 +19,10 @@ impl Compare {
     pub(super) fn new(order: &JobRequest) -> Result<Self, JsError> {
         let (run, vary) = (order.text("run")?, order.text("vary")?);
         let (seeds, ticks) = (order.text("seeds")?, order.text("ticks")?);
+        let mut experiment = Experiment::new_monitored(&run, &vary, &seeds, &ticks, MONITOR)?;
+        experiment.set_outage_threshold(&order.text("threshold").unwrap_or_default())?;
         Ok(Self {
-            experiment: Experiment::new_monitored(&run, &vary, &seeds, &ticks, MONITOR)?,
+            experiment,
             next: order.integer("first")?,
             step: order.integer("step")?.max(1),
             measured: Vec::new(),

@@ -118,7 +118,7 @@ test("Charts and the status line show the outage that Compare measured, and the 
   await person.open("v=1&act=300.crash.0", "?vary=replicas=7&seeds=82..%3D82");
   await figures(page).waitFor();
   await finished(page, 1);
-  await poll(() => figures(page).getByRole("rowheader").count()).toBeLessThanOrEqual(7);
+  await poll(() => figures(page).getByRole("rowheader").count()).toBeLessThanOrEqual(8);
   await page.getByRole("combobox", { name: "Distribution" }).selectOption("longest_outage");
   const outage = await eventually(async () => {
     const text = (await figures(page).getByRole("row", { name: "Longest outage" }).getByRole("cell").innerText()).trim();

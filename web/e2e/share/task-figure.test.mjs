@@ -56,13 +56,13 @@ test("Compare's measure is in its URL, its figure and its poster, whichever run 
   await expect(codeField(dialog)).toHaveValue(/measure="availability"/);
   const code = await codeField(dialog).inputValue();
   const poster = await savedPoster(person);
-  assert.match(poster, />Availability, one dot per run</);
+  assert.match(poster, />Availability by number of replicas</);
   await person.close();
   const { page, embed, close } = await pasted(code);
-  await embed.getByText("Availability, one dot per run").waitFor();
-  await embed.getByRole("img", { name: /^Availability: .*3 replicas/ }).waitFor();
+  await embed.getByText("Availability by number of replicas").waitFor();
+  await embed.getByRole("img", { name: /^Availability by .*3 replicas, median/ }).waitFor();
   await page.locator("vsr-playground").evaluate((figure) => figure.setAttribute("measure", "failover"));
-  await embed.getByText("Failover time, one dot per run").waitFor();
+  await embed.getByText("Failover time by number of replicas").waitFor();
   await page.locator("vsr-playground").evaluate((figure) => figure.setAttribute("measure", "speed"));
   await embed
     .getByRole("alert")

@@ -98,7 +98,7 @@ export class Distribution extends LitElement {
     const anchor = (/** @type {number} */ x) => (x < 2 ? "start" : x > 98 ? "end" : "middle");
     return html`${summaries.map((summary, variant) => (shown === "requests" ? histogram(summary, axis, grid) : this.#strip(data, shown, variant, axis, grid)))}
       <svg class="axis" aria-hidden="true">${axis.labels.map(([x, text]) => svg`<text x="${x}%" y="12" text-anchor=${anchor(x)}>${text}</text>`)}</svg>
-      <p class="soft">${shown === "requests" ? "Replies by latency. Both scales are logarithmic." : "Each point is a run. Select one to open it just before its fault."}</p>`;
+      <p class="soft">${shown === "requests" ? "Replies by latency. Both scales are logarithmic." : `${METRICS[shown].meaning}. Each point is a run. Select one to open it just before its fault.`}</p>`;
   }
 
   /**

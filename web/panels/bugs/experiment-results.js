@@ -5,11 +5,13 @@ import { live } from "lit/directives/live.js";
 import { FRONT_PAGE } from "../../browser/site.js";
 import { isEmbed } from "../../browser/host.js";
 import { save } from "../../browser/picture-files.js";
-import { METRICS, notesOf, runsText, scenarioText, thresholdText } from "../../pure/analysis/experiment-text.js";
+import { keepUnits, METRICS, methodText, notesOf, progressText, settingsText, shownRows, sizeText } from "../../pure/analysis/experiment-text.js";
 import { findReady } from "../../pure/analysis/ready-experiments.js";
 import { isMetric } from "../../pure/figure/distribution.js";
-import { countText, durationText } from "../../pure/format.js";
+import { durationText } from "../../pure/format.js";
+import { runOf } from "../../pure/link.js";
 import { Experimenter } from "../../state/analysis/experimenter.js";
+import { openReady } from "./open-ready.js";
 import { openRun } from "./task.js";
 import { Panel, shared } from "../panel.js";
 import "./distribution.js";
@@ -23,10 +25,15 @@ const PHASES = /** @type {const} */ ([
   ["client_retry_ticks", "client retry"],
 ]);
 
-/** @param {ExperimentState} state @returns {string} such as `Running: 12 of 600 runs` */
-export function progressText({ plan, done, isRunning }) {
-  if (done === plan.runs && !isRunning) return `Finished: ${runsText(done)}`;
-  return `${isRunning ? "Running" : "Stopped"}: ${countText(done)} of ${runsText(plan.runs)}`;
+/** In pixels. Variants that do not fit beside each other continue in another table. */
+const TABLE = { labels: 120, column: 100, narrow: 400, narrowColumns: 4 };
+/** With more variants, the table needs the whole width. */
+const VARIANTS_BESIDE_CHARTS = 3;
+
+/** @param {import("../panel.js").App} app @param {number} done runs measured */
+export function exportButton({ jobs }, done) {
+  const download = () => save(new Blob([jobs.get(Experimenter).csv()], { type: "text/csv" }), "vsr-experiment.csv");
+  return html`<button ?disabled=${done === 0} @click=${download}>Export CSV</button>`;
 }
 
 export class Results extends Panel {
@@ -63,12 +70,25 @@ export class Results extends Panel {
         align-items: start;
         gap: 12px 28px;
       }
+      .figures.stacked {
+        grid-template-columns: minmax(0, 1fr);
+      }
+      .assumption {
+        padding: 6px 12px;
+        border-left: 3px solid var(--mark);
+      }
+      p {
+        overflow-wrap: anywhere;
+      }
       .table {
         container-type: inline-size;
-        overflow-x: auto;
+        display: grid;
+        gap: 14px;
       }
       table {
         width: 100%;
+        table-layout: fixed;
+        overflow-wrap: anywhere;
         border-collapse: collapse;
         font-size: 14px;
       }
@@ -80,7 +100,6 @@ export class Results extends Panel {
         vertical-align: baseline;
       }
       thead th {
-        min-width: 4.7em;
         vertical-align: bottom;
       }
       tbody th {
@@ -105,7 +124,6 @@ export class Results extends Panel {
         table.wide tr > * {
           flex: 1 1 0;
           min-width: 0;
-          overflow-wrap: anywhere;
         }
         table.wide tbody th {
           flex-basis: 100%;
@@ -171,6 +189,26 @@ export class Results extends Panel {
     `,
   ];
 
+  #width = 0;
+  #resize = new ResizeObserver(([{ contentRect }]) => {
+    if (contentRect.width === this.#width) return;
+    this.#width = contentRect.width;
+    // Another number of tables changes the height, which must not happen while sizes are being reported.
+    requestAnimationFrame(() => this.requestUpdate());
+  });
+
+  /** @override */
+  connectedCallback() {
+    super.connectedCallback();
+    this.#resize.observe(this);
+  }
+
+  /** @override */
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    this.#resize.disconnect();
+  }
+
   get #experimenter() {
     return this.app.jobs.get(Experimenter);
   }
@@ -190,32 +228,36 @@ export class Results extends Panel {
     return html`${isEmbed ? this.#embedHeader(state) : nothing}
       ${error ? html`<p role="alert">${error}</p>` : nothing}
       ${answer ? html`<p class="answer">${answer}</p>` : nothing}
-      <p class="soft small">${keepUnits(scenarioText(plan))}</p>
-      ${done === 0 ? nothing : html`<div class="figures">${figures(state, this.state.jobs.forms.experiment?.distribution)}<div class="charts">${ready ? html`<p>${ready.reading}</p>` : nothing}${this.#distribution(state)}${phases(summaries)}</div></div>`}
+      ${this.#assumption(state)}
+      <p class="soft small">${keepUnits(`Scenario: ${plan.scenario}. Settings: ${settingsText(plan)}. ${sizeText(plan)}.`)}</p>
+      ${done === 0 ? nothing : html`<div class="figures ${summaries.length > VARIANTS_BESIDE_CHARTS ? "stacked" : ""}">${figures(state, this.state.jobs.forms.experiment?.distribution, this.#width)}<div class="charts">${ready ? html`<p>${ready.reading}</p>` : nothing}${this.#distribution(state)}${phases(summaries)}</div></div>`}
       ${done > 0 && !hasFailover(summaries) ? html`<p class="small">No failover was measured in these runs.</p>` : nothing}
       ${[...plan.notes, ...summaries.flatMap(notesOf)].map((note) => html`<p class="small">${note}</p>`)}
       <p class="soft small">
-        ${done > 0 ? `An outage is a client's wait of more than ${thresholdText(summaries)} for a reply.` : nothing} Verdicts such as “usually lower” compare each
-        run with the first variant's run of the same seed. ${plan.caveat}
+        ${methodText(plan)}
         <a href="docs/experiments.html" target="_blank">How it is measured</a>
       </p>
-      ${isEmbed ? nothing : html`<p>${this.#exportButton(done)}</p>`}`;
+      ${isEmbed ? nothing : html`<vsr-experiment-export .app=${this.app}></vsr-experiment-export>`}`;
+  }
+
+  /** @param {ExperimentState} state */
+  #assumption({ request, plan: { disk_stalls: stalls } }) {
+    if (!stalls) return nothing;
+    const other = stalls.with_pauses && { ...request, base: runOf(stalls.with_pauses.link), vary: stalls.with_pauses.vary };
+    const button =
+      other && html`<button @click=${() => (isEmbed ? this.#experimenter.start(other) : openReady(this.app, { request: other }))}>Compare with pauses</button>`;
+    return html`<p class="assumption small">${stalls.assumption} ${button ?? nothing}</p>`;
   }
 
   /** On the page, the task has the title and the progress. @param {ExperimentState} state */
   #embedHeader(state) {
     const { request, plan, done, isRunning } = state;
     return html`<header class="row">
-        <h2>${findReady(request)?.title ?? "Results"}</h2>
+        <h2>${findReady(request)?.title ?? plan.title}</h2>
         <span class="soft small num" role="status" aria-busy=${isRunning}>${progressText(state)}</span>
-        ${isRunning ? html`<button @click=${() => this.#experimenter.cancel()}>Stop</button>` : nothing} ${this.#exportButton(done)}
+        ${isRunning ? html`<button @click=${() => this.#experimenter.cancel()}>Stop</button>` : nothing} ${exportButton(this.app, done)}
       </header>
       ${done === plan.runs ? nothing : html`<progress max=${plan.runs} value=${done} aria-label="Runs measured"></progress>`}`;
-  }
-
-  /** @param {number} done */
-  #exportButton(done) {
-    return html`<button ?disabled=${done === 0} @click=${this.#export}>Export CSV</button>`;
   }
 
   /** @param {ExperimentState} state */
@@ -246,35 +288,32 @@ export class Results extends Panel {
     if (isEmbed) window.open(`${FRONT_PAGE}#${link}`, "_blank", "noopener");
     else openRun(this.app, link);
   };
-
-  #export() {
-    save(new Blob([this.#experimenter.csv()], { type: "text/csv" }), "vsr-experiment.csv");
-  }
 }
-
-/** Keeps each time on one line with its unit. @param {string} text */
-const keepUnits = (text) => text.replace(/(\d) (m?s)\b/g, "$1\u00a0$2");
 
 /** @param {Summary[]} summaries */
 function hasFailover(summaries) {
   return summaries.some(({ failover_ticks }) => failover_ticks !== null);
 }
 
-/** @param {ExperimentState} state @param {string | undefined} chosen the metric whose distribution was asked for */
-function figures({ summaries, table }, chosen) {
-  const lead = table.rows[table.lead];
-  const rows = table.rows.filter((row) => !row.is_detail || row === lead || row.metric === chosen);
-  return html`<div class="table" tabindex="0" role="group" aria-label="Figures"><table class="num ${[3, 4].includes(summaries.length) ? "wide" : ""}">
-    <thead><tr><td></td>${summaries.map(({ label, unsafe_quorums }) => html`<th scope="col">${keepUnits(label)}${unsafe_quorums ? html` <span class="tag">unsafe</span>` : nothing}</th>`)}</tr></thead>
+/** @param {ExperimentState} state @param {string | undefined} chosen the metric whose distribution was asked for @param {number} width */
+function figures({ summaries, table }, chosen, width) {
+  const fitting = width < TABLE.narrow ? TABLE.narrowColumns : Math.max(VARIANTS_BESIDE_CHARTS, Math.floor((width - TABLE.labels) / TABLE.column));
+  const count = Math.ceil(summaries.length / fitting);
+  const columns = Math.ceil(summaries.length / count);
+  const heading = (/** @type {Summary} */ { label, detail, unsafe_quorums }) =>
+    html`<th scope="col">${keepUnits(label)}${unsafe_quorums ? html` <span class="tag">unsafe</span>` : nothing}${detail ? html` <small>${keepUnits(detail)}</small>` : nothing}</th>`;
+  const part = (/** @type {number} */ first) => html`<table class="num ${columns > 2 ? "wide" : ""}">
+    <thead><tr><td></td>${summaries.slice(first, first + columns).map(heading)}</tr></thead>
     <tbody>
-      ${rows.map(
-        ({ label, cells }, index) => html`<tr class=${rows[index] === lead ? "lead" : ""}>
-          <th scope="row">${label}</th>
-          ${cells.map(({ text, note, is_bad }) => html`<td class=${is_bad ? "bad" : ""}>${text} <small>${note}</small></td>`)}
+      ${shownRows(table, chosen).map(
+        (row) => html`<tr class=${row === table.rows[table.lead] ? "lead" : ""}>
+          <th scope="row">${row.label}</th>
+          ${row.cells.slice(first, first + columns).map(({ text, note, is_bad }) => html`<td class=${is_bad ? "bad" : ""}>${text} <small>${note}</small></td>`)}
         </tr>`,
       )}
     </tbody>
-  </table></div>`;
+  </table>`;
+  return html`<div class="table" role="group" aria-label="Figures">${Array.from({ length: count }, (_, index) => part(index * columns))}</div>`;
 }
 
 /** Splits the failover time into phases. It uses means, because unlike percentiles they add up. @param {Summary[]} summaries */

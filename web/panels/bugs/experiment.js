@@ -1,20 +1,20 @@
-/** “Compare settings”: repeats the run over many seeds for each value of a setting. An embed shows only the results. */
+/** “Compare settings”: repeats the run over many seeds for each value of a setting, or of a fault’s start or length. An embed shows only the results. */
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { isEmbed } from "../../browser/host.js";
 import { SEEDS_DEFAULT } from "../../pure/analysis/experiment.js";
-import { CLUSTER_CHOICES, METRICS, suggestedValues } from "../../pure/analysis/experiment-text.js";
+import { suggestedValues, varyGroups } from "../../pure/analysis/experiment-choices.js";
+import { progressText } from "../../pure/analysis/experiment-text.js";
 import { findReady, READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
-import { drawDistribution, measureError, plottedMetric } from "../../pure/figure/distribution.js";
+import { describeDistribution, drawDistribution, measureError } from "../../pure/figure/distribution.js";
 import { capitalised, durationText } from "../../pure/format.js";
-import { runOf } from "../../pure/link.js";
+import { actsOf, runOf } from "../../pure/link.js";
 import { PROFILES } from "../../pure/new-run.js";
-import { rowOf } from "../../pure/settings/rows.js";
 import { Experimenter } from "../../state/analysis/experimenter.js";
 import { linkShown } from "../../state/store.js";
 import "../picture.js";
-import { progressText } from "./experiment-results.js";
+import "./experiment-results.js";
 import { Form, jobForm } from "./form.js";
 import { openReady } from "./open-ready.js";
 import { Task, thisRun } from "./task.js";
@@ -22,7 +22,7 @@ import { Task, thisRun } from "./task.js";
 /** @import { ReadyExperiment } from "../../pure/analysis/ready-experiments.js" */
 /** @import { State } from "../panel.js" */
 
-const DEFAULTS = { key: "replicas", values: "3, 5", seeds: SEEDS_DEFAULT, length: "" };
+const DEFAULTS = { key: "replicas", values: "3, 5", secondKey: "", secondValues: "", seeds: SEEDS_DEFAULT, length: "", threshold: "" };
 const PROFILE_LINES = Object.entries(PROFILES).map(([name, text]) => html`<b>${name}</b>: ${text}<br />`);
 const LENGTH_TICKS_MAX = 1_000_000;
 
@@ -50,6 +50,9 @@ export class ExperimentView extends Task {
       vsr-picture {
         height: 100%;
       }
+      h2 {
+        text-wrap: balance;
+      }
       h3 {
         margin: 6px 0 0;
       }
@@ -76,6 +79,8 @@ export class ExperimentView extends Task {
 
   /** @type {import("../../pure/types.js").Catalog["settings"]} */
   #settings = [];
+  /** What can be varied of the faults in the run `base`. @type {{ base: string, choices: import("../../pure/types.js").FaultChoice[] }} */
+  #faults = { base: "", choices: [] };
 
   get #experimenter() {
     return this.app.jobs.get(Experimenter);
@@ -115,6 +120,18 @@ export class ExperimentView extends Task {
   /** @override */
   willUpdate() {
     this.#settings = this.app.now.catalog()?.settings ?? this.#settings;
+    if (!isEmbed && this.#experimenter.base !== this.#faults.base) void this.#findFaults(this.#experimenter.base);
+  }
+
+  /** @param {string} base */
+  async #findFaults(base) {
+    const faults = { base, choices: [] };
+    this.#faults = faults;
+    if (actsOf(base).length === 0) return;
+    // If the engine cannot start, Compare says so.
+    const choices = await this.#experimenter.askAboutFaults(base, (editor) => editor.fault_choices()).catch(() => []);
+    if (this.#faults === faults) this.#faults = { base, choices };
+    this.requestUpdate();
   }
 
   /** @override */
@@ -126,8 +143,8 @@ export class ExperimentView extends Task {
     const ready = state && findReady(state.request);
     return this.layout({
       name: "Compare settings",
-      headline: ready?.title ?? "Compare settings on the same seeds.",
-      explanation: state ? progressText(state) : "Repeats this run for each value, and measures latency, availability and failover time.",
+      headline: ready?.title ?? state?.plan.title ?? "Compare settings on the same seeds.",
+      explanation: state ? progressText(state) : "Repeats this run for each value, and measures throughput, latency, availability and failover time.",
       progress: state ? state.done / state.plan.runs : 0,
       options: this.#options(),
       results: html`${results}
@@ -156,59 +173,69 @@ export class ExperimentView extends Task {
   }
 
   /** A figure has only the chart. @param {import("../../state/analysis/experimenter.js").ExperimentState} state */
-  #chart({ summaries, table, isRunning }) {
-    const measure = plottedMetric(table, this.#measure);
-    const results = { summaries, table, points: (/** @type {import("../../pure/types.js").Metric} */ metric) => this.#experimenter.points(metric) };
-    const draw = (/** @type {import("../../pure/figure/forms.js").Form} */ form) => drawDistribution(results, form, measure);
-    const row = table.rows.find(({ metric }) => metric === measure);
-    const figures = row?.cells.map(({ text }, variant) => `${text} (${summaries[variant]?.label})`).join(", ");
-    const isLead = measure === table.rows[table.lead]?.metric && this.#measure === "";
-    const description = isLead ? table.headline : `${row?.label ?? METRICS[measure].label}: ${figures ?? "one dot per run"}.`;
-    return html`<vsr-picture role="img" aria-label=${description || "Measuring"} aria-busy=${isRunning} .draw=${draw}></vsr-picture>`;
+  #chart({ plan, summaries, table, isRunning }) {
+    const results = { plan, summaries, table, points: (/** @type {import("../../pure/types.js").Metric} */ metric) => this.#experimenter.points(metric) };
+    const draw = (/** @type {import("../../pure/figure/forms.js").Form} */ form) => drawDistribution(results, form, this.#measure);
+    return html`<vsr-picture role="img" aria-label=${describeDistribution(results, this.#measure)} aria-busy=${isRunning} .draw=${draw}></vsr-picture>`;
   }
 
   #options() {
     const form = this.#form;
-    const chosen = form.values.key;
-    const option = (/** @type {string} */ key, /** @type {string} */ label) => html`<option value=${key} .selected=${live(key === chosen)}>${label}</option>`;
-    const topics = [...new Set(this.#settings.map(({ topic }) => topic))];
-    const isListed = [...CLUSTER_CHOICES.map(([key]) => key), ...this.#settings.map(({ key }) => key)].includes(chosen);
-    const isTimed = this.#settings.some(({ key, unit }) => key === chosen && unit === "ticks");
-    const hasBareTicks = isTimed && /(^|,)\s*[1-9]\d*\s*(,|$)/.test(form.values.values);
     const isResult = this.#experimenter.base !== runOf(linkShown(this.state));
+    const time = { min: 1, max: LENGTH_TICKS_MAX, placeholder: "auto" };
     const fields = html`${thisRun(this.app, null)}
       ${isResult ? html`<p class="soft small">It is one of these results, so Compare repeats the run that they came from.</p>` : nothing}
-      <label><span>Vary</span><select @change=${this.#chooseKey}>
-        ${isListed ? nothing : option(chosen, chosen)}
-        ${CLUSTER_CHOICES.map(([key = "", label = ""]) => option(key, label))}
-        ${topics.map((topic) => html`<optgroup label=${topic}>${this.#settings.filter((each) => each.topic === topic).map((each) => option(each.key, rowOf(each).label))}</optgroup>`)}
-      </select></label>
-      ${form.text("values", hasBareTicks ? "Values (a bare number is ticks of 10 ms)" : "Values")}
-      ${chosen === "faults" ? html`<p class="soft small">${PROFILE_LINES}</p>` : nothing}
+      ${this.#axis("Vary", "key", "Values", "values")}
+      ${this.#axis("Second setting", "secondKey", "Its values", "secondValues")}
       ${form.text("seeds", "Seeds", { placeholder: SEEDS_DEFAULT, isNarrow: true })}
-      ${form.time("length", "Run length", { min: 1, max: LENGTH_TICKS_MAX, placeholder: "auto" })}`;
+      ${form.time("length", "Run length", time)} ${form.time("threshold", "Outage after", time)}`;
     const stop = () => this.#experimenter.cancel();
     return jobForm(fields, { verb: "Compare", isRunning: this.isRunning, start: () => this.#start(), stop, error: this.#error });
   }
 
-  /** @param {Event} event */
-  #chooseKey(event) {
-    const key = /** @type {HTMLSelectElement} */ (event.target).value;
-    const setting = this.#settings.find((each) => each.key === key);
-    this.#form.fill({ key, values: setting ? suggestedValues(setting) : (CLUSTER_CHOICES.find(([other]) => other === key)?.[2] ?? "") });
+  /**
+   * The menu of what to vary, and the field for its values.
+   * @param {string} label @param {"key" | "secondKey"} name @param {string} valuesLabel @param {string} valuesName
+   */
+  #axis(label, name, valuesLabel, valuesName) {
+    const form = this.#form;
+    const chosen = form.values[name];
+    const groups = varyGroups(this.#faults.choices, this.#settings);
+    const option = (/** @type {string} */ key, /** @type {string} */ text) => html`<option value=${key} .selected=${live(key === chosen)}>${text}</option>`;
+    const isListed = chosen === "" || groups.some(([, choices]) => choices.some(({ key }) => key === chosen));
+    const isFault = (/** @type {string} */ wanted) => this.#faults.choices.some(({ key }) => key === wanted);
+    const isTimed = isFault(chosen) || this.#settings.some(({ key, unit }) => key === chosen && unit === "ticks");
+    const hasBareTicks = isTimed && /(^|,)\s*[1-9]\d*\s*(,|$)/.test(form.values[valuesName]);
+    const choose = async (/** @type {Event} */ event) => {
+      const key = /** @type {HTMLSelectElement} */ (event.target).value;
+      form.fill({ [name]: key, [valuesName]: suggestedValues(key, this.#settings) });
+      if (!isFault(key)) return;
+      const values = await this.#experimenter.askAboutFaults(this.#faults.base, (editor) => editor.suggested_values(key)).catch(() => "");
+      if (this.#form.values[name] === key && this.#form.values[valuesName] === "") form.fill({ [valuesName]: values });
+    };
+    const isUnused = name === "secondKey" && chosen === "";
+    return html`<label><span>${label}</span><select @change=${choose}>
+        ${name === "secondKey" || chosen === "" ? option("", "None") : nothing} ${isListed ? nothing : option(chosen, chosen)}
+        ${groups.map(([topic, choices]) => html`<optgroup label=${topic}>${choices.map((each) => option(each.key, each.label))}</optgroup>`)}
+      </select></label>
+      ${isUnused ? nothing : form.text(valuesName, hasBareTicks ? `${valuesLabel} (a bare number is ticks of 10 ms)` : valuesLabel)}
+      ${chosen === "faults" ? html`<p class="soft small">${PROFILE_LINES}</p>` : nothing}`;
   }
 
   #start() {
     this.app.audience.touch();
     this.app.store.takeOver();
-    const { key, values, seeds } = this.#form.values;
-    const ticks = this.#form.ticks("length");
-    this.app.store.jobs.fillForm("experiment", { distribution: "" });
+    const form = this.#form;
+    const { key, values, secondKey, secondValues, seeds } = form.values;
+    const axis = (/** @type {string} */ name, /** @type {string} */ list) => `${name}=${list.trim().replace(/\s*,\s*/g, ",")}`;
+    const [ticks, threshold] = [form.ticks("length"), form.ticks("threshold")].map((time) => (time === null ? "" : durationText(time).replace(" ", "")));
+    form.fill({ distribution: "" });
     void this.#experimenter.start({
       base: this.#experimenter.base,
-      vary: `${key}=${values.trim().replace(/\s*,\s*/g, ",")}`,
+      vary: axis(key, values) + (secondKey && `;${axis(secondKey, secondValues)}`),
       seeds: seeds.trim() || SEEDS_DEFAULT,
-      ticks: ticks === null ? "" : durationText(ticks).replace(" ", ""),
+      ticks,
+      ...(threshold && { threshold }),
     });
   }
 }

@@ -6,6 +6,7 @@ import { tabList, tabStyles } from "../controls/tab-list.js";
 import { Panel, shared } from "../panel.js";
 import { RENDER } from "../shell/views.js";
 import "./experiment.js";
+import "./experiment-export.js";
 import { CHOICES } from "./fuzz-run.js";
 import "./plant.js";
 

@@ -1,9 +1,9 @@
-/** Opens a built-in experiment, from Find bugs or from the library’s search. */
+/** Opens an experiment that has a run of its own: a built-in one, or the same comparison with pauses. */
 
 /**
  * Opens the experiment's base run, and starts the experiment in “Compare settings”.
  * @param {import("../panel.js").App} app
- * @param {import("../../pure/analysis/ready-experiments.js").ReadyExperiment} ready
+ * @param {{ request: import("../../pure/analysis/experiment.js").ExperimentRequest }} ready
  */
 export async function openReady({ commands, store }, { request }) {
   const onShown = () => {

@@ -121,9 +121,10 @@ function expectation(frame, rule) {
 }
 
 /** @param {Sweep} sweep */
-function headline({ found, done, isRunning }) {
+function headline({ found, done, isRunning, survival }) {
   if (done === 0) return isRunning ? "Starting…" : "No seed was run.";
-  return `${sweepText(found.length, done)}.`;
+  const isIdle = found.length === 0 && survival?.replies === 0;
+  return `${sweepText(found.length, done)}${isIdle ? ", but no write was acknowledged" : ""}.`;
 }
 
 /** @param {Sweep} sweep */

@@ -2,14 +2,17 @@
 
 import { html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
+import { isEmbed } from "../../browser/host.js";
 import { lengthOf } from "../../pure/fault-edit/grid.js";
 import { lookOf, recordedParts } from "../../pure/fault-edit/handle.js";
 import { MEASURES } from "../../pure/fault-edit/measures.js";
 import { durationText, secondsText } from "../../pure/format.js";
 import { faultEffect } from "../../pure/help/fault-effects.js";
+import { mergeLink, runOf } from "../../pure/link.js";
 import { actionText } from "../../pure/strip/actions.js";
 import { messageOf } from "../../state/errors.js";
 import { editorOf } from "../../state/fault-edit/editor.js";
+import { linkShown } from "../../state/store.js";
 import { DetailsCard } from "../details/card.js";
 import { cardStyles } from "../details/card-styles.js";
 import { faultMessages, meanwhile } from "../history/fault-parts.js";
@@ -27,6 +30,7 @@ import { editCardStyles } from "./styles.js";
 const ENDLESS = "forever";
 /** A repetition leaves a failover and this much more, for the replica to catch up. */
 const CATCH_UP_TICKS = 300;
+const COMPARED_SEEDS = "100";
 
 export class EditCard extends DetailsCard {
   /** @override */
@@ -90,6 +94,7 @@ export class EditCard extends DetailsCard {
           ${this.#table(session)}
           <vsr-fault-curve .app=${this.app} .measure=${this.#measure}></vsr-fault-curve>
         </div>
+        ${isEmbed ? nothing : html`<p><button @click=${() => this.#compare(session)}>Compare on ${COMPARED_SEEDS} seeds</button></p>`}
         ${preview?.strip.actions.map((action) => (action.refusal === null ? nothing : html`<p>At ${secondsText(action.tick)}: ${actionText(action)}.</p>`))}
         <p>${faultEffect(fault.verb, run.frame?.tools ?? [])}</p>
         ${preview?.service ? html`<p class="num">${preview.service}</p>` : nothing}
@@ -105,6 +110,16 @@ export class EditCard extends DetailsCard {
         undoable && html`<button class="undo" aria-label="Undo: ${undoable.words}" @click=${() => this.app.commands.undo()}>Undo</button>`,
       ],
     });
+  }
+
+  /** Starts Compare settings on the curve's quantity. @param {Session} session */
+  #compare({ acts, fault, quantity }) {
+    const { store } = this.app;
+    const base = mergeLink(runOf(linkShown(this.state)), { act: acts.join("_") });
+    const key = `${fault.key}.${fault.has_length ? quantity : "start"}`;
+    const values = this.#editor.edits.edit(base, (editor) => editor.suggested_values(key)).replaceAll(" ", "");
+    store.jobs.requestExperiment({ base, vary: `${key}=${values}`, seeds: COMPARED_SEEDS, ticks: "" });
+    store.route.showView("experiment");
   }
 
   /** @param {FaultHandle} fault */

@@ -2,6 +2,8 @@
 
 import { regionActions } from "../../pure/stage/regions.js";
 import { controlName } from "../../pure/stage/tools.js";
+import { mayEdit } from "../../state/store.js";
+import { searchIn } from "../settings/catalog-panel.js";
 
 /** @import { Frame, ToolText } from "../../pure/types.js" */
 /** @import { App } from "../panel.js" */
@@ -22,16 +24,18 @@ const TOPICS = ["Common", "Process", "Network", "Disk", "Clock", "Cluster", "Ran
 /** Listed first. Crash, Partition and Clog have buttons of their own. */
 const COMMON = ["kill", "pause", "wipe", "slow", "delay"];
 const PROCESS = ["crash", "kill", "pause", "restart", "boot"];
+const ROLLING_HINT = "Kill one replica. Then select that fault on the timeline, give it a length, and choose Repeat";
 
 /** @type {Record<string, string>} */
 const KEYWORDS = {
   crash: "power loss",
   kill: "SIGKILL",
-  pause: "GC SIGSTOP freeze resume",
+  pause: "GC SIGSTOP freeze resume stall hang",
   wipe: "disk loss amnesia format",
   tear: "torn",
   fill: "full",
-  hang: "hung",
+  hang: "hung stall stuck",
+  slow: "stall fsync latency",
   misdirect: "misdirected write",
   skew: "offset drift",
   delay: "slow latency",
@@ -85,11 +89,22 @@ export function faultsOf(app, frame) {
     ...row("Cluster", "fail-region", label, hint, () => commands.act(act)),
     key: `region ${region.name}`,
   }));
+  const primary = frame.replicas.find(({ up, primary: isPrimary, status }) => up && isPrimary && status === "normal");
+  const stepDown = () => (primary ? commands.act(`step-down.${primary.id}`) : store.notices.notify("There is no primary at the moment."));
+  const beginRolling = () => {
+    tools.arm("kill");
+    store.notices.notify(`${ROLLING_HINT}.`);
+  };
   const faults = [
     row("Network", "partition", "Partition the network", "Splits the nodes into sides", () => tools.toggle("partition")),
     ...targetedFaults(frame),
     row("Cluster", "members", "Change members…", "Adds, removes or replaces replicas", () => store.route.showDialog("members")),
+    row("Cluster", "step-down", "Step down", "The primary hands over to a backup, without a timeout", stepDown),
+    ...(mayEdit(store.state) ? [row("Cluster", "kill", "Rolling restart", ROLLING_HINT, beginRolling)] : []),
     ...regions,
+    ...(regions.length > 0
+      ? []
+      : [row("Cluster", "set", "Fail a region…", "Opens Settings, where you first place the replicas in regions", () => searchIn(app, "settings", "regions"))]),
     row("Cluster", "settle", "Quiesce", "Stops fault injection and heals at least a quorum, which must then converge", () => commands.act("settle")),
     row("Random faults", "set", "Packet loss and other rates…", "Opens Settings", () => store.route.showPanel("settings")),
   ];

@@ -4,9 +4,10 @@ import { css, html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
 import { byTopic } from "../../pure/filter.js";
 import { clockText, diskText, isClockOff } from "../../pure/replica-state.js";
+import { rowsOf } from "../../pure/settings/rows.js";
 import { searchRows } from "../../pure/settings/search.js";
 import { shared } from "../panel.js";
-import { catalogStyles, searchBox } from "../settings/catalog-panel.js";
+import { catalogStyles, otherMatches, searchBox, takePassedQuery } from "../settings/catalog-panel.js";
 import { FaultPanel } from "../stage/controls.js";
 import { ARGUMENTS } from "./arguments.js";
 import { faultsOf } from "./fault-list.js";
@@ -88,7 +89,7 @@ export class Faults extends FaultPanel {
   /** @override */
   static styles = [shared, catalogStyles, styles];
 
-  query = "";
+  query = takePassedQuery();
 
   /** @override */
   get restMs() {
@@ -111,6 +112,8 @@ export class Faults extends FaultPanel {
     if (!frame) return nothing;
     const allowed = faultsOf(this.app, frame).filter(({ control }) => this.allows(control));
     const faults = searchRows(allowed, this.query);
+    const catalog = this.query && this.allows("set") && this.app.now.catalog();
+    const settings = catalog ? searchRows(rowsOf({ frame, settings: catalog.settings }), this.query) : [];
     const list = (/** @type {Fault[]} */ group) =>
       html`<ul>${repeat(
         group,
@@ -120,7 +123,8 @@ export class Faults extends FaultPanel {
     const sections = this.query
       ? html`<section>${list(faults)}</section>`
       : byTopic(faults).map(([topic, group]) => html`<section><h3>${topic}</h3>${list(group)}</section>`);
-    return html`${searchBox(this, "Search faults", faults.length > 0, this.#selected && this.#target(this.#selected))} ${sections}`;
+    return html`${searchBox(this, "Search faults", faults.length + settings.length > 0, this.#selected && this.#target(this.#selected))} ${sections}
+      ${otherMatches(this, "settings", settings)}`;
   }
 
   /** @param {Replica} replica */

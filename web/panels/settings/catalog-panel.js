@@ -55,8 +55,41 @@ export const catalogStyles = css`
   }
 `;
 
+/** How many of the other panel's matches are named. */
+const OTHERS_MAX = 4;
+
+/** The search that the next panel opens with. */
+let passedQuery = "";
+
+/** @param {import("../panel.js").App} app @param {"settings" | "faults"} panel @param {string} query */
+export function searchIn({ store }, panel, query) {
+  passedQuery = query;
+  store.route.showPanel(panel);
+}
+
+export function takePassedQuery() {
+  const query = passedQuery;
+  passedQuery = "";
+  return query;
+}
+
+/**
+ * Visitors cannot know whether a thing is a setting or a fault, so each search also names the other panel's matches.
+ * @param {Panel & { query: string }} panel
+ * @param {"settings" | "faults"} other
+ * @param {{ label: string }[]} matches
+ */
+export function otherMatches(panel, other, matches) {
+  if (matches.length === 0) return nothing;
+  const labels = matches.slice(0, OTHERS_MAX).map(({ label }) => label);
+  const rest = matches.length > OTHERS_MAX ? ` and ${matches.length - OTHERS_MAX} more` : "";
+  return html`<section class="small">
+    <button class="link" @click=${() => searchIn(panel.app, other, panel.query)}>Matching ${other}</button>: ${labels.join(", ")}${rest}
+  </section>`;
+}
+
 export class CatalogPanel extends Panel {
-  query = "";
+  query = takePassedQuery();
   /** @type {import("../../pure/types.js").Catalog} */
   catalog = { rules: [], settings: [], invariants: [] };
 
@@ -94,6 +127,6 @@ export function searchBox(panel, label, hasMatches, note) {
     // The best match is the first.
     panel.parentElement?.scrollTo(0, 0);
   };
-  return html`<div class="filter"><input type="search" aria-label=${label} placeholder=${label} @input=${type} />${note}</div>
+  return html`<div class="filter"><input type="search" aria-label=${label} placeholder=${label} value=${panel.query} @input=${type} />${note}</div>
     ${hasMatches || panel.query === "" ? nothing : html`<p class="soft" role="status">Nothing matches this filter.</p>`}`;
 }

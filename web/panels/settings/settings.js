@@ -9,10 +9,11 @@ import { valueText } from "../../pure/settings/values.js";
 import { settingsVersion } from "../../state/settings/changes.js";
 import { Edits } from "../../state/settings/edits.js";
 import { Preview } from "../../state/settings/preview.js";
-import { branchOf } from "../../state/store.js";
+import { branchOf, challengeOf } from "../../state/store.js";
 import { segmentStyles, tabList } from "../controls/tab-list.js";
+import { faultsOf } from "../faults/fault-list.js";
 import { shared } from "../panel.js";
-import { CatalogPanel, catalogStyles } from "./catalog-panel.js";
+import { CatalogPanel, catalogStyles, otherMatches } from "./catalog-panel.js";
 import { deploymentFields, deploymentStyles } from "./deployment-fields.js";
 import { ruleCount, ruleRow, ruleStyles, rulesOf } from "./rule-row.js";
 import { fullHint, settingRow, settingStyles } from "./setting-row.js";
@@ -110,13 +111,15 @@ export class Settings extends CatalogPanel {
     this.#edits.rows = rowsOf({ frame, settings: this.catalog.settings });
     const rows = searchRows(this.#edits.rows, this.query);
     const rules = searchRows(rulesOf(this.catalog, frame), this.query);
+    const faults = this.query && !challengeOf(this.state) ? searchRows(faultsOf(this.app, frame), this.query) : [];
     const showTab = (/** @type {keyof typeof TABS} */ tab) => {
       this.tab = tab;
     };
     const content = this.query
       ? this.#results("Matching settings", rows, rules)
       : html`${tabList("Settings", TABS, this.tab, showTab)}${this.#writtenRules()}${this.#tabContent(rows, rules)}`;
-    return html`${this.filterBox("Search settings and rules", rows.length + rules.length > 0)} ${content} ${this.#startBar()}`;
+    return html`${this.filterBox("Search settings and rules", rows.length + rules.length + faults.length > 0)} ${content}
+      ${otherMatches(this, "faults", faults)} ${this.#startBar()}`;
   }
 
   #writtenRules() {

@@ -1,57 +1,10 @@
-/** Text for Compare settings: suggested values, metric names and notes. */
+/** Text for Compare settings: metric names, the scenario and notes. */
 
-import { countText, durationText } from "../format.js";
-import { rowOf } from "../settings/rows.js";
-import { engineValue } from "../settings/values.js";
+import { counted, countText, durationText } from "../format.js";
 
 /** @typedef {import("../types.js").VariantSummary} Summary */
 /** @typedef {import("../types.js").Metric} Metric */
-
-/** The options that can be varied besides the engine's settings: key, label and suggested values. */
-export const CLUSTER_CHOICES = [
-  ["replicas", "Replicas", "3, 5, 7"],
-  ["clients", "Clients", "1, 4, 8"],
-  ["partitions", "Topic partitions", "1, 2, 4"],
-  ["faults", "Fault profile", "none, chaos, light, heavy"],
-  ["mutations", "Disabled rules", "none, M01"],
-  ["replication-quorum/view-change-quorum", "Both quorums", "2/2, 3/1, 1/3"],
-  ["omit", "Omitted verb", "none, crash"],
-];
-
-/** @type {Record<string, string>} */
-const SUGGESTED = {
-  "replication-quorum": "1, 2, 3",
-  "view-change-quorum": "1, 2, 3",
-  members: "all, 01",
-  regions: "1, 2, 3",
-  "client-regions": "a, b",
-  "region-latency": "10 ms, 40 ms, 100 ms",
-  "region-jitter": "0, 20 ms, 100 ms",
-  "region-spike": "0, 5%, 20%",
-  "retry-to": "next, all",
-  durability: "persisted, replicated",
-  "min-survivors": "quorum, 1",
-  loss: "0, 1%, 5%",
-  load: "1%, 10%, 50%",
-};
-
-/**
- * @param {import("../types.js").SettingEntry} setting
- * @returns {string} a comma-separated list of values around the current one
- */
-export function suggestedValues(setting) {
-  const { key, value, unit, is_probability } = setting;
-  const row = rowOf(setting);
-  if (SUGGESTED[key]) return SUGGESTED[key];
-  // Most counts of replicas would not fit the cluster.
-  if (row.kind === "menu" && !("2" in row.options)) return Object.keys(row.options).join(", ");
-  if (value === "yes" || value === "no") return "no, yes";
-  const current = Number(engineValue(row));
-  if (is_probability) return current === 0 ? "0, 0.1%, 1%" : [...new Set([0, Math.ceil(current / 2), current])].map((ppm) => `${ppm / 10_000}%`).join(", ");
-  if (Number.isNaN(current)) return value;
-  const values = current === 0 ? [0, 10, 100] : [...new Set([Math.ceil(current / 2), current, current * 2])];
-  return values.map((each) => (unit === "ticks" ? durationText(each) : each)).join(", ");
-}
+/** @typedef {import("../types.js").ExperimentPlan} Plan */
 
 /** Rounds down, so that any outage shows. @param {number} ppm */
 const availabilityText = (ppm) => `${Math.floor(ppm / 100) / 100}%`;
@@ -59,36 +12,69 @@ const availabilityText = (ppm) => `${Math.floor(ppm / 100) / 100}%`;
 /** @param {number} count */
 export const runsText = (count) => `${countText(count)} ${count === 1 ? "run" : "runs"}`;
 
-/** The metrics that have one value per run. @type {Record<Metric, { label: string, text: (value: number) => string }>} */
-export const METRICS = {
-  failover: { label: "Failover time", text: durationText },
-  new_view: { label: "Time to new view", text: durationText },
-  outage_per_fault: { label: "Total wait per fault", text: durationText },
-  longest_outage: { label: "Longest outage", text: durationText },
-  normal_latency_p50: { label: "Normal latency p50", text: durationText },
-  normal_latency_p99: { label: "Normal latency p99", text: durationText },
-  latency_p50: { label: "Latency p50 with outages", text: durationText },
-  latency_p99: { label: "Latency p99 with outages", text: durationText },
-  availability: { label: "Availability", text: availabilityText },
-  view_changes: { label: "View changes", text: String },
-  lost_ops: { label: "Lost ops", text: String },
-  violations: { label: "Violated invariants", text: String },
-};
-
-/** @param {import("../types.js").ExperimentPlan} plan */
-export function scenarioText({ scenario, settings, seeds, ticks }) {
-  const size = `${countText(seeds)} ${seeds === 1 ? "seed" : "seeds"} per variant, ${durationText(ticks)} per run`;
-  return `Scenario: ${scenario}. Settings: ${settings.join(", ") || "the defaults"}. ${size}.`;
-}
+/** Hundredths, as in the table. @param {number} thousandths of a reply per second */
+const rateText = (thousandths) => String(Math.round(thousandths / 10) / 100);
 
 /**
- * @param {Summary[]} summaries
- * @returns {string} the longest wait that is no outage, for each variant if they differ
+ * @typedef {object} MetricText
+ * @property {string} label
+ * @property {string} meaning for a figure, whose reader has no manual
+ * @property {(value: number) => string} text
+ * @property {(value: number) => string} [axisText] if `text` is too long for an axis
+ * @property {boolean} [isHigherBetter]
+ * @property {boolean} [usesThreshold] whether it depends on which waits are outages
  */
-export function thresholdText(summaries) {
-  const all = summaries.filter(({ seeds }) => seeds > 0).map(({ outage_threshold_ticks }) => durationText(outage_threshold_ticks));
-  return new Set(all).size > 1 ? `${all.join(" / ")} (by variant)` : (all[0] ?? "");
+
+/** The metrics that have one value per run. @type {Record<Metric, MetricText>} */
+export const METRICS = {
+  throughput: {
+    label: "Throughput",
+    meaning: "Replies to clients per second",
+    text: (value) => `${rateText(value)} replies/s`,
+    axisText: (value) => String(value / 1000),
+    isHigherBetter: true,
+  },
+  longest_wait: { label: "Longest wait", meaning: "A client’s longest wait for a reply", text: durationText },
+  availability: { label: "Availability", meaning: "Share of the run outside outages", text: availabilityText, isHigherBetter: true, usesThreshold: true },
+  failover: { label: "Failover time", meaning: "From the primary’s fault to the next view’s first reply", text: durationText },
+  new_view: { label: "Time to new view", meaning: "From the primary’s fault to a new primary", text: durationText },
+  longest_outage: { label: "Longest outage", meaning: "A client’s longest outage", text: durationText, usesThreshold: true },
+  normal_latency_p50: { label: "Normal latency p50", meaning: "Median latency outside outages", text: durationText, usesThreshold: true },
+  normal_latency_p99: { label: "Normal latency p99", meaning: "p99 latency outside outages", text: durationText, usesThreshold: true },
+  latency_p50: { label: "Latency p50 with outages", meaning: "Median latency, corrected for coordinated omission", text: durationText },
+  latency_p99: { label: "Latency p99 with outages", meaning: "p99 latency, corrected for coordinated omission", text: durationText },
+  view_changes: { label: "View changes", meaning: "New primaries in a run", text: String },
+  lost_ops: { label: "Lost ops", meaning: "Acknowledged ops lost in a run", text: String },
+  violations: { label: "Violated invariants", meaning: "Invariants violated in a run", text: String },
+  outage_per_fault: { label: "Total wait per fault", meaning: "Outage time per fault on the primary", text: durationText, usesThreshold: true },
+};
+
+/** @param {Plan} plan */
+export const settingsText = ({ settings }) => settings.join(", ") || "the defaults";
+
+/** @param {Plan} plan */
+export function sizeText({ seeds, first_seed, ticks }) {
+  return `${counted(seeds, "seed")} per variant, from seed ${first_seed}, ${durationText(ticks)} per run`;
 }
+
+/** @param {Plan} plan */
+export const outageText = (plan) => `An outage is a client’s wait of more than ${durationText(plan.outage_threshold_ticks)} for a reply.`;
+
+/** @param {Plan} plan */
+export const methodText = (plan) =>
+  `${outageText(plan)} Verdicts such as “usually lower” compare each run with the first variant’s run of the same seed. ${plan.caveat}`;
+
+/** @param {{ plan: Plan, done: number, isRunning: boolean }} state @returns {string} such as `Running: 12 of 600 runs` */
+export function progressText({ plan, done, isRunning }) {
+  if (done === plan.runs && !isRunning) return `Finished: ${runsText(done)}`;
+  return `${isRunning ? "Running" : "Stopped"}: ${countText(done)} of ${runsText(plan.runs)}`;
+}
+
+/** @param {import("../types.js").ExperimentTable} table @param {string | undefined} chosen the metric whose distribution was asked for */
+export const shownRows = ({ rows, lead }, chosen) => rows.filter((row, index) => !row.is_detail || index === lead || row.metric === chosen);
+
+/** Keeps each time on one line with its unit. @param {string} text */
+export const keepUnits = (text) => text.replace(/(\d) (m?s)\b/g, "$1\u00a0$2");
 
 /**
  * @param {Summary} summary

@@ -8,9 +8,10 @@ import { runOf } from "../link.js";
  * @property {string} vary such as `replicas=3,5,7`
  * @property {string} seeds a count or a range
  * @property {string} ticks the length of a run; empty lets the engine choose
+ * @property {string} [threshold] the longest wait that is no outage; without it, the engine chooses
  */
 
-export const EXPERIMENT_KEYS = ["vary", "seeds", "ticks", "base", "measure"];
+export const EXPERIMENT_KEYS = ["vary", "seeds", "ticks", "threshold", "base", "measure"];
 export const SEEDS_DEFAULT = "200";
 
 /**
@@ -19,10 +20,11 @@ export const SEEDS_DEFAULT = "200";
  * @param {URLSearchParams} query
  * @param {string} [measure] whose distribution is shown, unless that is left to the results
  */
-export function writeExperiment({ base, vary, seeds, ticks }, shown, query, measure) {
+export function writeExperiment({ base, vary, seeds, ticks, threshold }, shown, query, measure) {
   query.set("vary", vary);
   query.set("seeds", seeds);
   if (ticks !== "") query.set("ticks", ticks);
+  if (threshold) query.set("threshold", threshold);
   if (measure) query.set("measure", measure);
   // Base64 keeps the parser of pasted URLs from finding two runs in one URL.
   if (runOf(base) !== runOf(shown)) query.set("base", btoa(base).replaceAll("=", ""));
@@ -42,7 +44,8 @@ export function parseExperiment(query, shown) {
   } catch {
     // Not base64, so treat it as a plain link, which the engine validates.
   }
-  return { base: runOf(base), vary, seeds: query.get("seeds") || SEEDS_DEFAULT, ticks: query.get("ticks") ?? "" };
+  const threshold = query.get("threshold");
+  return { base: runOf(base), vary, seeds: query.get("seeds") || SEEDS_DEFAULT, ticks: query.get("ticks") ?? "", ...(threshold && { threshold }) };
 }
 
 /** @param {URLSearchParams} query @returns {string} the name of a metric, which may be misspelled; empty if none is chosen */
@@ -52,7 +55,7 @@ export const measureIn = (query) => (query.get("measure") ?? "").trim().toLowerC
  * @param {ExperimentRequest} request one that the engine has accepted
  * @returns {string} the shell command that runs it
  */
-export function compareCommand({ base, vary, seeds, ticks }) {
-  const flags = Object.entries({ link: base, vary, seeds, ticks }).filter(([, value]) => value !== "");
+export function compareCommand({ base, vary, seeds, ticks, threshold = "" }) {
+  const flags = Object.entries({ link: base, vary, seeds, ticks, threshold }).filter(([, value]) => value !== "");
   return `workload-fuzz compare ${flags.map(([flag, value]) => `--${flag} '${value.replaceAll("'", "'\\''")}'`).join(" ")}`;
 }

@@ -63,7 +63,9 @@ export function fuzzedRun(link, { replicas, clients, mutations }, faultMode) {
   const isStory = valueIn(link, "story") !== null;
   const run = isStory ? mergeLink("v=1", { replicas, clients }) : mergeLink(clusterOf(link), { seed: null });
   const act = keptActions(link, faultMode).join("_") || null;
-  return mergeLink(run, { ...(faultMode === "storm" ? HEAVY_FAULTS : {}), ...rules, act });
+  // The visitor's own client takes no load, so as the only one it would leave the cluster idle.
+  const storm = { ...HEAVY_FAULTS, ...(clients === 1 && { "own-client": null }) };
+  return mergeLink(run, { ...(faultMode === "storm" ? storm : {}), ...rules, act });
 }
 
 /**
@@ -149,10 +151,13 @@ export function survivalText(survival, passed, actions) {
   ].filter(Boolean);
   const verb = seeds_with_loss + seeds_stalled > 0 ? "went through" : "survived";
   const ordeal = faults.length > 0 ? `${verb} ${listText(faults)}` : "had no crash, disk fault or lost packet";
-  const work = `${counted(survival.view_changes, "view change")} and ${counted(survival.commits, "commit")}`;
+  const work = listText([counted(survival.view_changes, "view change"), counted(survival.commits, "commit"), counted(survival.replies, "reply", "replies")]);
+  const idle = survival.seeds_without_replies;
   const hasSkipped = actions > 0 && skipped_actions > 0;
   const sentences = [
     `${counted(passed, "seed")} ${ordeal}, with ${work} in total.`,
+    idle > 0 && idle < passed && `In ${counted(idle, "seed")}, no request was answered, so no write was acknowledged.`,
+    idle === passed && "No request was answered, so no write was acknowledged or checked. Send a write, or raise the load in Settings.",
     hasSkipped && `An action was impossible at its time, and skipped, in ${counted(skipped_actions, "case")}.`,
     seeds_with_loss > 0 && `In ${counted(seeds_with_loss, "seed")}, faults destroyed every copy of an acknowledged op.`,
     seeds_stalled > 0 && `${counted(seeds_stalled, "seed")} ended in an expected stall.`,

@@ -141,7 +141,7 @@ export const READY_EXPERIMENTS = [
  * @returns {ReadyExperiment | undefined} the built-in experiment that equals this request, so that its `reading` applies
  */
 export function findReady(request) {
-  const keyOf = (/** @type {ExperimentRequest} */ { base, vary, seeds, ticks }) =>
-    [pairsOf(runOf(base)).sort(), vary, seeds, ticks].join("|").replaceAll(" ", "");
+  const keyOf = (/** @type {ExperimentRequest} */ { base, vary, seeds, ticks, threshold }) =>
+    [pairsOf(runOf(base)).sort(), vary, seeds, ticks, threshold].join("|").replaceAll(" ", "");
   return READY_EXPERIMENTS.find((ready) => keyOf(ready.request) === keyOf(request));
 }

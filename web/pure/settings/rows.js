@@ -39,6 +39,10 @@ const OVERRIDES = {
   "view-change-wait": { keywords: "candidate election timeout" },
   slots: { keywords: "log compaction checkpoint snapshot" },
   abdicate: { keywords: "CheckQuorum step down" },
+  slow: { keywords: "stall hang hung fsync latency" },
+  "disk-full": { keywords: "ENOSPC" },
+  regions: { keywords: "availability zone" },
+  restart: { keywords: "reboot" },
   "partition-mode": {
     options: {
       none: "no partitions",

@@ -12,6 +12,9 @@ const ROW_SYNONYMS = {
   checkpoint: "snapshot, compaction, log compaction",
   Prepare: "append entries",
   corrupt: "corruption",
+  region: "zone, availability zone, AZ, data center, data centre, datacenter, DC, rack, geo, WAN",
+  "step down": "stepdown, handover, switchover, transfer leadership, drain",
+  "rolling restart": "rolling upgrade, upgrade, deploy, maintenance",
 };
 const VARIANTS_MAX = 32;
 

@@ -4,6 +4,7 @@ import { durationText } from "../../pure/format.js";
 import { runOf } from "../../pure/link.js";
 import { Engine } from "../../sim/engine.js";
 import { poolSize, trapText, WorkerPool } from "../../sim/jobs.js";
+import { RunEdits } from "../../sim/run-edits.js";
 import { linkOf } from "../branches.js";
 import { messageOf } from "../errors.js";
 import { branchOf } from "../store.js";
@@ -25,6 +26,15 @@ import { branchOf } from "../store.js";
 /** The minimum time between two summaries. Slow summaries are spaced further apart, to leave the CPU to the workers. */
 const REFRESH_MS = 200;
 
+/** A bare number is ticks in a URL, but seconds in the form. @param {string} time */
+const asInForm = (time) => (/^\s*\d+\s*$/.test(time) ? durationText(Number(time)) : time);
+
+/** @param {ExperimentRequest} request @returns {Record<string, string>} the form's fields. A third setting stays in the second's values */
+function fieldsOf({ vary, seeds, ticks, threshold = "" }) {
+  const [, key = "", values = "", secondKey = "", secondValues = ""] = /^([^=]*)=?([^;]*);?([^=]*)=?(.*)$/s.exec(vary) ?? [];
+  return { key, values, secondKey, secondValues, seeds, length: asInForm(ticks), threshold: asInForm(threshold) };
+}
+
 export class Experimenter {
   /** The last request that was started or rejected. @type {ExperimentRequest | null} */
   #requested = null;
@@ -39,6 +49,8 @@ export class Experimenter {
   #cancel = () => {};
   /** The link of the run that was last opened from the results. */
   #opened = "";
+  /** @type {RunEdits | null} */
+  #edits = null;
 
   /** @param {import("../store.js").Store} store */
   constructor(store) {
@@ -57,10 +69,7 @@ export class Experimenter {
     const { experiment } = this.#store.state.jobs;
     if (!experiment || experiment === this.#seen) return;
     this.#seen = experiment;
-    const [, key = "", values = ""] = /^([^=]*)=?(.*)$/s.exec(experiment.vary) ?? [];
-    // A bare number is ticks in a URL, but seconds in the form.
-    const length = /^\s*\d+\s*$/.test(experiment.ticks) ? durationText(Number(experiment.ticks)) : experiment.ticks;
-    this.#store.jobs.fillForm("experiment", { key, values, seeds: experiment.seeds, length });
+    this.#store.jobs.fillForm("experiment", fieldsOf(experiment));
     void this.start(experiment);
   }
 
@@ -73,6 +82,17 @@ export class Experimenter {
   }
 
   /**
+   * Asks the engine about the faults of a run.
+   * @template T
+   * @param {string} link
+   * @param {(editor: import("../../pure/types.js").RunEditor) => T} ask
+   */
+  async askAboutFaults(link, ask) {
+    if (!this.#edits || this.#edits.isDead) this.#edits = await RunEdits.make();
+    return this.#edits.edit(link, ask);
+  }
+
+  /**
    * A rejected request leaves the last experiment as it is.
    * @param {ExperimentRequest} request
    */
@@ -81,6 +101,7 @@ export class Experimenter {
     let results;
     try {
       results = (await Engine.make()).experiment(request);
+      results.set_threshold(request.threshold ?? "");
     } catch (error) {
       if (this.#requested === request) this.#store.jobs.set({ experimentError: messageOf(error) });
       return;
@@ -126,9 +147,9 @@ export class Experimenter {
       pool.cancel();
       publish();
     };
-    const { base: run, vary, seeds, ticks } = request;
+    const { base: run, vary, seeds, ticks, threshold = "" } = request;
     for (let first = 0; first < workers; first += 1)
-      pool.start({ kind: "compare", run, vary, seeds, ticks, first, step: workers }, (report) => {
+      pool.start({ kind: "compare", run, vary, seeds, ticks, threshold, first, step: workers }, (report) => {
         if (report.kind === "measured") {
           for (const text of report.runs) results.add(text);
           done += report.runs.length;

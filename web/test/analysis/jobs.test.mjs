@@ -49,6 +49,14 @@ test("every seed repeats the user's actions, and a pass says what was survived",
   assert.match(summary(omitted), /^3 seeds had no crash, .* with 0 view changes/);
 });
 
+test("seeds in which nothing was written say so, and random faults come with load even for a lone own client", async (t) => {
+  useFakeWorkers(t);
+  const app = await openPage("v=1&load=0&own-client=yes&at=100");
+  const summary = ({ survival, done }) => survivalText(survival, done, 0);
+  assert.match(summary(await fuzz(app, "here", 2)), /0 replies in total\. No request was answered, so no write was acknowledged/);
+  assert.doesNotMatch(summary(await fuzz(app, "storm", 2)), /no write was acknowledged/);
+});
+
 test("a seed that crashes the engine is reported, and fuzzing continues after it", async (t) => {
   useFakeWorkers(t, 3);
   const { found, done } = await fuzz(await openPage("v=1&seed=5&at=100"), "storm", 6);

@@ -30,12 +30,12 @@ test("without a fault there is no outage", () => {
   });
 });
 
-test("a variant's figures are the same alone and beside others", () => {
+test("a variant's figures are the same alone and beside others, at the same threshold", () => {
   forEachScenario((run, pick, seeds) => {
     const base = `${run}&act=200.${pick(...FAULTS)}`;
     const [key, own, other] = pick(["heartbeat-wait", "2s", "20s"], ["retry", "1s", "5s"], ["replicas", "3", "5"], ["delay-mean", "2", "30"]);
     const figures = (values) => ({
-      ...resultsOf({ base, vary: `${key}=${values}`, seeds })
+      ...resultsOf({ base, vary: `${key}=${values}`, seeds, threshold: "8s" })
         .summaries()
         .at(-1),
       versus_first: null,

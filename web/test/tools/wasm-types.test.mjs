@@ -20,7 +20,7 @@ const RUN = "v=1&load=0.1&act=100.crash.0";
 const ORDERS = {
   sweep: { kind: "sweep", run: RUN, first: 1, last: 2, step: 1, ticks: 100, isAll: false, isSingle: false, reportsSurvival: true },
   shrink: { kind: "shrink", run: RUN, invariant: "I1", isFaultsOnly: false, seconds: 1 },
-  compare: { kind: "compare", run: RUN, vary: "replicas=3,5", seeds: "2", ticks: "", first: 0, step: 1 },
+  compare: { kind: "compare", run: RUN, vary: "replicas=3,5", seeds: "2", ticks: "", threshold: "1s", first: 0, step: 1 },
   search: { kind: "search", run: "v=1&at=50", goal: "new-view", tools: "crash", budget: "2", worker: 0, workers: 1, seconds: 1, script: "" },
   "crash-points": { kind: "crash-points", run: RUN, from: 1, to: 20, together: false, first: 0, step: 1 },
   "check-rule": { kind: "check-rule", rules: "v=1&rule-log=view", attack: RUN, seeds: 1 },

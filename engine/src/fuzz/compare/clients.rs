@@ -64,6 +64,14 @@ pub(super) fn measure(
     let is_occasional = |wait: &Wait| Some(wait.client) == demand.occasional;
     let clients =
         demand.steady.len() + u32::from(waits.iter().any(|it| is_occasional(it) && is_outage(it)));
+    let length_of = |wait: &Wait| {
+        if wait.is_answered {
+            narrow(wait.ticks)
+        } else {
+            NEVER
+        }
+    };
+    result.longest_wait = waits.iter().map(length_of).max().unwrap_or(0);
     result.client_ticks = narrow(length * u64::from(clients));
     // A client can wait for several groups at once, and that time counts once.
     let mut counted_from = [length; vsr::ids::CLIENTS_MAX as usize];
@@ -72,11 +80,7 @@ pub(super) fn measure(
         let end = (wait.from.0 + wait.ticks).min(*limit);
         result.outage_ticks += narrow(end.saturating_sub(wait.from.0));
         *limit = wait.from.0.min(*limit);
-        let ticks = if wait.is_answered {
-            narrow(wait.ticks)
-        } else {
-            NEVER
-        };
+        let ticks = length_of(wait);
         if ticks > result.longest_outage {
             result.longest_outage = ticks;
             result.outage_tick = narrow(wait.from.0);

@@ -32,6 +32,10 @@ pub struct Measurement {
     pub(super) longest_outage: u32,
     /// When that outage began.
     pub(super) outage_tick: u32,
+    /// Whether or not it was an outage. It may be [`NEVER`].
+    pub(super) longest_wait: u32,
+    /// In thousandths of a reply per second.
+    pub(super) throughput: u32,
     pub(super) unanswered: u32,
     /// A client was never answered, while the cluster served others.
     pub(super) has_stranded_client: bool,
@@ -81,6 +85,9 @@ pub struct RunFigures {
     pub(crate) outage_per_fault_ticks: Option<u32>,
     /// Whether `recovered` is false only because of a client, while the cluster served the others.
     pub(crate) stranded_client: bool,
+    /// Replies per second of the run length.
+    pub throughput: f64,
+    pub longest_wait_ticks: Option<u32>,
 }
 
 impl Measurement {
@@ -138,6 +145,8 @@ impl Measurement {
             normal_latency_p99_ticks: normal.and_then(|it| it.p99),
             outage_per_fault_ticks: Some(self.outage_per_fault()).filter(|&it| it != NEVER),
             stranded_client: self.has_stranded_client,
+            throughput: f64::from(self.throughput) / 1e3,
+            longest_wait_ticks: Some(self.longest_wait).filter(|&it| it != NEVER),
         }
     }
 
@@ -172,11 +181,15 @@ impl Measurement {
         for (ticks, count) in self.corrected_latencies.counts() {
             numbers.extend([ticks, count, self.latencies.count_of(ticks)]);
         }
-        // Earlier releases lack this number, so it is last and optional.
+        // Earlier releases lack this number, so it is optional.
         numbers.extend(Some(self.short_failover_ticks).filter(|&it| it > 0));
         let mut text = self.link.clone();
         for number in numbers {
             text += &format!(" {number}");
+        }
+        // They lack these too. The bar ends the list above.
+        if (self.throughput, self.longest_wait) != (0, 0) {
+            text += &format!(" | {} {}", self.throughput, self.longest_wait);
         }
         text
     }
@@ -220,6 +233,7 @@ impl Measurement {
             measurement.corrected_latencies.add(ticks, count);
             measurement.latencies.add(ticks, next()?);
         }
+        (measurement.throughput, measurement.longest_wait) = next().zip(next()).unwrap_or_default();
         Some(measurement)
     }
 }

@@ -20,6 +20,9 @@ use crate::scenario::{Effect, Plane, Run, Verb};
 use crate::trace::outage::{OutageTracker, Wait};
 use crate::trace::{Actor, Event, EventKind, Recorder, SourcedAction};
 
+/// One reply per tick, in thousandths of a reply per second.
+const MILLI_PER_TICK: u64 = 100_000;
+
 /// A fault on the primary, or a planned end of its view, that clients have not got over yet.
 struct Fault {
     tick: Tick,
@@ -73,6 +76,7 @@ pub(super) struct Meter {
     /// The ticks within the run length in which a fault hit the primary.
     fault_ticks: VecSet<Tick>,
     starts: Vec<ViewStart>,
+    /// Its own threshold only tells an idle client from a waiting one. The experiment's decides what is an outage.
     tracker: OutageTracker,
     waits: Vec<Wait>,
     /// The view of each client's last reply.
@@ -82,12 +86,18 @@ pub(super) struct Meter {
     acknowledged: Vec<Entry>,
     /// The executed entries that were prepared after view 0, sorted by group and op.
     executed: Vec<Entry>,
+    /// Within the run length, apart from those to registrations.
+    replies: u64,
     result: Measurement,
 }
 
 impl Meter {
-    pub(super) fn new(run: &Run, length: u64, random_until: Tick) -> Self {
-        let tracker = OutageTracker::new(run);
+    pub(super) fn new(
+        run: &Run,
+        length: u64,
+        random_until: Tick,
+        outage_threshold_ticks: u32,
+    ) -> Self {
         Self {
             group: match run.workload.plane {
                 Plane::Metadata => GROUP_METADATA,
@@ -109,11 +119,12 @@ impl Meter {
             served: Vec::new(),
             acknowledged: Vec::new(),
             executed: Vec::new(),
+            replies: 0,
             result: Measurement {
-                outage_threshold_ticks: tracker.threshold_ticks,
+                outage_threshold_ticks,
                 ..Measurement::default()
             },
-            tracker,
+            tracker: OutageTracker::new(run),
         }
     }
 
@@ -167,7 +178,7 @@ impl Meter {
                 && group == self.group
                 && std::mem::replace(&mut self.client_views[usize::from(wait.client.0)], view)
                     < view
-                && wait.ticks <= self.tracker.threshold_ticks.into()
+                && wait.ticks <= self.result.outage_threshold_ticks.into()
             {
                 self.result.short_failover_ticks += narrow(wait.ticks);
             }
@@ -196,6 +207,7 @@ impl Meter {
                 latency_ticks,
             } => {
                 if reply.request.0 > 0 {
+                    self.replies += u64::from(now.0 <= self.length);
                     self.served.retain(|it| (it.0, it.1) != (client, group));
                     self.served
                         .push((client, group, Tick(now.0 - latency_ticks)));
@@ -408,6 +420,7 @@ impl Meter {
         let faults = narrow(self.fault_ticks.len() as u64).max(1);
         Measurement {
             client_faults: faults * clients,
+            throughput: narrow((self.replies * MILLI_PER_TICK + self.length / 2) / self.length),
             ticks: narrow(sim.now().0),
             lost_ops,
             violations,

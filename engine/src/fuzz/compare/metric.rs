@@ -26,10 +26,13 @@ pub enum Metric {
     NormalLatencyP50,
     NormalLatencyP99,
     OutagePerFault,
+    /// In thousandths of a reply per second.
+    Throughput,
+    LongestWait,
 }
 
 impl Metric {
-    pub(super) const NAMES: [(&str, Self); 12] = [
+    pub(super) const NAMES: [(&str, Self); 14] = [
         ("failover", Self::Failover),
         ("latency_p50", Self::LatencyP50),
         ("latency_p99", Self::LatencyP99),
@@ -42,6 +45,8 @@ impl Metric {
         ("normal_latency_p50", Self::NormalLatencyP50),
         ("normal_latency_p99", Self::NormalLatencyP99),
         ("outage_per_fault", Self::OutagePerFault),
+        ("throughput", Self::Throughput),
+        ("longest_wait", Self::LongestWait),
     ];
 
     /// Finds a metric by its name in JSON.
@@ -63,6 +68,8 @@ impl Metric {
             Self::Violations => Some(run.violations.count_ones()),
             Self::LongestOutage => Some(run.longest_outage),
             Self::OutagePerFault => Some(run.outage_per_fault()),
+            Self::Throughput => Some(run.throughput),
+            Self::LongestWait => Some(run.longest_wait),
             Self::NewView => run.new_view(),
             Self::NormalLatencyP50 | Self::NormalLatencyP99 => {
                 self.pick(run.normal_latencies().percentiles())
@@ -70,8 +77,8 @@ impl Metric {
         }
     }
 
-    /// The figure shown for a variant, at the precision shown: hundredths for availability in percent
-    /// and for view changes per run.
+    /// The figure shown for a variant, at the precision shown: hundredths for availability in percent,
+    /// for throughput and for view changes per run.
     #[inline(never)]
     pub(super) fn figure(self, it: &VariantSummary) -> Option<u32> {
         let per_run = (it.view_changes * 100).checked_div(it.seeds.into())?;
@@ -84,6 +91,8 @@ impl Metric {
             Self::Violations => Some(it.violations),
             Self::LongestOutage => self.pick(it.longest_outage_ticks),
             Self::OutagePerFault => Some(it.outage_per_fault_ticks.unwrap_or(NEVER)),
+            Self::Throughput => Some((it.throughput_milli + 5) / 10),
+            Self::LongestWait => self.pick(it.longest_wait_ticks),
             Self::NewView => self.pick(it.new_view_ticks),
             Self::NormalLatencyP50 | Self::NormalLatencyP99 => self.pick(it.normal_latency_ticks),
         }
@@ -104,6 +113,8 @@ impl Metric {
                 | Self::Availability
                 | Self::LongestOutage
                 | Self::OutagePerFault
+                | Self::Throughput
+                | Self::LongestWait
         )
     }
 
@@ -122,7 +133,7 @@ impl Metric {
             Difference::Same if order.is_ne() => return Difference::Mixed,
             _ => return by_seed,
         };
-        let is_better = claimed.is_lt() != (self == Self::Availability);
+        let is_better = claimed.is_lt() != matches!(self, Self::Availability | Self::Throughput);
         let (better, worse) = if is_better {
             (own, first)
         } else {

@@ -1,11 +1,13 @@
-//! Compare: repeats a run over many seeds for each variant of a setting, and summarises the runs.
+//! Compare: repeats a run over many seeds for each variant of a setting or a fault, and summarises the runs.
 //!
-//! `vary` parses the variants, `script` carries the run's actions over to them, `meter` and
+//! `vary` and `faults` parse the variants, `script` carries the run's actions over to them, `meter` and
 //! `clients` measure one run from its events, `results` summarises the measurements with `metric` and
-//! `stats`, and `table` puts them into words. All figures are integers, so they are the same on every
+//! `stats`, and `table` puts them into words. All figures are computed in integers, so they are the same on every
 //! platform. docs/experiments.md defines them.
 
 mod clients;
+mod disk_stalls;
+mod faults;
 mod measurement;
 mod meter;
 mod metric;
@@ -16,8 +18,12 @@ mod table;
 #[cfg(test)]
 #[cfg(not(target_arch = "wasm32"))]
 mod tests;
+mod title;
 mod vary;
 
+pub use disk_stalls::{DiskStalls, WithPauses};
+#[doc(hidden)]
+pub use faults::{FaultChoice, fault_choices, suggested_values};
 pub use measurement::{Measurement, RunFigures};
 pub use metric::Metric;
 pub use results::{MetricDifference, Point, Results, VariantSummary};
@@ -38,7 +44,9 @@ use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::duration::to_ticks;
 use crate::scenario::written::rule_of_key;
-use crate::scenario::{Run, Story, decode, encode, excerpt_for_error, seeds_from_text};
+use crate::scenario::{
+    Run, Story, decode, encode, excerpt_for_error, seeds_from_text, ticks_from_text,
+};
 use crate::trace::outage::threshold_ticks;
 use meter::Meter;
 use script::{Player, Script};
@@ -79,15 +87,18 @@ pub struct Experiment {
     /// The `key=value` pairs that all variants start from, without seed and scripts.
     settings: Vec<String>,
     story: Story,
-    script: Script,
-    /// By variant, its own script if it omits actions.
-    own_scripts: Vec<Option<Script>>,
+    /// By variant.
+    scripts: Vec<Script>,
     variants: Vec<Variant>,
     seeds: RangeInclusive<u64>,
     ticks: u64,
     outage_threshold_ticks: u32,
+    title: String,
+    varied: String,
+    actions: Vec<String>,
     changed_settings: Vec<String>,
     notes: Vec<String>,
+    disk_stalls: Option<DiskStalls>,
     monitor: Monitor,
 }
 
@@ -96,9 +107,15 @@ pub struct Experiment {
 #[cfg_attr(test, derive(ts_rs::TS), ts(rename = "ExperimentPlan"))]
 #[non_exhaustive]
 pub struct Plan {
-    /// The run's actions in words.
+    /// The question that it answers.
+    pub title: String,
+    /// What differs between the variants, such as `fault profile`.
+    pub varied: String,
+    /// The run's actions in one line.
     pub scenario: String,
-    /// The settings that all variants share and that are not the default, in words.
+    /// Each of them in words.
+    pub actions: Vec<String>,
+    /// The cluster's size, and the other settings that all variants share and that are not the default, in words.
     pub settings: Vec<String>,
     /// The first seed, as text because it may not fit a JavaScript number.
     pub first_seed: String,
@@ -108,10 +125,12 @@ pub struct Plan {
     pub runs: u32,
     /// The length of each run, unless it is still recovering then.
     pub ticks: u64,
-    /// A longer wait for a reply is an outage in the original run. Each variant reports its own.
+    /// A longer wait for a reply is an outage, in every variant.
     pub outage_threshold_ticks: u32,
     /// How the variants' runs differ from the original, besides the varied settings.
     pub notes: Vec<String>,
+    /// Null unless a run can have a hung, slow or full disk.
+    pub disk_stalls: Option<DiskStalls>,
     /// What the figures leave out.
     pub caveat: &'static str,
 }
@@ -119,8 +138,8 @@ pub struct Plan {
 impl Experiment {
     /// Prepares an experiment, and plays the original run once to learn its actions.
     ///
-    /// `link` is the fragment of a share URL. `vary` is such as `replicas=3,5,7`, `seeds` a count or a
-    /// range such as `1..=200`, and `ticks` the length of a run, or empty for enough to recover.
+    /// `link` is the fragment of a share URL. `vary` is such as `replicas=3,5,7` or `300.length=1s,5s`, `seeds` a
+    /// count or a range such as `1..=200`, and `ticks` the length of a run, or empty for enough to recover.
     ///
     /// # Errors
     /// If an argument is invalid, or the run's actions do not fit a variant.
@@ -138,79 +157,129 @@ impl Experiment {
         monitor: Monitor,
     ) -> Result<Self, InputError> {
         let original = decode(link)?;
-        let variants = vary::parse(vary)?;
+        let variants = vary::parse(vary, &original)?;
         let mut experiment = Self {
             seeds: parse_seeds(seeds)?,
             settings: shared_settings(link, &original),
             story: original.story.clone(),
-            script: Script::default(),
-            own_scripts: Vec::new(),
-            changed_settings: changed_settings(&original, &variants),
+            scripts: Vec::new(),
+            title: title::title(&original, &variants[0]),
+            varied: title::varied(&original, &variants[0]),
+            actions: Vec::new(),
+            changed_settings: Vec::new(),
             variants,
             ticks: 0,
-            outage_threshold_ticks: threshold_ticks(&original),
+            outage_threshold_ticks: 0,
             notes: Vec::new(),
+            disk_stalls: None,
             monitor,
         };
-        let mut runs: Vec<Run> = Vec::new();
-        for variant in &experiment.variants {
-            let run = experiment.run_without_script(variant, *experiment.seeds.start())?;
-            let mut earlier = runs.iter().zip(&experiment.variants);
-            if earlier.any(|it| *it.0 == run && it.1.omitted() == variant.omitted()) {
-                let found = format!("{} is given twice", variant.label);
-                return Err(InputError::new("vary", found, "each variant once"));
-            }
-            runs.push(run);
-        }
-        for (variant, run) in experiment.variants.iter_mut().zip(&runs) {
-            variant.has_unsafe_quorums = run.has_unsafe_quorums();
-        }
+        let runs = experiment.first_runs()?;
+        experiment.changed_settings = changed_settings(&original, &experiment.variants, &runs);
+        experiment.outage_threshold_ticks = experiment.common_threshold(&runs);
         let given_ticks = match ticks.trim() {
             "" | "auto" => None,
             text => Some(to_ticks(text).ok_or_else(|| ticks_error(excerpt_for_error(text), 1))?),
         };
-        let last_action = original.acts.last().map_or(0, |timed| timed.tick.0);
-        if last_action > TICKS_MAX {
-            let expected = format!("a run whose actions end by {}", duration_text(TICKS_MAX));
-            let found = format!("an action at {}", duration_text(last_action));
-            return Err(InputError::new("act", found, expected));
-        }
-        let (mut script, notes) = (Script::record(&original, monitor)?, &mut experiment.notes);
-        script.remove_overrides(&experiment.variants, notes);
+        check_last_change("act", original.acts.last().map_or(0, |timed| timed.tick.0))?;
+        let mut script = Script::record(&original, monitor)?;
+        script.remove_overrides(&experiment.variants, &mut experiment.notes);
+        // The length follows from the original run alone, so that no setting changes another variant's figures. Only a
+        // varied fault makes it follow the longest variant.
+        let (mut least, mut enough) = (1, script.end + failover_allowance(&original));
         for (variant, run) in experiment.variants.iter().zip(&runs) {
-            let own = variant
-                .omitted()
-                .map(|verb| Script::record_without(verb, &original, monitor));
-            let mut own = own.transpose()?;
-            if let Some(own) = &mut own {
-                own.remove_overrides(&experiment.variants, notes);
+            let mut own = match variant.omitted() {
+                Some(verb) => Script::record_without(verb, &original, monitor)?,
+                None => script.clone(),
+            };
+            if variant.faults.is_empty() {
+                least = least.max(script.last_tick());
+            } else {
+                let retimed = faults::retime(&original, &variant.faults)?;
+                own = own.retimed(&retimed, variant.omitted());
+                let end = faults::last_change(&retimed.run).max(own.last_tick());
+                check_last_change("vary", end)?;
+                (least, enough) = (least.max(end), enough.max(end + failover_allowance(run)));
             }
-            own.as_ref()
-                .unwrap_or(&script)
-                .check(run, notes)
+            own.remove_overrides(&experiment.variants, &mut experiment.notes);
+            own.check(run, &mut experiment.notes)
                 .map_err(|it| variant.blame(it))?;
-            experiment.own_scripts.push(own);
+            experiment.scripts.push(own);
         }
-        let least = script.last_tick().max(1);
-        // The length follows from the original run alone, so that no variant changes another's figures.
         experiment.ticks = given_ticks.unwrap_or_else(|| {
             let unscripted = UNSCRIPTED_TICKS * u64::from(script.end == 0);
-            let enough = (script.end + failover_allowance(&original))
-                .next_multiple_of(100)
-                .min(TICKS_MAX);
+            let enough = enough.next_multiple_of(100).min(TICKS_MAX);
             enough.max(original.at.map_or(unscripted, |at| at.tick.0))
         });
         if !(least..=TICKS_MAX).contains(&experiment.ticks) {
             return Err(ticks_error(duration_text(experiment.ticks), least));
         }
-        experiment.script = script;
+        experiment.actions = script.describe(&experiment.scripts);
+        experiment.disk_stalls = DiskStalls::of(&original, &script, &runs, vary);
         Ok(experiment)
+    }
+
+    /// Each variant's run of the first seed. It also fills in what the variants say about them.
+    fn first_runs(&mut self) -> Result<Vec<Run>, InputError> {
+        let mut runs: Vec<Run> = Vec::new();
+        for variant in &self.variants {
+            let run = self.run_without_script(variant, *self.seeds.start())?;
+            let mut earlier = runs.iter().zip(&self.variants);
+            if earlier.any(|it| *it.0 == run && it.1.has_actions_of(variant)) {
+                let found = format!("{} is given twice", variant.label);
+                return Err(InputError::new("vary", found, "each variant once"));
+            }
+            runs.push(run);
+        }
+        for (variant, run) in self.variants.iter_mut().zip(&runs) {
+            variant.has_unsafe_quorums = run.has_unsafe_quorums();
+            if variant.value_of("faults").is_some() {
+                variant.detail = vary::profile_detail(run);
+            }
+        }
+        Ok(runs)
+    }
+
+    /// The highest threshold of any run, so that none has an outage without a fault.
+    fn common_threshold(&self, first_runs: &[Run]) -> u32 {
+        let mut highest = 0;
+        for (variant, first) in self.variants.iter().zip(first_runs) {
+            highest = highest.max(threshold_ticks(first));
+            // A swarm profile draws another network for each seed.
+            if first.faults.profile.is_swarm() {
+                let runs = self
+                    .seeds
+                    .clone()
+                    .flat_map(|it| self.run_without_script(variant, it));
+                highest = runs.map(|it| threshold_ticks(&it)).fold(highest, u32::max);
+            }
+        }
+        highest
+    }
+
+    /// Sets the longest wait that is no outage, such as `500ms`, before any run is measured. Empty text keeps the default.
+    ///
+    /// # Errors
+    /// If it is no duration.
+    pub fn set_outage_threshold(&mut self, text: &str) -> Result<(), InputError> {
+        let text = text.trim();
+        if !["", "auto"].contains(&text) {
+            let ticks = ticks_from_text("threshold", text, 1, TICKS_MAX)?;
+            self.outage_threshold_ticks = stats::narrow(ticks);
+        }
+        Ok(())
     }
 
     #[must_use]
     pub fn plan(&self) -> Plan {
         Plan {
-            scenario: self.script.describe(),
+            title: self.title.clone(),
+            varied: self.varied.trim_start_matches("the ").to_owned(),
+            scenario: match self.actions.is_empty() {
+                true => "no actions".to_owned(),
+                false => self.actions.join("; "),
+            },
+            actions: self.actions.clone(),
             settings: self.changed_settings.clone(),
             first_seed: self.seeds.start().to_string(),
             seeds: self.seed_count(),
@@ -218,6 +287,7 @@ impl Experiment {
             ticks: self.ticks,
             outage_threshold_ticks: self.outage_threshold_ticks,
             notes: self.notes.clone(),
+            disk_stalls: self.disk_stalls.clone(),
             caveat: CAVEAT,
         }
     }
@@ -260,9 +330,7 @@ impl Experiment {
             ..run.clone()
         };
         let has_story = !self.story.actions().is_empty();
-        let script = self.own_scripts[index as usize % count]
-            .as_ref()
-            .unwrap_or(&self.script);
+        let script = &self.scripts[index as usize % count];
         if !script.can_use_triggers(&with_story) {
             with_story.story = Story::default();
         }
@@ -285,7 +353,7 @@ impl Experiment {
         let mut player = Player::new(script, &run);
         let times_random_faults = !script.has_primary_fault;
         let random_until = Tick(self.ticks * u64::from(times_random_faults));
-        let mut meter = Meter::new(&run, self.ticks, random_until);
+        let mut meter = Meter::new(&run, self.ticks, random_until, self.outage_threshold_ticks);
         let grace_ticks =
             GRACE_FAILOVERS * failover_allowance(&run) + u64::from(threshold_ticks(&run));
         let mut sim = Simulation::new(run, Meter::recorder())?.monitored(self.monitor);
@@ -312,7 +380,7 @@ impl Experiment {
         sim.check_memory()?;
         let mut measurement = meter.finish(&sim);
         if measurement.failover.is_none() {
-            measurement.fault_tick = stats::narrow(self.script.first_tick());
+            measurement.fault_tick = stats::narrow(script.first_tick());
         }
         measurement.actions_missed = player.actions_missed();
         Ok((
@@ -382,16 +450,32 @@ fn shared_settings(link: &str, original: &Run) -> Vec<String> {
 }
 
 /// Describes the settings of the run that are neither varied nor the default, including those of its story.
-fn changed_settings(original: &Run, variants: &[Variant]) -> Vec<String> {
+/// The cluster's size comes first, if it is the same in all runs.
+fn changed_settings(original: &Run, variants: &[Variant], runs: &[Run]) -> Vec<String> {
     let mut run = original.clone();
     run.story = Story::default();
+    let sizes = |it: &Run| {
+        [
+            ("replicas", it.cluster.replicas),
+            ("clients", it.cluster.clients),
+        ]
+    };
     let mut labels = Vec::new();
+    for size @ (key, count) in sizes(&runs[0]) {
+        let is_shared = |it: &Run| sizes(it).contains(&size) && !it.faults.profile.is_swarm();
+        if runs.iter().all(is_shared) && variants[0].value_of(key).is_none() {
+            labels.push(vary::label_of(key, &count.to_string()));
+        }
+    }
     for pair in encode(&run).split('&') {
         if let Some((key, value)) = pair.split_once('=')
             && !FIXED_KEYS.contains(&key)
             && variants.iter().all(|it| it.value_of(key).is_none())
         {
-            labels.push(vary::label_of(key, value));
+            let label = vary::label_of(key, value);
+            if !labels.contains(&label) {
+                labels.push(label);
+            }
         }
     }
     labels
@@ -404,6 +488,15 @@ fn failover_allowance(run: &Run) -> u64 {
     let knobs = &run.knobs;
     u64::from(knobs.abdicate_ticks + knobs.heartbeat_wait_ticks + knobs.view_change_wait_ticks)
         + retries
+}
+
+fn check_last_change(what: &str, tick: u64) -> Result<(), InputError> {
+    if tick <= TICKS_MAX {
+        return Ok(());
+    }
+    let expected = format!("a run whose actions end by {}", duration_text(TICKS_MAX));
+    let found = format!("an action at {}", duration_text(tick));
+    Err(InputError::new(what, found, expected))
 }
 
 fn ticks_error(found: String, least: u64) -> InputError {

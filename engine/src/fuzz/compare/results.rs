@@ -9,7 +9,7 @@ use super::measurement::{Measurement, RunFigures, availability_ppm, invariant_co
 use super::metric::Metric;
 use super::stats::{Difference, Histogram, NEVER, Percentiles, narrow};
 use super::table::Table;
-use crate::scenario::{Cursor, decode, encode};
+use crate::scenario::{Cursor, decode, encode, millionths_to_text};
 
 /// How long before its fault a run is opened.
 const LEAD_IN_TICKS: u32 = 10;
@@ -17,7 +17,7 @@ const LEAD_IN_TICKS: u32 = 10;
 const CSV_HEADER: &str = "variant,seed,ticks,recovered,failover_ticks,detection_ticks,view_change_ticks,\
     client_retry_ticks,replies,latency_p50_ticks,latency_p99_ticks,availability_ppm,view_changes,lost_ops,\
     violations,link,new_view_ticks,longest_outage_ticks,normal_latency_p50_ticks,normal_latency_p99_ticks,\
-    outage_per_fault_ticks,stranded_client\n";
+    outage_per_fault_ticks,stranded_client,throughput,longest_wait_ticks\n";
 
 /// One run in the distribution of a metric.
 #[derive(Clone, Copy, Debug, Serialize)]
@@ -61,6 +61,8 @@ pub struct VariantSummary {
     /// The varied settings as in a URL, such as `replicas=3`.
     pub variant: String,
     pub label: String,
+    /// What its fault profile does. It is empty unless the profile is varied.
+    pub detail: String,
     /// Whether a replication quorum and a view change quorum can miss each other.
     pub unsafe_quorums: bool,
     /// The number of runs.
@@ -79,9 +81,16 @@ pub struct VariantSummary {
     pub runs_with_stranded_clients: u32,
     /// One sample per run, which is 0 without an outage.
     pub longest_outage_ticks: Option<Percentiles>,
+    /// One sample per run, whether or not it was an outage.
+    pub longest_wait_ticks: Option<Percentiles>,
+    /// Replies per second of the run length, without session registrations, averaged over the runs.
+    pub throughput: f64,
+    /// The same in thousandths.
+    #[serde(skip)]
+    pub(super) throughput_milli: u32,
     /// A client's time in outages per fault on the primary, averaged over the runs. `None` if an outage never ended.
     pub outage_per_fault_ticks: Option<u32>,
-    /// A longer wait for a reply is an outage. If the runs' networks differ, this is the highest.
+    /// A longer wait for a reply is an outage. It is the same in every variant.
     pub outage_threshold_ticks: u32,
     /// Over the requests of all runs, corrected for coordinated omission.
     pub latency_ticks: Option<Percentiles>,
@@ -126,7 +135,9 @@ impl Results {
         let variants = experiment.variants.iter().map(|variant| VariantSummary {
             variant: variant.name(),
             label: variant.label.clone(),
+            detail: variant.detail.clone(),
             unsafe_quorums: variant.has_unsafe_quorums,
+            outage_threshold_ticks: experiment.outage_threshold_ticks,
             ..VariantSummary::default()
         });
         Self {
@@ -227,10 +238,11 @@ impl Results {
 
     fn summary(&self, variant: usize) -> VariantSummary {
         let mut summary = self.variants[variant].clone();
-        let [mut failovers, mut new_views, mut outages] = <[Histogram; 3]>::default();
+        let [mut failovers, mut new_views, mut outages, mut waits] = <[Histogram; 4]>::default();
         let [mut latencies, mut corrected, mut normal] = <[Histogram; 3]>::default();
         let mut phases = <[Histogram; 3]>::default();
         let (mut ticks, mut outage_ticks, mut per_fault, mut violations) = (0, 0, 0, 0);
+        let mut throughput = 0;
         for (_, run) in self.runs_of(variant) {
             summary.seeds += 1;
             if let Some(failover) = run.failover {
@@ -241,6 +253,8 @@ impl Results {
                 }
             }
             outages.add(run.longest_outage, 1);
+            waits.add(run.longest_wait, 1);
+            throughput += u64::from(run.throughput);
             latencies.merge(&run.latencies);
             corrected.merge(&run.corrected_latencies);
             normal.merge(&run.normal_latencies());
@@ -248,9 +262,6 @@ impl Results {
             outage_ticks += u64::from(run.outage_ticks);
             per_fault += u64::from(run.outage_per_fault());
             violations |= run.violations;
-            summary.outage_threshold_ticks = summary
-                .outage_threshold_ticks
-                .max(run.outage_threshold_ticks);
             summary.never_recovered += u32::from(run.never_recovered());
             summary.runs_with_stranded_clients += u32::from(run.has_stranded_client);
             summary.unanswered += u64::from(run.unanswered);
@@ -261,7 +272,12 @@ impl Results {
             summary.runs_with_missed_actions += u32::from(run.actions_missed > 0);
             summary.retimed_runs += u32::from(run.is_retimed);
         }
+        let runs = u64::from(summary.seeds.max(1));
+        let throughput_milli = narrow((throughput + runs / 2) / runs);
         VariantSummary {
+            throughput: f64::from(throughput_milli) / 1e3,
+            throughput_milli,
+            longest_wait_ticks: waits.percentiles(),
             failover_ticks: failovers.percentiles(),
             detection_ticks: phases[0].percentiles(),
             view_change_ticks: phases[1].percentiles(),
@@ -269,7 +285,7 @@ impl Results {
             new_view_ticks: new_views.percentiles(),
             longest_outage_ticks: outages.percentiles(),
             outage_per_fault_ticks: (summary.unanswered == 0)
-                .then(|| narrow(per_fault.div_ceil(summary.seeds.max(1).into()))),
+                .then(|| narrow(per_fault.div_ceil(runs))),
             latency_ticks: corrected.percentiles(),
             normal_latency_ticks: normal.percentiles(),
             replies: latencies.len(),
@@ -302,7 +318,8 @@ impl Results {
     pub fn to_csv(&self) -> String {
         let mut csv = CSV_HEADER.to_owned();
         for (index, VariantSummary { variant, .. }) in self.variants.iter().enumerate() {
-            for run in self.figures(index) {
+            for (offset, measured) in self.runs_of(index) {
+                let run = measured.figures(self.first_seed + offset as u64);
                 let recovered = run
                     .recovered
                     .map_or("", |it| if it { "true" } else { "false" });
@@ -327,7 +344,10 @@ impl Results {
                     run.normal_latency_p99_ticks,
                     run.outage_per_fault_ticks,
                 ]);
-                csv += &format!(",{}\n", run.stranded_client);
+                let throughput = millionths_to_text(measured.throughput.saturating_mul(1_000));
+                csv += &format!(",{},{throughput}", run.stranded_client);
+                csv += &csv_cells(&[run.longest_wait_ticks]);
+                csv.push('\n');
             }
         }
         csv

@@ -10,6 +10,7 @@ use vsr::ReplicaSet;
 use vsr::ids::{Process, ReplicaId, Tick};
 
 use super::duration_text;
+use super::faults::Retimed;
 use super::meter::{Meter, disrupts};
 use super::stats::narrow;
 use super::vary::Variant;
@@ -19,13 +20,10 @@ use crate::run::Simulation;
 use crate::run::monitor::Monitor;
 use crate::scenario::fault::FaultKind;
 use crate::scenario::{Action, Effect, Links, Run, Target, TimedAction, Verb};
-use crate::trace::{Actor, Event, EventKind, describe_action, labels};
+use crate::trace::{Actor, Event, EventKind, describe_action};
 
 /// How long the original run may take to finish its story.
 const STORY_TICKS_MAX: u64 = 50_000;
-
-/// How many actions the description lists.
-const ACTIONS_DESCRIBED: usize = 4;
 
 /// An action of the original run.
 #[derive(Clone, Copy)]
@@ -39,6 +37,13 @@ struct Step {
 }
 
 impl Step {
+    fn timed(&self) -> TimedAction {
+        TimedAction {
+            tick: Tick(self.tick),
+            action: self.action,
+        }
+    }
+
     fn names_primary(&self) -> bool {
         let named = replicas_in(self.action.verb);
         self.primary.is_some_and(|it| named.contains(it.into()))
@@ -52,7 +57,7 @@ impl Step {
     }
 }
 
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Script {
     steps: Vec<Step>,
     replicas: u8,
@@ -72,7 +77,7 @@ impl Script {
             ..Self::default()
         };
         let last_action = run.acts.last().map_or(0, |timed| timed.tick.0);
-        let mut meter = Meter::new(run, 0, Tick(0));
+        let mut meter = Meter::new(run, 0, Tick(0), 0);
         let mut sim = Simulation::new(run.clone(), Meter::recorder())?.monitored(monitor);
         while !sim.has_failed()
             && (sim.now().0 < last_action
@@ -108,8 +113,7 @@ impl Script {
         monitor: Monitor,
     ) -> Result<Self, InputError> {
         let mut run = original.clone();
-        run.acts
-            .retain(|it| it.action.to_string().split('.').next() != Some(verb));
+        run.acts.retain(|it| !has_verb(it, verb));
         if run.acts.len() == original.acts.len() {
             return Err(InputError::new(
                 "vary omit",
@@ -118,6 +122,49 @@ impl Script {
             ));
         }
         Self::record(&run, monitor)
+    }
+
+    /// The script with a variant's faults in place of the original's.
+    ///
+    /// It is not recorded again. A longer fault can change the primary, and every action must keep the role that it had.
+    pub(super) fn retimed(&self, retimed: &Retimed, omitted: Option<&str>) -> Self {
+        let (mut steps, own): (Vec<Step>, Vec<Step>) =
+            self.steps.iter().partition(|it| it.is_from_story);
+        for act in &retimed.run.acts {
+            if is_assertion(act.action.verb) || omitted.is_some_and(|verb| has_verb(act, verb)) {
+                continue;
+            }
+            let text = act.to_string();
+            let moved = retimed
+                .faults
+                .iter()
+                .find(|(_, new)| new.acts.contains(&text));
+            let original = own.iter().find(|step| match moved {
+                Some((old, _)) => step.timed().to_string() == old.acts[0],
+                None => step.timed() == *act,
+            });
+            // Any other action ends a fault, and so follows the one that began it.
+            let (primary, members) = original
+                .map(|it| (it.primary, it.members))
+                .unwrap_or_default();
+            let step = Step {
+                tick: act.tick.0,
+                action: act.action,
+                is_from_story: false,
+                primary,
+                members,
+            };
+            steps.insert(steps.partition_point(|it| it.tick <= step.tick), step);
+        }
+        Self {
+            steps,
+            ..self.clone()
+        }
+    }
+
+    /// Each action, and whether it is the story's.
+    pub(super) fn acts(&self) -> impl Iterator<Item = (TimedAction, bool)> {
+        self.steps.iter().map(|it| (it.timed(), it.is_from_story))
     }
 
     pub(super) fn first_tick(&self) -> u64 {
@@ -222,22 +269,28 @@ impl Script {
         found.flatten()
     }
 
-    pub(super) fn describe(&self) -> String {
-        let steps = self.steps.iter();
-        let mut steps = steps.filter(|step| step.action.verb != Verb::EndStory);
-        let mut parts: Vec<String> = Vec::new();
-        for step in steps.by_ref().take(ACTIONS_DESCRIBED) {
-            let is_only = step.names_primary() && replicas_in(step.action.verb).len() == 1;
-            let role = if is_only { " (the primary)" } else { "" };
+    /// Every action in words. One that is not the same in all `variants` says so.
+    pub(super) fn describe(&self, variants: &[Self]) -> Vec<String> {
+        let describe = |step: &Step| {
+            let role = match step.primary.filter(|_| step.names_primary()) {
+                Some(_) if replicas_in(step.action.verb).len() == 1 => " (the primary)".to_owned(),
+                Some(primary) => format!(" (R{primary} is the primary)"),
+                None => String::new(),
+            };
+            let has_step = |it: &Self| it.steps.iter().any(|it| it.timed() == step.timed());
+            let mark = if variants.iter().all(has_step) {
+                ""
+            } else {
+                " (varied)"
+            };
             let (action, time) = (describe_action(step.action), duration_text(step.tick));
-            parts.push(format!("{action}{role} at {time}"));
-        }
-        match steps.count() {
-            0 if parts.is_empty() => parts.push("no actions".to_owned()),
-            0 => {}
-            more => parts.push(labels::count(more as u64, "more action")),
-        }
-        parts.join("; ")
+            format!("{action}{role} at {time}{mark}")
+        };
+        let steps = self.steps.iter();
+        steps
+            .filter(|it| it.action.verb != Verb::EndStory)
+            .map(describe)
+            .collect()
     }
 }
 
@@ -406,6 +459,10 @@ impl<'a> Player<'a> {
         let left = self.script.steps.len() - self.rotations.len();
         self.rejected.saturating_sub(self.script.rejected) + narrow(left as u64)
     }
+}
+
+fn has_verb(act: &TimedAction, verb: &str) -> bool {
+    act.action.to_string().split('.').next() == Some(verb)
 }
 
 fn add_note(notes: &mut Vec<String>, note: &str) {

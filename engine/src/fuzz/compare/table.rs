@@ -60,7 +60,7 @@ enum Figure {
 }
 
 /// The rows of a section stay together. Sections that differ equally stay in this order.
-const SECTIONS: [&[(&str, Figure)]; 7] = [
+const SECTIONS: [&[(&str, Figure)]; 8] = [
     &[
         ("Lost ops", Figure::Of(Metric::LostOps)),
         ("Violations", Figure::Of(Metric::Violations)),
@@ -70,7 +70,8 @@ const SECTIONS: [&[(&str, Figure)]; 7] = [
         ("Recovered, but a client did not", Figure::StrandedClient),
     ],
     &[
-        ("Total wait per fault", Figure::Of(Metric::OutagePerFault)),
+        ("Longest wait p50", Figure::Of(Metric::LongestWait)),
+        ("Throughput", Figure::Of(Metric::Throughput)),
         ("Longest outage p50", Figure::Of(Metric::LongestOutage)),
         ("Availability", Figure::Of(Metric::Availability)),
     ],
@@ -85,6 +86,7 @@ const SECTIONS: [&[(&str, Figure)]; 7] = [
         ("Normal latency p99", Figure::Of(Metric::NormalLatencyP99)),
     ],
     &[("Latency p99 with outages", Figure::Of(Metric::LatencyP99))],
+    &[("Total wait per fault", Figure::Of(Metric::OutagePerFault))],
 ];
 
 /// A row's weight is its spread in thousandths, plus this if the difference is more than noise.
@@ -114,9 +116,15 @@ impl Table {
             }
             rows.push(row);
         }
+        let has_replies = summaries.iter().any(|it| it.replies > 0);
         let headline = match rows.get(lead) {
             _ if summaries.len() < 2 => String::new(),
-            Some(row) if most >= CLEAR => headline(row, summaries),
+            Some(row) if most >= 2 * CLEAR || most >= CLEAR && has_replies => {
+                headline(row, summaries)
+            }
+            _ if !has_replies => {
+                "No request was answered in any run, so there is nothing to compare.".to_owned()
+            }
             _ if has_verdict(summaries, &|_, it| it == Difference::TooFewSeeds) => {
                 "There are too few seeds to tell the variants apart.".to_owned()
             }
@@ -140,22 +148,6 @@ fn headline(row: &Row, summaries: &[VariantSummary]) -> String {
     }
     let side = |index: usize| format!("{} ({})", row.cells[index].text, summaries[index].label);
     format!("{}: from {} to {}.", row.label, side(low.1), side(high.1))
-}
-
-/// More faults can shorten the wait for each, and yet leave the clients worse off.
-fn contradicts_availability(summaries: &[VariantSummary]) -> bool {
-    let figures = |it| {
-        (
-            Metric::OutagePerFault.figure(it),
-            Metric::Availability.figure(it),
-        )
-    };
-    let is_lower = |one: (_, _), other: (_, _)| one.0 < other.0 && one.1 < other.1;
-    summaries.iter().any(|one| {
-        summaries
-            .iter()
-            .any(|other| is_lower(figures(one), figures(other)))
-    })
 }
 
 fn has_verdict(
@@ -217,7 +209,8 @@ impl Figure {
             Self::Of(Metric::LostOps | Metric::Violations) => 3 * CLEAR * u32::from(high > 0),
             Self::NeverRecovered | Self::StrandedClient => 2 * CLEAR,
             Self::FailoverP99 => 0,
-            Self::Of(Metric::OutagePerFault) if contradicts_availability(summaries) => 0,
+            // Harmless faults lower it, so it can rank a worse variant first.
+            Self::Of(Metric::OutagePerFault) => 0,
             // Clients feel these only through the other figures.
             Self::Of(Metric::NewView | Metric::ViewChanges) => clear,
             // Each of these shows only a part of the outages.
@@ -278,10 +271,10 @@ impl Figure {
                 }
             }
             Self::Of(Metric::Availability) => hundredths() + "%",
+            Self::Of(Metric::Throughput) => hundredths() + " replies/s",
             Self::Of(Metric::ViewChanges) => hundredths(),
             _ if value == NEVER => "never".to_owned(),
             Self::Of(Metric::OutagePerFault) if value == 0 => "none".to_owned(),
-            // Shorter waits in failovers still add to the total above it.
             Self::Of(Metric::LongestOutage) if value == 0 => {
                 format!(
                     "none over {}",
@@ -298,7 +291,10 @@ impl Figure {
                 cell.note = violated.map(|it| it.name()).collect::<Vec<_>>().join(", ");
             }
             // These stay finite however long a stall lasts, so they must not pass for a good result.
-            Metric::Availability | Metric::NormalLatencyP50 | Metric::NormalLatencyP99
+            Metric::Availability
+            | Metric::Throughput
+            | Metric::NormalLatencyP50
+            | Metric::NormalLatencyP99
                 if it.never_recovered > 0 =>
             {
                 let runs = count(it.never_recovered.into(), "run");

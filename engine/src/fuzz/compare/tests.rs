@@ -5,7 +5,7 @@ use super::stats::NEVER;
 use super::*;
 
 fn names(vary: &str) -> Vec<String> {
-    let variants = vary::parse(vary).unwrap();
+    let variants = vary::parse(vary, &decode("v=1").unwrap()).unwrap();
     variants.iter().map(Variant::name).collect()
 }
 
@@ -366,7 +366,7 @@ fn cluster_that_serves_all_but_one_client_has_recovered() {
             "{acts}"
         );
         assert!(
-            results.to_csv().ends_with(&format!(",{is_stranded}\n")),
+            results.to_csv().rsplit(',').nth(2) == Some(&is_stranded.to_string()),
             "{acts}"
         );
     }
@@ -416,25 +416,24 @@ fn verdict_is_withdrawn_if_the_figures_or_a_stall_contradict_it() {
 }
 
 #[test]
-fn the_wait_per_fault_does_not_lead_against_availability() {
-    let lead = |figures: [(u32, u32); 3]| {
-        let summaries = figures.map(|(wait, availability_ppm)| VariantSummary {
-            seeds: 40,
-            outage_per_fault_ticks: Some(wait),
-            availability_ppm,
-            ..VariantSummary::default()
-        });
-        let table = Table::new(&summaries);
-        table.rows[table.lead].metric
-    };
-    assert_eq!(
-        lead([(0, 1_000_000), (79, 740_000), (73, 640_000)]),
-        Metric::Availability
-    );
-    assert_eq!(
-        lead([(0, 1_000_000), (73, 740_000), (79, 640_000)]),
-        Metric::OutagePerFault
-    );
+fn the_wait_per_fault_never_leads() {
+    let harmless = "250.clog.0to1.2_260.clog.0to1.2_270.clog.0to1.2";
+    for (acts, vary) in [
+        (
+            format!("50.clog.0to1.2_60.clog.0to1.2_100.crash.0_{harmless}"),
+            "omit=none,clog",
+        ),
+        ("100.crash.0".to_owned(), "heartbeat-wait=40,400"),
+    ] {
+        let results = run_all(&format!("{QUICK}&act={acts}"), vary, "12");
+        let waits = results.summaries().into_iter();
+        let waits = Vec::from_iter(waits.filter_map(|it| it.outage_per_fault_ticks));
+        assert!(waits[1] > 2 * waits[0], "{waits:?}");
+        let table = results.table();
+        assert_ne!(table.rows[table.lead].metric, Metric::OutagePerFault);
+        assert_eq!(table.rows.last().unwrap().metric, Metric::OutagePerFault);
+        assert!(!table.headline.contains("per fault"), "{}", table.headline);
+    }
 }
 
 #[test]
@@ -452,14 +451,14 @@ fn table_leads_with_lost_ops_and_names_the_rule_and_the_settings() {
         .plan();
     let settings = plan.settings.join(", ");
     assert!(
-        settings.starts_with("2 clients") && settings.contains("heartbeat-wait 180 ms"),
+        settings.starts_with("3 replicas, 2 clients") && settings.contains("heartbeat-wait 180 ms"),
         "{settings}"
     );
     assert!(!plan.settings.iter().any(|it| it.starts_with("retry")));
 }
 
 #[test]
-fn outage_per_fault_leads_and_does_not_depend_on_the_run_length() {
+fn outage_per_fault_does_not_depend_on_the_run_length() {
     let link = "v=1&delay-mean=1&load=0.05&retry=100&heartbeat=5&regions=3&retry-to=all&region-jitter=2\
         &region-spike=0.2&region-spike-max=30&act=1000.crash.0";
     let run = |ticks| {
@@ -471,8 +470,6 @@ fn outage_per_fault_leads_and_does_not_depend_on_the_run_length() {
         results
     };
     let (short, long) = (run("20s"), run("100s"));
-    let table = short.table();
-    assert_eq!(table.rows[table.lead].label, "Total wait per fault");
     let [short, long] = [short, long].map(|it| it.summaries()[1].outage_per_fault_ticks.unwrap());
     assert!(
         short > 500 && long.abs_diff(short) < short / 10,
@@ -539,4 +536,267 @@ fn a_measurement_from_epoch_6_decodes() {
         assert_eq!(it.short_failover_ticks, short_failover_ticks);
         assert_eq!(it.to_text(), text);
     }
+}
+
+fn plan_of(link: &str, vary: &str) -> Plan {
+    Experiment::new(link, vary, "1", "").unwrap().plan()
+}
+
+#[test]
+fn all_variants_share_one_outage_threshold() {
+    let busy = "v=1&load=1&retry=50&at=1500";
+    for vary in [
+        "faults=none,light,heavy",
+        "clients=1,2",
+        "delay-mean=1,9",
+        "regions=1,3;region-latency=40",
+        "faults=none,swarm",
+    ] {
+        let experiment = Experiment::new(busy, vary, "2", "1").unwrap();
+        let threshold = experiment.plan().outage_threshold_ticks;
+        assert!(threshold > 100 || vary.contains("swarm"), "{vary}");
+        for index in 0..experiment.run_count() {
+            assert_eq!(
+                experiment.measure(index).unwrap().outage_threshold_ticks,
+                threshold,
+                "{vary}"
+            );
+        }
+    }
+    let [light, heavy] = &run_all(busy, "faults=light,heavy", "3").summaries()[..] else {
+        panic!("two variants")
+    };
+    assert!(
+        light.availability_ppm > heavy.availability_ppm + 100_000,
+        "{light:?} {heavy:?}"
+    );
+    assert!(light.throughput > 2.0 * heavy.throughput);
+}
+
+#[test]
+fn the_threshold_changes_outages_but_not_the_run_or_its_longest_wait() {
+    let measure = |threshold| {
+        let link = format!("{QUICK}&act=100.crash.0");
+        let mut experiment = Experiment::new(&link, "replicas=3", "1", "").unwrap();
+        experiment.set_outage_threshold(threshold).unwrap();
+        experiment.measure(0).unwrap()
+    };
+    let (strict, lax) = (measure(" 300 ms"), measure("1min"));
+    assert_eq!(
+        (strict.longest_outage, lax.longest_outage),
+        (lax.longest_wait, 0)
+    );
+    assert!(strict.outage_ticks > 0 && lax.outage_ticks == 0);
+    assert_eq!((strict.link, strict.throughput), (lax.link, lax.throughput));
+}
+
+#[test]
+fn a_fault_varies_in_length_and_start_and_the_other_actions_stay() {
+    let link = format!("{QUICK}&act=30.cut.0-12_40.heal_400.crash.2_420.restart.2");
+    for (vary, name, label, acts) in [
+        (
+            "30.Length = 200 ms",
+            "30.length=20",
+            "partition lasts 200 ms",
+            "30.cut.0-12_50.join.0-12_400.crash.2_420.restart.2",
+        ),
+        (
+            "400.start=2s",
+            "400.start=200",
+            "crash at 2 s",
+            "30.cut.0-12_40.heal_200.crash.2_220.restart.2",
+        ),
+        (
+            "400.length=forever",
+            "400.length=forever",
+            "crash lasts forever",
+            "30.cut.0-12_40.heal_400.crash.2",
+        ),
+        (
+            "400.start=1s;replicas=3;400.length=5",
+            "400.start=100&400.length=5&replicas=3",
+            "crash at 1 s, 3 replicas, crash lasts 50 ms",
+            "30.cut.0-12_40.heal_100.crash.2_105.restart.2",
+        ),
+    ] {
+        let results = run_all(&link, vary, "1");
+        let summary = &results.summaries()[0];
+        assert_eq!((&*summary.variant, &*summary.label), (name, label));
+        assert_eq!(actions_of(&results, 0), acts);
+    }
+}
+
+#[test]
+fn actions_keep_their_roles_when_a_varied_fault_changes_the_primary() {
+    // R0 survives the short partition, so the crash is one of the primary.
+    let link = format!("{QUICK}&act=30.cut.0-12_35.join.0-12_500.crash.0_600.restart.0");
+    let results = run_all(&link, "30.length=5,300", "1");
+    assert!(actions_of(&results, 0).ends_with("_500.crash.0_600.restart.0"));
+    assert!(actions_of(&results, 1).ends_with("_500.crash.1_600.restart.1"));
+    // The same holds for the fault that moves.
+    let link = format!("{QUICK}&act=30.pause.0_35.resume.0_100.step-down.0");
+    let moved = actions_of(&run_all(&link, "30.start=4s", "1"), 0);
+    assert_eq!(moved, "100.step-down.0_400.pause.1_405.resume.1");
+}
+
+#[test]
+fn the_run_length_covers_the_longest_fault_in_every_variant() {
+    for acts in ["300.crash.0_400.restart.0", "300.clog.0to1.100"] {
+        let link = format!("v=1&act={acts}");
+        let [short, long] =
+            ["300.length=1s", "300.length=1s,60s"].map(|it| plan_of(&link, it).ticks);
+        assert!(short > 900 && long == short + 5_900, "{short} {long}");
+        let error = error_of(&link, "300.length=1s,60s", "1", "30s");
+        assert!(error.contains("a run length from 63 s"), "{error}");
+    }
+}
+
+#[test]
+fn a_wrong_fault_or_value_says_what_is_wrong() {
+    let link = "v=1&act=300.crash.0_400.restart.0_600.crash.0_700.restart.0";
+    for (vary, expected) in [
+        ("200.length=1s", "expected 300.length or 600.length"),
+        ("300=1s", "300.length"),
+        ("300.length=1s,5s", "no room for 5 s; expected at most 3 s"),
+        ("300.length=forever", "expected at most 3 s"),
+        ("300.start=forever", "vary 300.start: forever"),
+        ("300.length=1s,100", "crash at 3 s lasts 1 s is given twice"),
+        (
+            "300.length=1s;300.crash.0.length=2s",
+            "300.length is given twice",
+        ),
+        ("600.length=10000s", "actions end by 10000 s"),
+    ] {
+        let error = error_of(link, vary, "1", "");
+        assert!(error.contains(expected), "{vary}: {error}");
+    }
+    // The first crash fits only after the second has moved.
+    assert!(Experiment::new(link, "300.start/600.start=8s/11s", "1", "").is_ok());
+}
+
+#[test]
+fn suggested_values_fit_and_include_the_current_one() {
+    for (acts, key, expected) in [
+        (
+            "300.cut.0-12_720.heal",
+            "300.length",
+            "1 s, 2 s, 4 s, 4.2 s, 6 s, 8 s, 10 s",
+        ),
+        (
+            "300.crash.0",
+            "300.length",
+            "1 s, 2 s, 4 s, 6 s, 8 s, 10 s, forever",
+        ),
+        (
+            "250.crash.0",
+            "250.start",
+            "500 ms, 1.5 s, 2.5 s, 3.5 s, 4.5 s, 5.5 s",
+        ),
+        (
+            "300.crash.0_350.restart.0_400.crash.0",
+            "300.length",
+            "200 ms, 400 ms, 500 ms, 800 ms",
+        ),
+    ] {
+        let link = format!("v=1&act={acts}");
+        let values = suggested_values(&decode(&link).unwrap(), key).unwrap();
+        assert_eq!(values, expected);
+        plan_of(&link, &format!("{key}={values}"));
+    }
+}
+
+#[test]
+fn the_plan_has_the_question_and_every_action() {
+    let clogs = Vec::from_iter((1..=6).map(|it| format!("{it}0.clog.1to2.5"))).join("_");
+    let plan = plan_of(
+        &format!("v=1&act={clogs}_100.crash.0_150.restart.0"),
+        "100.length=1s,2s;loss=0,1%",
+    );
+    assert_eq!(
+        plan.title,
+        "How does changing the length of the crash and packet loss affect clients?"
+    );
+    assert_eq!(
+        plan.actions[6..],
+        [
+            "crash R0 (the primary) at 1 s",
+            "restart R0 at 1.5 s (varied)"
+        ]
+    );
+    assert!(plan.scenario.contains(&plan.actions[6]));
+    let plan = plan_of("v=1&act=100.crash.0", "replicas=3,5");
+    assert_eq!(
+        plan.title,
+        "How does changing the number of replicas affect clients in a run with a crash?"
+    );
+}
+
+#[test]
+fn every_disk_stall_states_its_assumption_and_a_scripted_one_offers_pauses() {
+    let offer = |link: &str, vary| {
+        let stalls = plan_of(&format!("v=1&{link}"), vary).disk_stalls?;
+        Some(stalls.with_pauses.map(|it| {
+            assert!(plan_of(&it.link, &it.vary).disk_stalls.is_none());
+            (
+                crate::scenario::write_acts(&decode(&it.link).unwrap().acts),
+                it.vary,
+            )
+        }))
+    };
+    for (link, vary, acts, new_vary) in [
+        (
+            "act=50.hang.0_70.hang.0.off",
+            "50.length=1s",
+            "50.pause.0_70.resume.0",
+            "50.length=1s",
+        ),
+        (
+            "act=50.slow.1.800_60.fill.1_70.slow.1.1_80.fill.1.off",
+            "loss=0",
+            "50.pause.1_80.resume.1",
+            "loss=0",
+        ),
+        (
+            "act=50.hang.0_50.crash.1",
+            "50.hang.0.start=1s",
+            "50.pause.0_50.crash.1",
+            "50.pause.0.start=1s",
+        ),
+        (
+            "act=50.hang.0",
+            "omit=none,hang",
+            "50.pause.0",
+            "omit=none,pause",
+        ),
+        (
+            "do=50.hang.0_70.hang.0.off",
+            "loss=0",
+            "50.pause.0_70.resume.0",
+            "loss=0",
+        ),
+    ] {
+        assert_eq!(
+            offer(link, vary),
+            Some(Some((acts.to_owned(), new_vary.to_owned()))),
+            "{link}"
+        );
+    }
+    for (link, vary) in [
+        ("slow=0.001", "loss=0"),
+        ("load=1", "slow=0,0.1%"),
+        ("act=5.set.slow.100", "loss=0"),
+    ] {
+        assert_eq!(offer(link, vary), Some(None), "{link}");
+    }
+    assert_eq!(offer("act=50.pause.0", "loss=0"), None);
+}
+
+#[test]
+fn runs_without_a_reply_are_not_reported_as_equal() {
+    let table = run_all("v=1&load=0&act=100.crash.1", "replicas=3,5", "2").table();
+    assert!(
+        table.headline.starts_with("No request was answered"),
+        "{}",
+        table.headline
+    );
 }

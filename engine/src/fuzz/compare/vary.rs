@@ -1,14 +1,19 @@
 //! Parses the variants of an experiment, such as `replicas=3,5,7` or `heartbeat-wait=500ms,2s`.
 //!
-//! `a/b=1/2,3/4` varies two keys together, and `a=1,2;b=3,4` takes every combination.
+//! `a/b=1/2,3/4` varies two keys together, and `a=1,2;b=3,4` takes every combination. A key may also be a fault's
+//! start or length.
 
 use vsr::mutation::Mutation;
 
+use super::faults::FaultValue;
 use crate::error::InputError;
+use crate::explain::edit::quantity::FaultQuantity;
 use crate::scenario::duration::{duration_text, ticks_per_unit};
 use crate::scenario::seeds::parse_range;
 use crate::scenario::written::{read_rule, rule_of_key};
-use crate::scenario::{Setting, Syntax, excerpt_for_error, millionths_to_text, suggest, url_keys};
+use crate::scenario::{
+    Run, Setting, Syntax, excerpt_for_error, millionths_to_text, suggest, url_keys,
+};
 
 const VARIANTS_MAX: usize = 12;
 
@@ -22,9 +27,26 @@ pub(super) const FIXED_KEYS: [&str; 8] = ["v", "seed", "story", "do", "act", "at
 pub(super) struct Variant {
     /// URL keys with their values, in URL syntax. No disabled rules are written `none`.
     pub(super) settings: Vec<(&'static str, String)>,
-    /// The settings in words, such as "3 replicas".
+    pub(super) faults: Vec<FaultValue>,
+    /// Both of those in words, such as "3 replicas".
     pub(super) label: String,
+    /// What its fault profile does, if that is varied.
+    pub(super) detail: String,
     pub(super) has_unsafe_quorums: bool,
+}
+
+enum Key {
+    Setting(&'static str),
+    Fault(FaultQuantity),
+}
+
+impl Key {
+    fn name(&self) -> String {
+        match self {
+            Self::Setting(key) => (*key).to_owned(),
+            Self::Fault(quantity) => quantity.key(),
+        }
+    }
 }
 
 impl Variant {
@@ -37,11 +59,18 @@ impl Variant {
         self.value_of(OMIT).filter(|&it| it != "none")
     }
 
-    /// The settings as in a URL, such as `replicas=3&loss=0.05`.
+    /// Whether both do the same to the run's actions.
+    pub(super) fn has_actions_of(&self, other: &Self) -> bool {
+        let mut faults = self.faults.iter().zip(&other.faults);
+        self.omitted() == other.omitted() && faults.all(|(a, b)| a.ticks == b.ticks)
+    }
+
+    /// The values as in a URL, such as `replicas=3&loss=0.05`.
     pub(super) fn name(&self) -> String {
         let pairs = self.settings.iter();
         let pairs = pairs.map(|(key, value)| format!("{key}={value}"));
-        pairs.collect::<Vec<_>>().join("&")
+        let faults = self.faults.iter().map(FaultValue::pair);
+        faults.chain(pairs).collect::<Vec<_>>().join("&")
     }
 
     /// Names this variant as the place of an error.
@@ -54,22 +83,33 @@ impl Variant {
         error
     }
 
-    fn push(&mut self, key: &'static str, text: &str) -> Result<(), InputError> {
-        if self.value_of(key).is_some() {
-            let found = format!("{key} is given twice");
+    fn push(&mut self, key: &Key, text: &str, original: &Run) -> Result<(), InputError> {
+        let name = key.name();
+        if self.value_of(&name).is_some() || self.faults.iter().any(|it| it.quantity.key() == name)
+        {
+            let found = format!("{name} is given twice");
             return Err(InputError::new("vary", found, "each setting once"));
         }
-        let value = parse_value(key, text)?;
         if !self.label.is_empty() {
             self.label += ", ";
         }
-        self.label += &label_of(key, &value);
-        self.settings.push((key, value));
+        match key {
+            Key::Setting(key) => {
+                let value = parse_value(key, text)?;
+                self.label += &label_of(key, &value);
+                self.settings.push((*key, value));
+            }
+            Key::Fault(quantity) => {
+                let value = FaultValue::parse(quantity, text)?;
+                self.label += &value.label(original);
+                self.faults.push(value);
+            }
+        }
         Ok(())
     }
 }
 
-pub(super) fn parse(text: &str) -> Result<Vec<Variant>, InputError> {
+pub(super) fn parse(text: &str, original: &Run) -> Result<Vec<Variant>, InputError> {
     let wrong = |found: &str| {
         let expected = "a setting and its values, such as replicas=3,5,7";
         InputError::new("vary", excerpt_for_error(found), expected)
@@ -77,8 +117,9 @@ pub(super) fn parse(text: &str) -> Result<Vec<Variant>, InputError> {
     let mut variants = vec![Variant::default()];
     for axis in split_axes(text) {
         let (keys, list) = axis.split_once('=').ok_or_else(|| wrong(axis))?;
-        let keys: Vec<_> = keys.split('/').map(parse_key).collect::<Result<_, _>>()?;
-        let is_rule = matches!(keys[..], [key] if rule_of_key(key).is_some());
+        let keys = keys.split('/').map(|key| parse_key(key, original));
+        let keys: Vec<_> = keys.collect::<Result<_, _>>()?;
+        let is_rule = matches!(keys[..], [Key::Setting(key)] if rule_of_key(key).is_some());
         // Rules in the words of a URL are listed like any other values.
         let is_typed = list.contains(|c: char| !c.is_ascii_alphanumeric() && !"., ".contains(c));
         let items = if is_rule && is_typed {
@@ -104,25 +145,26 @@ pub(super) fn parse(text: &str) -> Result<Vec<Variant>, InputError> {
             for item in &items {
                 let values: Vec<&str> = item.split(|c| c == '/' && !is_rule).collect();
                 if values.len() != keys.len() {
-                    let expected = format!("one value for each of {}", keys.join("/"));
+                    let names = Vec::from_iter(keys.iter().map(Key::name));
+                    let expected = format!("one value for each of {}", names.join("/"));
                     return Err(InputError::new("vary", excerpt_for_error(item), expected));
                 }
                 let mut variant = before.clone();
                 for (key, value) in keys.iter().zip(values) {
-                    variant.push(key, value.trim())?;
+                    variant.push(key, value.trim(), original)?;
                 }
                 variants.push(variant);
             }
         }
     }
-    if variants.iter().any(|variant| variant.settings.is_empty()) {
+    if variants.iter().any(|variant| variant.label.is_empty()) {
         return Err(wrong(""));
     }
     Ok(variants)
 }
 
 /// Splits at `;` and `&`, but not at the `&&` of a written rule.
-fn split_axes(text: &str) -> Vec<&str> {
+pub(super) fn split_axes(text: &str) -> Vec<&str> {
     let (mut axes, mut start) = (Vec::new(), 0);
     for (at, _) in text.match_indices([';', '&']) {
         let key = text[start..at].split('=').next().unwrap_or_default();
@@ -177,8 +219,11 @@ fn split_list(list: &str) -> Vec<String> {
     items
 }
 
-fn parse_key(text: &str) -> Result<&'static str, InputError> {
+fn parse_key(text: &str, original: &Run) -> Result<Key, InputError> {
     let text = text.trim().trim_start_matches('-');
+    if FaultQuantity::is_key(text) {
+        return FaultQuantity::find(original, "vary", text).map(Key::Fault);
+    }
     let name = text.to_ascii_lowercase().replace(['_', ' '], "-");
     let name = match name.as_str() {
         "mutation" | "rule" | "rules" | "disable-rules" => "mutations",
@@ -190,8 +235,8 @@ fn parse_key(text: &str) -> Result<&'static str, InputError> {
             .filter(|key| !FIXED_KEYS.contains(key))
             .chain([OMIT])
     };
-    keys().find(|key| *key == name).ok_or_else(|| {
-        let some = "a setting, such as replicas, heartbeat-wait, loss, faults or mutations";
+    keys().find(|key| *key == name).map(Key::Setting).ok_or_else(|| {
+        let some = "a setting, such as replicas, heartbeat-wait, loss, faults or mutations, or a fault's tick with .start or .length";
         let found = format!("{} is not a setting", excerpt_for_error(text));
         InputError::new("vary", found, suggest::closest_or(name, keys(), some))
     })
@@ -232,6 +277,8 @@ pub(super) fn label_of(key: &str, value: &str) -> String {
     match (key, setting, value.parse::<u64>()) {
         (OMIT, ..) if value == "none" => "all actions".to_owned(),
         (OMIT, ..) => format!("without {value}"),
+        ("faults", ..) if value == "none" => "no random faults".to_owned(),
+        ("faults", ..) => format!("{value} faults"),
         ("mutations", ..) if value == "none" => "all rules enabled".to_owned(),
         ("mutations", ..) => {
             let mut label = String::new();
@@ -258,6 +305,36 @@ pub(super) fn label_of(key: &str, value: &str) -> String {
     }
 }
 
+/// The run's latency and main random faults, which a profile's name does not tell.
+pub(super) fn profile_detail(run: &Run) -> String {
+    let (faults, network) = (&run.faults, &run.faults.network);
+    if faults.profile.is_swarm() {
+        return "each seed picks its own faults and settings".to_owned();
+    }
+    let mut detail = format!(
+        "{} mean delay",
+        duration_text(network.delay_mean_ticks.into())
+    );
+    let loss = format!(
+        "{}% loss",
+        millionths_to_text(network.loss_per_million * 100)
+    );
+    for (rate, words) in [
+        (network.loss_per_million, &*loss),
+        (network.partition_per_million, "partitions"),
+        (network.clog_per_million, "clogs"),
+        (
+            faults.crash_per_million + faults.cluster_crash_per_million,
+            "crashes",
+        ),
+    ] {
+        if rate > 0 {
+            detail += &format!(", {words}");
+        }
+    }
+    detail
+}
+
 #[cfg(test)]
 mod tests {
     #[test]
@@ -266,7 +343,8 @@ mod tests {
             "rule-commit=none acks.eq.replicas",
             "rule-log=view.times.2,100.times.view.plus.length",
         ] {
-            assert_eq!(super::parse(list).map(|it| it.len()), Ok(2), "{list}");
+            let run = crate::scenario::decode("v=1").unwrap();
+            assert_eq!(super::parse(list, &run).map(|it| it.len()), Ok(2), "{list}");
         }
     }
 }

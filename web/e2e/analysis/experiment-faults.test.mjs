@@ -1,0 +1,106 @@
+/** From one fault to many seeds, results that can be sent, and the search that finds a fault or a setting. */
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { isClean } from "../axe.mjs";
+import { expect, poll } from "../expect.mjs";
+import { Editing, FREE_PLAY } from "../free-play/editing.mjs";
+import { openHost } from "../host-page.mjs";
+import { Person } from "../person.mjs";
+
+const host = await openHost();
+after(() => host.close());
+
+const figures = (page) => page.getByRole("group", { name: "Figures" });
+const finished = (page, runs) => page.getByText(`Finished: ${runs} runs`).waitFor({ timeout: 60_000 });
+
+/** @returns {Promise<number>} by how many pixels the widest cell passes the edge of the figures or of the window */
+const overflow = (page) =>
+  figures(page).evaluate((group) => {
+    const edge = Math.min(innerWidth, group.getBoundingClientRect().right);
+    return Math.max(...[...group.querySelectorAll("th, td")].map((cell) => cell.getBoundingClientRect().left + cell.scrollWidth - edge));
+  });
+
+test("a fault's card compares its length, the form adds a setting and a threshold, and no column is clipped", async () => {
+  const person = await Person.calm(host.site, { viewport: { width: 1389, height: 900 }, permissions: ["clipboard-read", "clipboard-write"] });
+  const { page } = person;
+  await person.open(`${FREE_PLAY}&act=300.cut.0-12_720.heal&at=900`);
+  await new Editing(person).select("300.cut.0-12");
+  await person.picture("compare-card");
+  await person.button("Compare on 100 seeds").click();
+  await page.getByRole("heading", { name: "How does changing the length of the partition affect clients?" }).waitFor();
+  await page.getByText(/^Running: .* of 700 runs/).waitFor();
+  await person.button("Stop").click();
+  const vary = page.getByRole("combobox", { name: "Vary" });
+  await expect(vary.locator("option:checked")).toHaveText("Length of the partition at 3 s");
+  await expect(page.getByLabel("Values")).toHaveValue("1s,2s,4s,4.2s,6s,8s,10s");
+  await poll(() => vary.locator("optgroup").evaluateAll((all) => all.slice(0, 2).map(({ label }) => label))).toEqual(["This run’s faults", "Common"]);
+
+  await vary.selectOption("300.start");
+  await expect(page.getByLabel("Values")).toHaveValue("1 s, 2 s, 3 s, 4 s, 5 s, 6 s");
+  await page.getByRole("combobox", { name: "Second setting" }).selectOption("heartbeat-wait");
+  await page.getByLabel("Its values").fill("1s, 5s");
+  await page.getByLabel("Seeds", { exact: true }).fill("2");
+  await page.getByLabel("Outage after").fill("0.5");
+  await person.button("Compare").click();
+  await finished(page, 24);
+  await expect(page).toHaveURL(/#.*threshold=500ms/);
+  await expect(figures(page).getByRole("columnheader", { name: /heartbeat-wait/ })).toHaveCount(12);
+  await poll(() => overflow(page)).toBeLessThanOrEqual(1);
+  await isClean(person, "twelve variants");
+  await person.picture("compare-twelve");
+
+  await page.getByLabel("Note").fill("Which timeout?");
+  await person.button("Copy as Markdown").click();
+  await page.getByText("Copied as Markdown.").waitFor();
+  const markdown = await page.evaluate(() => navigator.clipboard.readText());
+  assert.match(markdown, /note: Which timeout\?.*\| Throughput \|.*more than 500 ms/s);
+  await page.setViewportSize({ width: 360, height: 800 });
+  await page.goto("about:blank");
+  await page.goto(/<(http.*)>/.exec(markdown)[1]);
+  await finished(page, 24);
+  await page.getByText("Which timeout?").waitFor();
+  await expect(page.getByLabel("Its values")).toHaveValue("1s,5s");
+  await poll(() => overflow(page)).toBeLessThanOrEqual(1);
+  await figures(page).scrollIntoViewIfNeeded();
+  await person.picture("compare-phone");
+  await person.close();
+});
+
+test("a disk stall states its assumption, and the same comparison with pauses finds a view change", async () => {
+  const person = await Person.calm(host.site, { viewport: { width: 1389, height: 900 } });
+  const { page } = person;
+  await person.open("v=1&load=0.2&act=500.hang.0_700.hang.0.off", "?view=experiment&vary=heartbeat-wait=600ms,5s&seeds=10");
+  await finished(page, 20);
+  await page.getByText(/keeps sending heartbeats while its disk stalls/).waitFor();
+  await person.picture("compare-disk");
+  await person.button("Compare with pauses").click();
+  await page.getByRole("heading", { name: /in a run with a pause/ }).waitFor();
+  await finished(page, 20);
+  await expect(figures(page).getByRole("row", { name: "View changes" }).getByRole("cell")).toHaveText([/^1\b/, /^0\b/]);
+  await expect(person.button("Compare with pauses")).toHaveCount(0);
+  await person.close();
+});
+
+test("the searches of faults and of settings know an operator's words, and lead to each other", async () => {
+  const person = await Person.calm(host.site, { viewport: { width: 1440, height: 900 } });
+  const { page } = person;
+  await person.open(`${FREE_PLAY}&at=100`);
+  await person.panel("Settings");
+  const inSettings = { zone: "Regions", "data center": "Regions", stall: "Hang disk", hang: "Slow disk", rolling: "Rolling restart", step: "Step down" };
+  for (const [query, label] of Object.entries(inSettings)) {
+    await page.getByLabel("Search settings and rules").fill(query);
+    await page.locator("vsr-settings").getByText(label).first().waitFor();
+  }
+  await person.button("Matching faults").click();
+  await expect(page.getByLabel("Search faults")).toHaveValue("step");
+  const inFaults = { zone: "Fail a region…", stall: "Hang disk", hang: "Pause process", upgrade: "Rolling restart", step: "Step down" };
+  for (const [query, label] of Object.entries(inFaults)) {
+    await page.getByLabel("Search faults").fill(query);
+    await person.button(label).waitFor();
+  }
+  await person.picture("search-faults");
+  await person.button("Step down").click();
+  await poll(async () => (await person.place()).link).toMatch(/act=\d+\.step-down\.0/);
+  await person.close();
+});
