@@ -237,7 +237,7 @@ export class ClipExport extends Panel {
     const shorten = this.#edit(() => this.#setTime("to", secondsText(fitsUntil ?? 0)));
     if (error) return html`<strong>${error}</strong>${fitsUntil ? html`<button @click=${shorten}>End at ${secondsText(fitsUntil)}</button>` : nothing}`;
     if (!shots || !this.#choices) return html`<span class="soft">Replaying the run…</span>`;
-    const suggested = this.#showsActions ? "of your actions and their effects" : ENDINGS[this.#choices.suggested.range.ending];
+    const suggested = this.#showsActions ? "of playback, with your actions and their effects" : ENDINGS[this.#choices.suggested.range.ending];
     const what = { suggested, story: "with every card of the story", custom: "of playback" }[this.#choice];
     return html`<span class="soft">${Math.round(lengthOf(shots) / 1000)} s ${what}.</span>`;
   }
