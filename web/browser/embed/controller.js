@@ -111,8 +111,12 @@ export class EmbedController {
   /** Whether its only view is about many runs or is What happened, so that it does not play the run. */
   get hidesRun() {
     const { views } = this;
-    if (this.options.has("adjust")) return true;
-    return views.length === 1 && (VIEWS[views[0]].hidesRun === true || views[0] === "what-happened");
+    return this.#isAdjusted || (views.length === 1 && (VIEWS[views[0]].hidesRun === true || views[0] === "what-happened"));
+  }
+
+  /** Such a figure replays runs of its own, so the author's run must stay at rest. */
+  get #isAdjusted() {
+    return this.options.has("adjust");
   }
 
   /** An embed runs for as long as its document exists, so nothing is unsubscribed. */
@@ -135,7 +139,7 @@ export class EmbedController {
       this.#isPlayDeferred = false;
       queueMicrotask(() => store.playback.play());
     });
-    listenToEmbedKeys(this.#app);
+    listenToEmbedKeys(this.#app, () => !this.#isAdjusted);
     reportStatus(this.#app, () => this.#reveal.isDrawing);
     reportState(this.#app);
     reportFailures(this.#app, () => this.#reveal.isDrawing);
@@ -195,7 +199,7 @@ export class EmbedController {
       }
       case "configure": {
         const comparison = () => this.#hasSecondRun && this.options.get("compare");
-        const mode = () => `${this.isFigure} ${isOn(this.options, "steps")}`;
+        const mode = () => `${this.isFigure} ${isOn(this.options, "steps")} ${this.#isAdjusted}`;
         const before = { comparison: comparison(), poll: this.options.get("poll"), speed: JSON.stringify(speedIn(this.options)), mode: mode() };
         this.#query = command.query;
         this.#showView();
@@ -205,7 +209,7 @@ export class EmbedController {
           return;
         }
         if (JSON.stringify(speedIn(this.options)) !== before.speed) store.playback.setSpeed(speedIn(this.options));
-        if (store.state.playback.figure) await commands.send("edit", (controls) => this.#figure.configure(controls, this.options));
+        if (store.state.playback.figure && !this.#isAdjusted) await commands.send("edit", (controls) => this.#figure.configure(controls, this.options));
         break;
       }
       case "seek": {
@@ -336,6 +340,7 @@ export class EmbedController {
 
   /** @param {Command} command that needs no download */
   async #send(command) {
+    if (this.#isAdjusted) return;
     // A host that seeks or steps on scroll sends many, and only the last one matters.
     const key = isRepeatable(command) ? undefined : command.type;
     await this.#app.commands.send("edit", (controls) => this.#control(controls, command), key);

@@ -8,20 +8,20 @@ import { report } from "./parent.js";
 /** Keys that always go to the host: those of a presentation remote, and Escape for closing its dialogs. */
 const HOST_KEYS = ["PageUp", "PageDown", "Escape"];
 
-/** @param {import("../../state/parts.js").App} app */
-export function listenToEmbedKeys({ store, commands, tools }) {
+/** @param {import("../../state/parts.js").App} app @param {() => boolean} canPlay */
+export function listenToEmbedKeys({ store, commands, tools }, canPlay) {
   window.addEventListener("keydown", (event) => {
     const { phase } = store.state.run;
     const { tool, target: selection } = store.state.selection;
     const target = /** @type {Element} */ (event.composedPath()[0]);
-    if (phase !== "ready" || event.defaultPrevented) return;
+    if (phase !== "ready" || !canPlay() || event.defaultPrevented) return;
     if (event.key === "Escape" && tool) tools.cancel();
     else if (event.key === "Escape" && selection.kind !== "none") closeCard(store);
     else if (event.key !== " " || target.closest("input, select, button, a, summary, [role=button]")) return;
     else if (!event.repeat && !cardExercise(store.state)) commands.togglePlay();
     event.preventDefault();
   });
-  const isSpaceShortcut = () => store.state.run.phase === "ready" && !cardExercise(store.state);
+  const isSpaceShortcut = () => store.state.run.phase === "ready" && canPlay() && !cardExercise(store.state);
   pauseAfterClicks(isSpaceShortcut, () => commands.togglePlay());
   forwardKeys(window);
 }

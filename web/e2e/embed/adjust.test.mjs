@@ -69,6 +69,10 @@ test("Share proposes the fault that was edited last, and its reader drags it by 
   await slider.press("ArrowRight");
   await slider.press("Shift+ArrowRight");
   await expect(slider).toHaveAttribute("aria-valuetext", /^Partition of 1\.2 s/);
+  await slider.press("Space");
+  await page.locator("vsr-playground").evaluate((it) => [it.play(), it.reset()]);
+  await expect(slider).toHaveAttribute("aria-valuetext", /^Partition of 4\.2 s/);
+  await poll(() => page.locator("vsr-playground").evaluate((it) => it.status)).toMatchObject({ tick: 0, isPlaying: false });
   await close();
 });
 
