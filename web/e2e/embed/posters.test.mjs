@@ -3,13 +3,7 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
-import { pathToFileURL } from "node:url";
-import { figureCode } from "../../pure/figure/snippet.js";
-import { whatHappenedHeight } from "../../pure/what-happened/picture.js";
-import { whatHappenedIn } from "../../sim/what-happened.js";
-import "../../test/sim/node-engine.mjs";
 import { MILK } from "../../test/what-happened/runs.mjs";
-import { dist } from "../../tools/server.mjs";
 import { expect, poll } from "../expect.mjs";
 import { pictures, takesScreenshots } from "../harness.mjs";
 import { openHost, pressPlay, replica, STORY } from "../host-page.mjs";
@@ -39,22 +33,10 @@ const figures = await (async () => {
   await person.open("v=1&act=20.crash.0", "?vary=replicas=3,5&seeds=2&ticks=100");
   await person.page.getByRole("combobox", { name: "Distribution" }).waitFor();
   const compare = await savedFromShare(person);
+  await person.open(`${MILK}&at=900`);
+  const told = await savedFromShare(person);
   await person.close();
-
-  const { poster } = await import(pathToFileURL(`${dist}poster.mjs`));
-  const told = await whatHappenedIn(MILK, 0, { looksAhead: true });
-  const height = whatHappenedHeight(told, 680);
-  const run = `?figure=1&show=what-happened&to=${told.until}&height=${height}#${MILK}`;
-  const code = figureCode("element", {
-    address: `${site.url}embed.html${run}`,
-    page: site.url,
-    image: "vsr-told.svg",
-    caption: "Milk",
-    markdown: "",
-    height,
-    told,
-  });
-  return { steps, compare, told: { code, svg: poster(run) } };
+  return { steps, compare, told };
 })();
 
 /** Opens a post that has only that figure, and a theme's usual rule for images. The post loads the script by the code's own tag. */

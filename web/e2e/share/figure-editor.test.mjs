@@ -97,8 +97,8 @@ test("a typed write is proposed as What happened, until the author chooses a vie
 
   const { page, embed, close } = await host.post(`<div style="width:680px">${code}</div>`);
   await embed.getByText("two", { exact: true }).first().waitFor();
-  const height = Number(/ height="(\d+)"/.exec(code)[1]);
-  await poll(() => page.locator("vsr-playground").boundingBox()).toMatchObject({ height });
+  const [, start, share] = / height="clamp\(\d+px, (\d+)px - (\d+)cqw/.exec(code);
+  await poll(async () => (await page.locator("vsr-playground").boundingBox()).height).toBeCloseTo(start - share * 6.8, 0);
   await close();
 });
 

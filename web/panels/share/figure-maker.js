@@ -443,6 +443,7 @@ export class FigureMaker extends Panel {
       image: posterUrl(this.#savedPoster),
       caption: this.#draft.caption,
       markdown: story?.words ?? "",
+      told: this.#draft.isStill ? (this.#draft.recording?.answer ?? null) : null,
       height,
     });
   }
