@@ -104,3 +104,18 @@ test("the searches of faults and of settings know an operator's words, and lead 
   await poll(async () => (await person.place()).link).toMatch(/act=\d+\.step-down\.0/);
   await person.close();
 });
+
+test("fuzzing lesson 2 makes writes, and says so in its headline if the run's own faults make none", async () => {
+  const person = await Person.calm(host.site);
+  const { page } = person;
+  await person.open("challenge=fix-commit");
+  await person.findBugs("Fuzz this run");
+  await page.getByLabel("Seeds", { exact: true }).fill("3");
+  await page.getByRole("combobox", { name: "Faults" }).selectOption("here");
+  await person.button("Fuzz").click();
+  await page.getByRole("heading", { name: "3 seeds passed, but no write was acknowledged." }).waitFor();
+  await page.getByRole("combobox", { name: "Faults" }).selectOption("storm");
+  await person.button("Fuzz").click();
+  await page.getByText(/ [1-9][\d\s]* replies in total|\d of 3 seeds failed/).waitFor();
+  await person.close();
+});

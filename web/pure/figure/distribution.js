@@ -94,7 +94,7 @@ function noteOf({ plan, summaries }, metric) {
     `Viewstamped Replication${settings && ` with ${settings}`}.`,
     plan.actions.length > 0 && `Actions: ${plan.scenario}.`,
     metric === "throughput" && "Clients wait for each reply.",
-    summaries.some(({ detail }) => detail) && "A clog briefly holds up a link.",
+    summaries.some(({ detail }) => detail) && "Clogs briefly stall a link.",
   ];
   return keepUnits(sentences.filter(Boolean).join(" "));
 }

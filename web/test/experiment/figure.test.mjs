@@ -40,7 +40,10 @@ test("a figure of throughput names its unit, its variants and its runs, and one 
   const words = posterWords(`${experiment}&measure=throughput`, "v=1&load=1&retry=50");
   const [none, light, heavy] = words.flatMap((each) => /^median: ([\d.]+) replies\/s$/.exec(each)?.[1] ?? []).map(Number);
   assert.ok(none > light && light > 2 * heavy, `${words}`);
-  assert.match(words.join(" "), /^Throughput by fault profile .*Heavy faults .*10% loss.*per second \(higher is better\).*40\ss, with 3 seeds.*3\sreplicas/);
+  assert.match(
+    words.join(" "),
+    /^Throughput by fault profile .*Heavy faults .*10% packet loss.*per second \(higher is better\).*40\ss, with 3 seeds.*3\sreplicas/,
+  );
   assert.match(posterWords(`${experiment}&measure=availability&threshold=700ms`).join(" "), /more than 700\sms/);
 });
 

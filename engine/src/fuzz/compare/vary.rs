@@ -277,6 +277,10 @@ pub(super) fn label_of(key: &str, value: &str) -> String {
     match (key, setting, value.parse::<u64>()) {
         (OMIT, ..) if value == "none" => "all actions".to_owned(),
         (OMIT, ..) => format!("without {value}"),
+        ("ordered", ..) if value == "yes" => "ordered links".to_owned(),
+        ("ordered", ..) => "unordered links".to_owned(),
+        ("own-client", ..) if value == "yes" => "no load on client C0".to_owned(),
+        ("own-client", ..) => "load on every client".to_owned(),
         ("faults", ..) if value == "none" => "no random faults".to_owned(),
         ("faults", ..) => format!("{value} faults"),
         ("mutations", ..) if value == "none" => "all rules enabled".to_owned(),
@@ -316,7 +320,7 @@ pub(super) fn profile_detail(run: &Run) -> String {
         duration_text(network.delay_mean_ticks.into())
     );
     let loss = format!(
-        "{}% loss",
+        "{}% packet loss",
         millionths_to_text(network.loss_per_million * 100)
     );
     for (rate, words) in [
