@@ -624,7 +624,7 @@ export type DiskOperation = {
 export type DiskStalls = {
   /** In words. */
   assumption: string,
-  /** Null if all such faults are random, since no setting pauses replicas at random. */
+  /** Null if no action hangs or fills a disk, or if pauses would change what is varied. */
   with_pauses: WithPauses | null,
 };
 
@@ -3863,11 +3863,13 @@ export type WhatHappened = {
   offer: OfferedSubject | null,
 };
 
-/** The same comparison, in which a replica is paused for as long as an action has its disk hung, slow or full. */
+/** The same comparison, in which a replica is paused for as long as an action has its disk hung or full. */
 export type WithPauses = {
   /** The fragment of the run to repeat. */
   link: string,
   vary: string,
+  /** Which faults the pauses replace, as a sentence. */
+  replaced: string,
 };
 
 /** A preset mix of client requests, aimed at topic partitions, the metadata group or both. */

@@ -143,7 +143,7 @@ impl Request {
             for (flag, value) in flags.iter().filter(|it| !it.1.is_empty()) {
                 line += &format!(" --{flag} '{}'", value.replace('\'', r"'\''"));
             }
-            lines.push(line);
+            lines.extend([line, other.replaced.clone()]);
         }
         lines
     }

@@ -56,6 +56,9 @@ pub enum Edit {
 pub struct FaultHandle {
     /// The actions that begin it, with their ticks. Any of them names it.
     pub acts: Vec<String>,
+    /// The actions that end it, and do not begin another fault in its place.
+    #[serde(skip)]
+    pub(crate) ends: Vec<String>,
     /// Names it in a figure's `adjust` and an experiment's `vary`, before `.start` or `.length`.
     key: String,
     /// Such as `Crash R0`.
@@ -113,7 +116,13 @@ fn handle(script: &Script, fault: &ScriptedFault) -> FaultHandle {
     let opener = run.acts[fault.opens[0]];
     let (action, text) = (opener.action, opener.action.to_string());
     let in_its_tick = script.faults().iter().filter(|it| it.from == fault.from);
+    let is_ending = |verb: Verb| !verb.is_fault() || matches!(verb, Verb::Boot(..));
+    let ends = fault.ends.iter().map(|&it| run.acts[it]);
     FaultHandle {
+        ends: Vec::from_iter(
+            ends.filter(|it| is_ending(it.action.verb))
+                .map(|it| it.to_string()),
+        ),
         acts: Vec::from_iter(fault.opens.iter().map(|&it| run.acts[it].to_string())),
         key: match in_its_tick.count() {
             1 => fault.from.0.to_string(),
@@ -138,15 +147,38 @@ fn failover_ticks(run: &Run) -> u32 {
     run.knobs.heartbeat_wait_ticks + VIEW_CHANGE_TICKS
 }
 
+/// A figure says “NOUN of 4 s” about its length, so a noun such as “delay” or “clock skew” would mislead.
 fn noun(verb: Verb) -> &'static str {
     match verb {
         Verb::Cut(_) | Verb::Mute(_) => "partition",
         Verb::Clog(..) => "clog",
         Verb::Send(..) => "write",
-        Verb::Crash(_) | Verb::Kill(_) => "crash",
+        Verb::Crash(_) => "crash",
+        Verb::Kill(_) => "process kill",
         Verb::Pause(_) => "pause",
         Verb::Hang(..) => "disk stall",
         Verb::FailRegion(..) => "region failure",
+        Verb::Boot(..) => "misconfiguration",
+        Verb::Delay(..) => "link slowdown",
+        Verb::DelayExactly(..) => "fixed-latency period",
+        Verb::Filter(..) => "message filter",
+        Verb::Hold(..) => "message hold",
+        Verb::Slow(..) => "disk slowdown",
+        Verb::Fill(..) => "full-disk fault",
+        Verb::Lie(..) => "ignored-fsync fault",
+        Verb::Skew(..) => "clock fault",
+        Verb::Wipe(_) => "disk wipe",
+        Verb::Corrupt(..) => "WAL corruption",
+        Verb::CorruptSnapshot(_) => "snapshot corruption",
+        Verb::CorruptSuperblock(..) => "superblock corruption",
+        Verb::Punch(..) => "lost write",
+        Verb::Misdirect(..) => "misdirected write",
+        Verb::Tear(_) => "torn-write fault",
+        Verb::PartialWriteback(_) => "partial writeback",
+        Verb::FailSync(_) => "failed fsync",
+        Verb::FailRead(_) => "failed read",
+        Verb::StepDown(_) => "step-down",
+        Verb::Members(_) => "membership change",
         _ if verb.is_fault() => "fault",
         _ => "action",
     }

@@ -47,9 +47,6 @@ pub fn offers(run: &Run, played: u64, edited: &str) -> Vec<SliderOffer> {
             .max(played.clamp(SPAN_TICKS, PLAYED_MAX))
             .next_multiple_of(100)
     };
-    let has_several = faults
-        .iter()
-        .any(|it| it.fault.acts != faults[0].fault.acts);
     let is_offered = |(index, it): &(usize, &FaultQuantity)| {
         *index < FAULT_OFFERS_MAX || it.fault.acts.iter().any(|act| act == edited)
     };
@@ -59,11 +56,7 @@ pub fn offers(run: &Run, played: u64, edited: &str) -> Vec<SliderOffer> {
         .filter(is_offered)
         .filter_map(|(_, quantity)| {
             let FaultHandle {
-                from,
-                until,
-                label,
-                acts,
-                ..
+                from, until, acts, ..
             } = &quantity.fault;
             let [min, max] = fault_range(run, quantity)?;
             let other = if quantity.is_length {
@@ -71,14 +64,9 @@ pub fn offers(run: &Run, played: u64, edited: &str) -> Vec<SliderOffer> {
             } else {
                 until.map_or(0, |it| it.0 - from.0)
             };
-            let which = if has_several {
-                format!(" ({label})")
-            } else {
-                String::new()
-            };
             Some(SliderOffer {
                 key: quantity.key(),
-                label: format!("{} at {}{which}", quantity.label(), duration_text(from.0)),
+                label: quantity.menu_label(),
                 min: duration_text(min),
                 max: duration_text(max),
                 horizon: horizon(max + other),

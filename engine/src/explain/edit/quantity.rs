@@ -112,6 +112,18 @@ impl FaultQuantity {
         format!("{quantity} of the {}", self.fault.noun)
     }
 
+    /// Tells it from those of the run's other faults, such as `Length of the crash of R0 at 3 s`.
+    pub(crate) fn menu_label(&self) -> String {
+        let fault = &self.fault;
+        let (label, start) = (self.label(), duration_text(fault.from.0));
+        let shares_tick = fault.key != fault.from.0.to_string();
+        match fault.replicas.iter().next() {
+            Some(id) => format!("{label} of R{id} at {start}"),
+            None if shares_tick => format!("{label} at {start} ({})", fault.label),
+            None => format!("{label} at {start}"),
+        }
+    }
+
     /// In ticks. `None` for the length of a fault that never ends.
     pub(crate) fn value_of(&self, fault: &FaultHandle) -> Option<u64> {
         match self.is_length {

@@ -250,6 +250,14 @@ fn every_fault_that_a_verb_begins_can_be_moved() {
 }
 
 #[test]
+fn every_fault_verb_has_its_own_noun() {
+    for example in Verb::examples() {
+        let verb = Action::from_text(&example).unwrap().verb;
+        assert_ne!(noun(verb), "fault", "{example}");
+    }
+}
+
+#[test]
 fn a_heal_gives_way_to_the_ending_verb_of_each_fault() {
     let acts = "100.cut.0-12_150.delay.1to2.20_200.heal";
     assert_eq!(

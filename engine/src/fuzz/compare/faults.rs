@@ -6,7 +6,8 @@ use super::{TICKS_MAX, duration_text};
 use crate::error::InputError;
 use crate::explain::edit::quantity::FaultQuantity;
 use crate::explain::edit::{Edit, Edited, FaultHandle, edit};
-use crate::scenario::{Run, ticks_from_text};
+use crate::scenario::duration::ticks_per_unit;
+use crate::scenario::{Run, excerpt_for_error, ticks_from_text};
 
 /// The length of a fault that never ends.
 const FOREVER: &str = "forever";
@@ -54,6 +55,7 @@ impl FaultValue {
         let verb = match (self.quantity.is_length, is_only_one(original, fault)) {
             (true, _) => "lasts",
             (false, true) => "at",
+            _ if self.ticks == Some(fault.from.0) => return name_of(original, fault),
             (false, false) => "moved to",
         };
         format!("{} {verb} {value}", name_of(original, fault))
@@ -80,6 +82,38 @@ impl FaultValue {
             }
         }
     }
+}
+
+/// Reads `1,2,4s` as `1s,2s,4s`. In any other mixture, a bare number would be ticks where the user meant a unit.
+pub(super) fn share_unit<'a>(
+    quantity: &FaultQuantity,
+    values: impl Iterator<Item = &'a mut String>,
+) -> Result<(), InputError> {
+    fn unit_of(text: &str) -> &str {
+        text.trim_start_matches(|it: char| it.is_ascii_digit() || it == '.')
+            .trim()
+    }
+    let is_bare = |text: &str| !text.is_empty() && unit_of(text).is_empty();
+    let has_unit = |text: &str| ticks_per_unit(unit_of(text)).is_some();
+    let times = Vec::from_iter(values.filter(|it| is_bare(it) || has_unit(it)));
+    let bare = times.iter().find(|it| is_bare(it));
+    let Some((bare, first)) = bare.zip(times.iter().position(|it| has_unit(it))) else {
+        return Ok(());
+    };
+    if first + 1 < times.len() {
+        let found = format!("{} has no unit", excerpt_for_error(bare));
+        let expected = "a unit on every value, or only on the last, such as 1,2,4s";
+        return Err(InputError::new(
+            format!("vary {}", quantity.key()),
+            found,
+            expected,
+        ));
+    }
+    let unit = unit_of(times[first].as_str()).to_owned();
+    for time in times.into_iter().take(first) {
+        time.push_str(&unit);
+    }
+    Ok(())
 }
 
 fn value_text(ticks: Option<u64>) -> String {
@@ -139,16 +173,9 @@ pub struct FaultChoice {
 /// What can be varied of the run's faults.
 #[must_use]
 pub fn fault_choices(run: &Run) -> Vec<FaultChoice> {
-    let choice = |it: FaultQuantity| {
-        let victim = (run.acts.iter())
-            .find(|act| act.tick == it.fault.from && act.to_string() == it.fault.acts[0])
-            .and_then(|act| act.action.verb.victim());
-        let victim = victim.map_or(String::new(), |id| format!(" of R{id}"));
-        let start = duration_text(it.fault.from.0);
-        FaultChoice {
-            key: it.key(),
-            label: format!("{}{victim} at {start}", it.label()),
-        }
+    let choice = |it: FaultQuantity| FaultChoice {
+        key: it.key(),
+        label: it.menu_label(),
     };
     FaultQuantity::all(run).into_iter().map(choice).collect()
 }

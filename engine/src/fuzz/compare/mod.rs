@@ -163,8 +163,8 @@ impl Experiment {
             settings: shared_settings(link, &original),
             story: original.story.clone(),
             scripts: Vec::new(),
-            title: title::title(&original, &variants[0]),
-            varied: title::varied(&original, &variants[0]),
+            title: title::title(&original, &variants),
+            varied: title::varied(&original, &variants),
             actions: Vec::new(),
             changed_settings: Vec::new(),
             variants,
@@ -196,7 +196,7 @@ impl Experiment {
                 least = least.max(script.last_tick());
             } else {
                 let retimed = faults::retime(&original, &variant.faults)?;
-                own = own.retimed(&retimed, variant.omitted());
+                own = own.retimed(&retimed, variant);
                 let end = faults::last_change(&retimed.run).max(own.last_tick());
                 check_last_change("vary", end)?;
                 (least, enough) = (least.max(end), enough.max(end + failover_allowance(run)));
@@ -215,7 +215,8 @@ impl Experiment {
             return Err(ticks_error(duration_text(experiment.ticks), least));
         }
         experiment.actions = script.describe(&experiment.scripts);
-        experiment.disk_stalls = DiskStalls::of(&original, &script, &runs, vary);
+        experiment.disk_stalls =
+            DiskStalls::of(&original, &script, &runs, vary, &experiment.variants);
         Ok(experiment)
     }
 

@@ -2,6 +2,7 @@
 //!
 //! An action names members by their place after the primary, so a crash of the primary hits whoever is
 //! primary, and waits if there is none. An action that ends a fault follows the one that began it.
+//! A fault whose start is varied never waits, because its tick is what the experiment measures.
 //!
 //! A story's actions wait for their triggers. In a run where the story would miss the primary or get stuck, they run
 //! at their original ticks instead, and the results say how often that happened.
@@ -31,6 +32,8 @@ struct Step {
     tick: u64,
     action: Action,
     is_from_story: bool,
+    /// It begins or ends a fault whose start is varied, so it runs at exactly its tick.
+    is_pinned: bool,
     /// The original run's primary just before the action.
     primary: Option<ReplicaId>,
     members: ReplicaSet,
@@ -93,6 +96,7 @@ impl Script {
                             tick: event.tick.0,
                             action,
                             is_from_story,
+                            is_pinned: false,
                             primary: meter.primary(),
                             members: meter.members(),
                         });
@@ -127,7 +131,15 @@ impl Script {
     /// The script with a variant's faults in place of the original's.
     ///
     /// It is not recorded again. A longer fault can change the primary, and every action must keep the role that it had.
-    pub(super) fn retimed(&self, retimed: &Retimed, omitted: Option<&str>) -> Self {
+    pub(super) fn retimed(&self, retimed: &Retimed, variant: &Variant) -> Self {
+        let omitted = variant.omitted();
+        let starts = variant.faults.iter().filter(|it| !it.quantity.is_length);
+        let mut pinned: Vec<&String> = Vec::new();
+        for (old, new) in &retimed.faults {
+            if starts.clone().any(|it| it.quantity.fault.acts == old.acts) {
+                pinned.extend(new.acts.iter().chain(&new.ends));
+            }
+        }
         let (mut steps, own): (Vec<Step>, Vec<Step>) =
             self.steps.iter().partition(|it| it.is_from_story);
         for act in &retimed.run.acts {
@@ -151,6 +163,7 @@ impl Script {
                 tick: act.tick.0,
                 action: act.action,
                 is_from_story: false,
+                is_pinned: pinned.contains(&&text),
                 primary,
                 members,
             };
@@ -334,8 +347,10 @@ pub(super) struct Player<'a> {
     replicas: u8,
     /// The simulator runs the story on its triggers, and the player only watches it.
     has_story: bool,
-    /// The rotation of each step before the next one.
-    rotations: Vec<Rotation>,
+    /// The first step that is not done.
+    next: usize,
+    /// The rotation of each step that is done. A pinned step overtakes those that wait for a primary.
+    rotations: Vec<Option<Rotation>>,
     rotation: Rotation,
     /// How long steps have waited for a primary. Later steps keep their distance.
     delay: u64,
@@ -352,7 +367,8 @@ impl<'a> Player<'a> {
             script,
             replicas: run.cluster.replicas,
             has_story: !run.story.actions().is_empty(),
-            rotations: Vec::new(),
+            next: 0,
+            rotations: vec![None; script.steps.len()],
             rotation: Rotation::default(),
             delay: 0,
             last_tick: 0,
@@ -365,34 +381,61 @@ impl<'a> Player<'a> {
 
     /// Schedules the steps of the next tick. Returns the tick after which to call it again.
     pub(super) fn schedule(&mut self, sim: &mut Simulation, meter: &Meter) -> u64 {
+        let wake = self.schedule_in_order(sim, meter);
+        for (index, step) in self.script.steps.iter().enumerate().skip(self.next) {
+            if step.tick > wake.saturating_add(1) {
+                break;
+            }
+            if step.is_pinned && self.rotations[index].is_none() {
+                if step.tick > sim.now().0 + 1 {
+                    return step.tick - 1;
+                }
+                self.perform(index, sim, meter);
+            }
+        }
+        wake
+    }
+
+    /// Stops at the first step that is not due, or that waits for a primary.
+    fn schedule_in_order(&mut self, sim: &mut Simulation, meter: &Meter) -> u64 {
         let next_tick = sim.now().0 + 1;
-        while let Some(step) = self.script.steps.get(self.rotations.len()) {
+        while let Some(step) = self.script.steps.get(self.next) {
             let belongs_to_story = step.is_from_story && self.has_story;
             if belongs_to_story || step.action.verb == Verb::EndStory && !self.has_story {
-                self.rotations.push(Rotation::default());
-                continue;
+                self.rotations[self.next] = Some(Rotation::default());
             }
-            if step.tick + self.delay > next_tick {
-                return step.tick + self.delay - 1;
-            }
-            let cause = self.script.cause_of(self.rotations.len());
-            match (cause, step.primary, meter.primary()) {
-                (None, Some(from), Some(to)) => {
-                    let (from, to) = ((from, step.members), (to, meter.members()));
-                    self.rotation = Rotation { from, to };
+            if self.rotations[self.next].is_none() {
+                let due = step.tick + if step.is_pinned { 0 } else { self.delay };
+                if due > next_tick {
+                    return due - 1;
                 }
-                (None, _, None) if step.names_primary() => {
+                let needs_primary = !step.is_pinned
+                    && step.names_primary()
+                    && self.script.cause_of(self.next).is_none();
+                if needs_primary && meter.primary().is_none() {
                     self.delay += 1;
                     return next_tick;
                 }
-                _ => {}
+                self.perform(self.next, sim, meter);
             }
-            let rotation = cause.map_or(self.rotation, |index| self.rotations[index]);
-            sim.schedule_action(self.adapt(step, rotation, sim.run()));
-            self.rotations.push(rotation);
-            self.last_tick = next_tick;
+            self.next += 1;
         }
         u64::MAX
+    }
+
+    /// Without a primary, the last rotation still holds.
+    fn perform(&mut self, index: usize, sim: &mut Simulation, meter: &Meter) {
+        let (step, cause) = (self.script.steps[index], self.script.cause_of(index));
+        if let (None, Some(from), Some(to)) = (cause, step.primary, meter.primary()) {
+            let (from, to) = ((from, step.members), (to, meter.members()));
+            self.rotation = Rotation { from, to };
+        }
+        let rotation = cause
+            .and_then(|it| self.rotations[it])
+            .unwrap_or(self.rotation);
+        sim.schedule_action(self.adapt(&step, rotation, sim.run()));
+        self.rotations[index] = Some(rotation);
+        self.last_tick = sim.now().0 + 1;
     }
 
     fn adapt(&self, step: &Step, rotation: Rotation, run: &Run) -> Action {
@@ -446,7 +489,7 @@ impl<'a> Player<'a> {
     }
 
     pub(super) fn is_busy(&self, sim: &Simulation) -> bool {
-        self.rotations.len() < self.script.steps.len() || is_story_running(sim)
+        self.next < self.script.steps.len() || is_story_running(sim)
     }
 
     /// The tick of the latest action.
@@ -456,12 +499,12 @@ impl<'a> Player<'a> {
 
     /// The actions that were rejected or never had a primary to hit, beyond those of the original run.
     pub(super) fn actions_missed(&self) -> u32 {
-        let left = self.script.steps.len() - self.rotations.len();
+        let left = self.rotations.iter().filter(|it| it.is_none()).count();
         self.rejected.saturating_sub(self.script.rejected) + narrow(left as u64)
     }
 }
 
-fn has_verb(act: &TimedAction, verb: &str) -> bool {
+pub(super) fn has_verb(act: &TimedAction, verb: &str) -> bool {
     act.action.to_string().split('.').next() == Some(verb)
 }
 

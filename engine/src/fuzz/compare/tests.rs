@@ -657,10 +657,15 @@ fn a_wrong_fault_or_value_says_what_is_wrong() {
     for (vary, expected) in [
         ("200.length=1s", "expected 300.length or 600.length"),
         ("300=1s", "300.length"),
+        ("300.length=1s,100", "100 has no unit"),
+        ("300.length=500ms,1,2s", "1 has no unit"),
         ("300.length=1s,5s", "no room for 5 s; expected at most 3 s"),
         ("300.length=forever", "expected at most 3 s"),
         ("300.start=forever", "vary 300.start: forever"),
-        ("300.length=1s,100", "crash at 3 s lasts 1 s is given twice"),
+        (
+            "300.length=1s,1000ms",
+            "crash at 3 s lasts 1 s is given twice",
+        ),
         (
             "300.length=1s;300.crash.0.length=2s",
             "300.length is given twice",
@@ -751,7 +756,7 @@ fn every_disk_stall_states_its_assumption_and_a_scripted_one_offers_pauses() {
             "50.length=1s",
         ),
         (
-            "act=50.slow.1.800_60.fill.1_70.slow.1.1_80.fill.1.off",
+            "act=50.hang.1_60.fill.1_70.hang.1.off_80.fill.1.off",
             "loss=0",
             "50.pause.1_80.resume.1",
             "loss=0",
@@ -763,9 +768,9 @@ fn every_disk_stall_states_its_assumption_and_a_scripted_one_offers_pauses() {
             "50.pause.0.start=1s",
         ),
         (
-            "act=50.hang.0",
+            "act=50.hang.0_70.hang.0.off",
             "omit=none,hang",
-            "50.pause.0",
+            "50.pause.0_70.resume.0",
             "omit=none,pause",
         ),
         (
@@ -785,10 +790,90 @@ fn every_disk_stall_states_its_assumption_and_a_scripted_one_offers_pauses() {
         ("slow=0.001", "loss=0"),
         ("load=1", "slow=0,0.1%"),
         ("act=5.set.slow.100", "loss=0"),
+        ("act=50.slow.0.2", "loss=0"),
+        ("act=50.hang.0_60.fill.0_70.hang.0.off", "60.start=1s,2s"),
+        ("act=50.hang.0_60.fill.0_70.hang.0.off", "50.length=1s,2s"),
+        (
+            "act=50.hang.0_70.hang.0.off_90.pause.1_99.resume.1",
+            "omit=none,hang",
+        ),
+        (
+            "act=50.hang.0_70.hang.0.off_90.pause.1_99.resume.1",
+            "omit=none,pause",
+        ),
+        ("act=50.hang.0_60.fill.1", "omit=none,hang"),
+        ("act=50.hang.0_70.hang.0.off_90.crash.0", "50.length=1s"),
     ] {
         assert_eq!(offer(link, vary), Some(None), "{link}");
     }
     assert_eq!(offer("act=50.pause.0", "loss=0"), None);
+}
+
+#[test]
+fn pauses_leave_a_slow_disk_alone_and_say_what_they_replace() {
+    let link = "v=1&act=500.hang.0_600.slow.0.50_700.hang.0.off";
+    let stalls = plan_of(link, "600.start=6s,9s").disk_stalls.unwrap();
+    let other = stalls.with_pauses.unwrap();
+    assert!(
+        other
+            .link
+            .contains("500.pause.0_600.slow.0.50_700.resume.0")
+    );
+    assert_eq!(other.replaced, "A pause replaces R0's hung disk.");
+    plan_of(&other.link, &other.vary);
+}
+
+#[test]
+fn a_varied_start_is_exact_and_delays_nothing() {
+    let link = "v=1&load=0.2&act=300.crash.0_1200.restart.0_2000.crash.1";
+    let results = run_all(link, "2000.start=4s,6s", "1");
+    for (variant, tick) in [400, 600].into_iter().enumerate() {
+        let expected = format!("300.crash.0_{tick}.crash.1_1200.restart.0");
+        assert_eq!(actions_of(&results, variant), expected);
+    }
+    // With the longer timeout, the pause waits for a primary, and the varied fault overtakes it.
+    let acts = "30.crash.0_200.pause.1_210.resume.1_500.slow.2.2_520.slow.2.1";
+    let vary = "500.start=2.5s;heartbeat-wait=300";
+    let acts = actions_of(&run_all(&format!("{QUICK}&act={acts}"), vary, "1"), 0);
+    assert!(
+        acts.starts_with("30.crash.0_250.slow.2.2_270.slow.2.1_"),
+        "{acts}"
+    );
+    assert!(acts.contains(".pause."), "{acts}");
+}
+
+#[test]
+fn a_unit_on_the_last_value_applies_to_all() {
+    let run = decode("v=1&act=300.crash.0").unwrap();
+    for (vary, expected) in [
+        ("300.length=1,2.5,4s", [Some(100), Some(250), Some(400)]),
+        ("300.length=100 200 ms forever", [Some(10), Some(20), None]),
+        ("300.length=1,2,4", [Some(1), Some(2), Some(4)]),
+        (
+            "replicas/300.start=3/1,5/2,7/4s",
+            [Some(100), Some(200), Some(400)],
+        ),
+    ] {
+        let variants = vary::parse(vary, &run).unwrap();
+        let ticks = Vec::from_iter(variants.iter().map(|it| it.faults[0].ticks));
+        assert_eq!(ticks, expected, "{vary}");
+    }
+}
+
+#[test]
+fn labels_name_the_profile_the_fault_and_the_omitted_verb() {
+    let chaos = vary::profile_detail(&decode("v=1&faults=chaos").unwrap());
+    assert!(chaos.ends_with("partitions, clogs, crashes"), "{chaos}");
+    assert_eq!(
+        plan_of("v=1&act=10.lie.0_20.step-down.0", "omit=none,step-down").title,
+        "How does omitting the step-down actions affect clients in a run with an ignored-fsync fault?"
+    );
+    let run = decode("v=1&act=100.kill.0_200.kill.1").unwrap();
+    let variants = vary::parse("200.start=2s,3s", &run).unwrap();
+    assert_eq!(
+        [&variants[0].label, &variants[1].label],
+        ["process kill at 2 s", "process kill at 2 s moved to 3 s"]
+    );
 }
 
 #[test]

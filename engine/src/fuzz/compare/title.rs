@@ -7,17 +7,27 @@ use crate::scenario::written::rule_of_key;
 use crate::scenario::{Run, Setting};
 
 /// Such as `How does changing the number of replicas affect clients in a run with a crash?`
-pub(super) fn title(original: &Run, variant: &Variant) -> String {
-    let scene = only_fault(original).filter(|_| variant.faults.is_empty());
-    let scene = scene.map_or(String::new(), |noun| format!(" in a run with a {noun}"));
-    format!(
-        "How does changing {} affect clients{scene}?",
-        varied(original, variant)
-    )
+pub(super) fn title(original: &Run, variants: &[Variant]) -> String {
+    let Variant {
+        faults, settings, ..
+    } = &variants[0];
+    let scene = only_fault(original).filter(|_| faults.is_empty());
+    let scene = scene.map_or(String::new(), |noun| {
+        let has_vowel = noun.starts_with(['a', 'e', 'i', 'o', 'u']);
+        format!(
+            " in a run with {} {noun}",
+            if has_vowel { "an" } else { "a" }
+        )
+    });
+    let only_omits = faults.is_empty() && settings.len() == 1 && !omitted(variants).is_empty();
+    let change = if only_omits { "omitting" } else { "changing" };
+    let varied = varied(original, variants);
+    format!("How does {change} {varied} affect clients{scene}?")
 }
 
 /// Such as `the number of replicas and packet loss`.
-pub(super) fn varied(original: &Run, variant: &Variant) -> String {
+pub(super) fn varied(original: &Run, variants: &[Variant]) -> String {
+    let variant = &variants[0];
     let of_faults = variant.faults.iter().map(|it| {
         let quantity = if it.quantity.is_length {
             "length"
@@ -29,7 +39,10 @@ pub(super) fn varied(original: &Run, variant: &Variant) -> String {
             name_of(original, &it.quantity.fault)
         )
     });
-    let of_settings = variant.settings.iter().map(|(key, _)| subject(key));
+    let of_settings = variant
+        .settings
+        .iter()
+        .map(|(key, _)| subject(key, variants));
     let mut subjects = Vec::from_iter(of_faults.chain(of_settings));
     let last = subjects.pop().unwrap_or_default();
     match subjects.is_empty() {
@@ -38,12 +51,24 @@ pub(super) fn varied(original: &Run, variant: &Variant) -> String {
     }
 }
 
-fn subject(key: &str) -> String {
+/// The verbs that any variant leaves out.
+fn omitted(variants: &[Variant]) -> Vec<&str> {
+    let mut verbs = Vec::new();
+    for verb in variants.iter().filter_map(Variant::omitted) {
+        if !verbs.contains(&verb) {
+            verbs.push(verb);
+        }
+    }
+    verbs
+}
+
+fn subject(key: &str, variants: &[Variant]) -> String {
     if let Some(rule) = rule_of_key(key) {
         return format!("the {} rule", rule.name());
     }
     match (key, Setting::from_name(key)) {
-        (OMIT, _) => "the actions".to_owned(),
+        (OMIT, _) if omitted(variants).is_empty() => "the actions".to_owned(),
+        (OMIT, _) => format!("the {} actions", omitted(variants).join(" or ")),
         ("faults", _) => "the fault profile".to_owned(),
         ("mutations", _) => "the disabled rules".to_owned(),
         ("partitions", _) => "the number of topic partitions".to_owned(),

@@ -5,14 +5,14 @@
 
 use vsr::mutation::Mutation;
 
-use super::faults::FaultValue;
+use super::faults::{FaultValue, share_unit};
 use crate::error::InputError;
 use crate::explain::edit::quantity::FaultQuantity;
 use crate::scenario::duration::{duration_text, ticks_per_unit};
 use crate::scenario::seeds::parse_range;
 use crate::scenario::written::{read_rule, rule_of_key};
 use crate::scenario::{
-    Run, Setting, Syntax, excerpt_for_error, millionths_to_text, suggest, url_keys,
+    Profile, Run, Setting, Syntax, excerpt_for_error, millionths_to_text, suggest, url_keys,
 };
 
 const VARIANTS_MAX: usize = 12;
@@ -141,17 +141,27 @@ pub(super) fn parse(text: &str, original: &Run) -> Result<Vec<Variant>, InputErr
             );
             return Err(InputError::new("vary", found, expected));
         }
+        let mut rows: Vec<Vec<String>> = Vec::new();
+        for item in &items {
+            let values = item.split(|c| c == '/' && !is_rule);
+            let values = Vec::from_iter(values.map(|it| it.trim().to_owned()));
+            if values.len() != keys.len() {
+                let names = Vec::from_iter(keys.iter().map(Key::name));
+                let expected = format!("one value for each of {}", names.join("/"));
+                return Err(InputError::new("vary", excerpt_for_error(item), expected));
+            }
+            rows.push(values);
+        }
+        for (column, key) in keys.iter().enumerate() {
+            if let Key::Fault(quantity) = key {
+                share_unit(quantity, rows.iter_mut().map(|row| &mut row[column]))?;
+            }
+        }
         for before in std::mem::take(&mut variants) {
-            for item in &items {
-                let values: Vec<&str> = item.split(|c| c == '/' && !is_rule).collect();
-                if values.len() != keys.len() {
-                    let names = Vec::from_iter(keys.iter().map(Key::name));
-                    let expected = format!("one value for each of {}", names.join("/"));
-                    return Err(InputError::new("vary", excerpt_for_error(item), expected));
-                }
+            for values in &rows {
                 let mut variant = before.clone();
                 for (key, value) in keys.iter().zip(values) {
-                    variant.push(key, value.trim(), original)?;
+                    variant.push(key, value, original)?;
                 }
                 variants.push(variant);
             }
@@ -323,16 +333,16 @@ pub(super) fn profile_detail(run: &Run) -> String {
         "{}% packet loss",
         millionths_to_text(network.loss_per_million * 100)
     );
-    for (rate, words) in [
-        (network.loss_per_million, &*loss),
-        (network.partition_per_million, "partitions"),
-        (network.clog_per_million, "clogs"),
-        (
-            faults.crash_per_million + faults.cluster_crash_per_million,
-            "crashes",
-        ),
+    // Chaos has its own injector, which uses none of the rates.
+    let is_chaos = faults.profile == Profile::Chaos;
+    let crash_rate = faults.crash_per_million + faults.cluster_crash_per_million;
+    for (occurs, words) in [
+        (network.loss_per_million > 0, &*loss),
+        (is_chaos || network.partition_per_million > 0, "partitions"),
+        (is_chaos || network.clog_per_million > 0, "clogs"),
+        (is_chaos || crash_rate > 0, "crashes"),
     ] {
-        if rate > 0 {
+        if occurs {
             detail += &format!(", {words}");
         }
     }
