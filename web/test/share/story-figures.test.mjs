@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { sentencesOf } from "../../pure/share/figure.js";
 import { sketchOf } from "../../pure/share/sketch.js";
+import { FORMER_LESSONS, isInCourse } from "../../pure/story/course.js";
 import { decisionAt } from "../../pure/story/playback.js";
 import { drawPoster } from "../../state/editor/draw-poster.js";
 import { FigureDraft } from "../../state/editor/figure-draft.js";
@@ -45,8 +46,11 @@ test("every quiz of a built-in story has its answer in a figure, and no decision
   assert.ok(quizzes > 100);
 });
 
-test("no step of a built-in story names a control that a figure lacks", () => {
-  const named = stories.flatMap(({ name, cards, broken, alternatives = [], questions }) => {
+test("outside the lessons, no step of a built-in story names a control that a figure lacks", () => {
+  // A lesson teaches the page and its tools, so it must name them.
+  const others = stories.filter((story) => !isInCourse(story) && !FORMER_LESSONS.includes(story.name));
+  assert.ok(others.length > 50);
+  const named = others.flatMap(({ name, cards, broken, alternatives = [], questions }) => {
     // The other outcomes follow only faults that a figure has no tools for.
     const outcomes = questions.flatMap((question) => question.outcomes.filter(({ pauses }) => pauses));
     const steps = [...cards, ...(broken?.cards ?? []), ...alternatives.flatMap((each) => each.cards), ...outcomes];

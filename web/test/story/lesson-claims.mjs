@@ -74,7 +74,7 @@ const CLAIMS = {
     "Read the disk, ask, repair": ({ drawn, of }) => [drawn === "RequestStartView StartView RequestPrepares RepairPrepare", /^(\d) \1 \1$/.test(of("head"))],
   },
   "your-seed": {
-    "Any number will do": noClaim,
+    "Pick a number": noClaim,
     "The simulator takes over": noClaim,
     "Your seed made this run": ({ picture, frame }) => [picture.startsWith(`Seed ${frame.seed}:`), picture.includes(frame.hash.slice(0, 8))],
     "The same seed, the same run": hasSameHash,

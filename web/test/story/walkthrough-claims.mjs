@@ -8,7 +8,7 @@ const BACKUPS = [1, 2];
 /** Instructions, questions and definitions. */
 const NO_CLAIM = new RegExp(
   [
-    "^(Start with|Now clog|Heal the links|Put R0|Write|Keep experimenting|To write on|Give each|Cut off|Clog the link)",
+    "^(Press|Now press|Write|Keep experimenting|To write on|Give each|Cut off|Clog the link)",
     "^(A partition splits|A clog holds|Moving to the next view)",
     "\\?$",
   ].join("|"),
