@@ -29,7 +29,13 @@ export function replayCardPicture(glue, { links, tick, read }) {
   const runs = links.map((link) => new glue.Playground(link));
   try {
     for (const run of runs) run.advance_ticks(tick);
-    return read(runs.map((run) => ({ ...sourceOf(run), selectGroup: (name) => run.select_group(name) })));
+    return read(
+      runs.map((run) => ({
+        ...sourceOf(run),
+        selectGroup: (name) => run.select_group(name),
+        moments: (from, kinds, { allGroups }) => run.moments(from, 2 ** 31, kinds.join(), allGroups),
+      })),
+    );
   } finally {
     for (const run of runs) run.free();
   }

@@ -5,8 +5,8 @@ import { nodeLabel } from "../stage/sides.js";
 import { shortTaskLabel } from "./text.js";
 
 /**
- * @import { Arrow, TickSchedule } from "../engine-types.js"
- * @import { Source } from "../share/pictures.js"
+ * @import { Arrow, Moment, TickSchedule } from "../engine-types.js"
+ * @typedef {import("../share/pictures.js").Source & { moments: (from: number, kinds: Moment["kind"][], options: { allGroups: boolean }) => Moment[] }} Source
  * @typedef {{ ticks: TickSchedule[], arrows: Arrow[] }} Run
  * @typedef {Map<string, string>} Draws by what each is for, in order
  * @typedef {{ subject: string, samples: string[][], verdict: string, differs: boolean }} Comparison samples: by run
@@ -43,15 +43,12 @@ export function readStreams(sources, names, tick) {
     const shared = new Set(seeds).size === 1 ? "same child seed" : "different child seed";
     return { name: `${name} stream`, seed: runs.length === 1 ? `child seed ${seeds[0].slice(0, DIGITS)}` : shared, ...comparison };
   });
-  const shown = names.map((name, index) => (isReseeded(childSeeds[index], childSeeds[0]) ? "Reseeded" : name));
+  const shown = names.map((name, index) => (isReseeded(sources[index]) ? "Reseeded" : name));
   return { title: `Three PRNG streams, ticks ${from} to ${tick}`, names: shown, streams };
 }
 
-/** Another seed would change them all. @param {Map<string, string>} seeds by stream @param {Map<string, string>} first */
-function isReseeded(seeds, first) {
-  const changed = [...seeds].filter(([name, seed]) => first.get(name) !== seed);
-  return changed.length > 0 && changed.length < seeds.size;
-}
+/** @param {Source} source */
+const isReseeded = (source) => source.moments(0, ["fault"], { allGroups: true }).some(({ act }) => act?.startsWith("luck."));
 
 /** @param {Run} run @returns {Draws} a packet's key is its number on its link */
 function delaysOf({ arrows }) {

@@ -19,7 +19,7 @@ import { subjectAt } from "./playback.js";
 
 /**
  * @import { Form } from "../figure/forms.js"
- * @import { Source as PictureSource } from "../share/pictures.js"
+ * @import { Source as PictureSource } from "../executor/streams.js"
  * @import { Telling } from "../types.js"
  */
 

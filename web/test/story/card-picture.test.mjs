@@ -101,3 +101,16 @@ test("a clip shows each card's picture", async () => {
   const shown = telling.cards.map(({ title }) => atCards.find(({ caption }) => caption.title === title).picture?.text);
   assert.deepEqual(shown, texts.slice(1));
 });
+
+test("of two compared runs, the one with the reseed action is called Reseeded", async () => {
+  for (const [show, act, names] of [
+    ["seed 211, this run", "luck.7.executor", ["Seed 211", "Reseeded"]],
+    ["this run, seed 211", "luck.7.executor", ["Reseeded", "Seed 211"]],
+    ["seed 211, this run", "reseed.7", ["Seed 211", "Reseeded"]],
+    ["seed 211, this run", "crash.2", ["Seed 211", "This run"]],
+  ]) {
+    const story = read(`# Streams\n\nTags: seed streams\n\nSettings: \`seed=211\`\n\n## Compare\n\n    20.${act}\n\nWait: tick 300\n\nShow: ${show}\n`);
+    const { texts } = await play(story);
+    assert.deepEqual(texts[1].match(/Seed 211|This run|Reseeded/g).slice(0, 2), names, `${show}: ${act}`);
+  }
+});
