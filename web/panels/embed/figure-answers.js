@@ -12,6 +12,7 @@ import { loadAnswers } from "../../state/find-run.js";
 import { branchOf } from "../../state/store.js";
 import { goToCard } from "../../state/story/moves.js";
 import { Panel, shared } from "../panel.js";
+import { invitedButtons } from "../story/invites.js";
 
 /** @import { State } from "../panel.js" */
 
@@ -55,8 +56,8 @@ export class FigureAnswers extends Panel {
   render() {
     const { caption } = this.state.story;
     const story = branchOf(this.state)?.telling;
-    const asked = caption?.told.isWaiting ? story?.cards[caption.told.number - 1] : caption?.told.outcome;
-    if (story && asked?.invites.length) return this.#actions(asked.invites, story);
+    const invited = caption ? invitedButtons(this.app, story, caption.told) : [];
+    if (invited.length > 0) return this.#actions(invited);
     const [first] = story?.alternatives ?? [];
     if (!story || !first) return nothing;
     const shown = caption?.told.number ?? 0;
@@ -72,12 +73,11 @@ export class FigureAnswers extends Panel {
     return html`<div role="group" aria-label="Answers" dir=${dir}>${buttons}</div>`;
   }
 
-  /** @param {import("../../pure/types.js").StoryCard["invites"]} invites @param {import("../../pure/types.js").Telling} story */
-  #actions(invites, story) {
-    const { audience } = this.app;
-    const { lang, dir } = languageOf(invites[0].text, story.language);
-    const buttons = invites.map(({ text, act }) => html`<button lang=${lang} @click=${() => audience.perform(act)}>${text}</button>`);
-    return html`<div role="group" aria-label="Actions" dir=${dir}>${buttons}</div>`;
+  /** @param {import("../story/card-source.js").CardButton[]} invited */
+  #actions(invited) {
+    const [{ kind, language }] = invited;
+    const buttons = invited.map(({ label, work }) => html`<button lang=${language?.lang ?? nothing} @click=${work}>${label}</button>`);
+    return html`<div role="group" aria-label=${kind === "choice" ? "Predictions" : "Actions"} dir=${language?.dir ?? nothing}>${buttons}</div>`;
   }
 
   /** @param {number} card @param {number} answer */

@@ -15,6 +15,7 @@ import { cardExercise } from "../../state/story/exercise.js";
 import { explain } from "../controls/term.js";
 import { InputControl, inputRoom } from "./card-input.js";
 import { CardSource, paragraphs, spacer, withMain } from "./card-source.js";
+import { invitedButtons } from "./invites.js";
 import { isLesson, kicker, lessonExits, placeButtons, slowerStartOffer } from "./lesson.js";
 import { proseOf } from "./prose.js";
 import { hasUnseenEnding } from "./seen-endings.js";
@@ -154,12 +155,6 @@ export class StoryContent extends CardSource {
     );
   }
 
-  /** The button takes the place of a tool that the reader had begun to use. @param {string} action */
-  #perform(action) {
-    this.app.tools.cancel();
-    return this.app.audience.perform(action);
-  }
-
   /**
    * @param {CaptionStep} step
    * @param {Told} told
@@ -190,14 +185,9 @@ export class StoryContent extends CardSource {
         { label: "Watch what happened", work: goOn },
         { label: "Try it yourself", work: () => audience.showCard(number) },
       ]);
-    const asked = isWaiting ? (story?.cards[number - 1]?.invites ?? []) : [];
+    const choices = invitedButtons(this.app, story, { number, isWaiting, outcome });
     // Neither prediction is the main button, which would suggest an answer.
-    if (isPrediction(asked)) return asked.map((button) => ({ label: button.text, work: () => audience.predict(button), kind: "choice" }));
-    const choices = [...asked, ...(outcome?.invites ?? [])].map(({ text, act }) => ({
-      label: text,
-      language: languageOf(text, story?.language),
-      work: () => this.#perform(act),
-    }));
+    if (choices[0]?.kind === "choice") return choices;
     if (choices.length > 0 && step !== "outcome") return withMain([...choices, ...back]);
     const clip = isLost && !isEmbed ? [{ label: "Save the clip", work: () => this.app.store.route.share("clip") }] : null;
     const exits = isLesson(story) && choices.length > 0 ? [] : next;
