@@ -93,6 +93,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   /** A figure shows it while its frame loads, and in print. Until then it is hidden, so that it is not downloaded early. */
   #poster = Object.assign(new Image(), { alt: "", loading: "lazy", onclick: () => this.#press(), onerror: () => this.#frame?.classList.remove("failed") });
   #progress = Object.assign(document.createElement("label"), { textContent: "Loading… " });
+  #retry = Object.assign(document.createElement("button"), { textContent: "Could not load. Retry", onclick: () => this.#press() });
   /** A figure gets a frame only within a screen of the viewport, so that a long article needs little memory. */
   #isNear = false;
   #nearness = new IntersectionObserver(
@@ -163,9 +164,11 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   }
 
   #press() {
+    const hasFocus = this.#root.activeElement === this.#retry;
     if (this.#frame?.matches(".failed")) this.#unload();
     this.#progress.firstChild?.replaceWith("Starting… ");
     this.#command({ type: "start" });
+    if (hasFocus) this.#frame?.focus();
   }
 
   /** The frame replaces the poster, unless a download has failed. */
@@ -177,7 +180,12 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
   #fail(reason, isDownload) {
     const { isConnected, complete, naturalWidth } = this.#poster;
     const keepsPoster = isDownload && isConnected && (!complete || naturalWidth > 0);
-    if (keepsPoster && this.#frame?.matches(".loading")) this.#frame.classList.add("failed");
+    if (keepsPoster && this.#frame?.matches(".loading")) {
+      const hasFocus = this.#root.activeElement === this.#frame;
+      this.#frame.classList.add("failed");
+      this.#root.append(this.#retry);
+      if (hasFocus) this.#retry.focus();
+    }
     this.#reveal();
     this.dispatchEvent(new CustomEvent("failed", { detail: { reason }, bubbles: true }));
   }
@@ -380,20 +388,26 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
     const size = height
       ? `height:${height}`
       : `aspect-ratio:5/3;max-height:520px;min-height:min(max(640px,100svh - 16px${phoneMax}),max(${this.#neededHeight}px,clamp(420px,1000px - 100vw,${phoneMax ? 600 : 520}px) + ${extras * 160}px))`;
+    // For a height in `cqw`, the box is the container, since a content security policy may block the style of the one around the element.
+    // A container has no width of its own.
+    const box = height.includes("cqw")
+      ? 'div{container-type:inline-size}:host::before{content:"";display:grid;grid-template-columns:minmax(0,700px)}'
+      : `:host{height:${height || "auto"}}`;
     // The grid keeps `aspect-ratio` from turning the minimum height into a minimum width of the host's column.
     const layout =
       this.#isUnclosed && this.innerHTML.trim()
         ? `iframe{${size}}`
-        : `:host{height:${height || "auto"};overflow:clip;break-inside:avoid}div{display:grid;grid-template-columns:minmax(0,1fr)}div::before{content:"";width:700px;min-width:100%;max-width:100%;${size}}iframe,img{position:absolute;inset:0;height:100%}slot{display:none}`;
+        : `${box}:host{overflow:clip;break-inside:avoid}div{display:grid;grid-template-columns:minmax(0,1fr)}div::before{content:"";width:700px;min-width:100%;max-width:100%;${size}}iframe,img{position:absolute;inset:0;height:100%}slot{display:none}`;
     // The mark stands where the slider or the pause button will.
     const place = this.#isOn("steps") ? "inset:auto 0 8px;text-align:center" : "inset:0 0 auto auto";
     // A native bar would be animated on the main thread, which the start needs.
     const dot = "appearance:none;width:1em;height:1em;border-radius:50%;overflow:clip;animation:pulse .6s infinite alternate";
     const progress = `label{position:absolute;${place};font:13px system-ui;pointer-events:none}progress{${dot}}@keyframes pulse{to{opacity:.2}}@media screen{.loading~label{display:block}}`;
+    const retry = "button{position:absolute;inset:auto 8px 8px auto;padding:6px 10px;font:13px system-ui}@media screen{.failed~button{display:block}}";
     // An SVG poster gets the whole box, since it has a layout for each width. A frame is transparent only if it has its element's colour scheme.
-    const figure = `iframe,img{color-scheme:${this.#applied.theme}}img{width:100%;object-fit:contain}img[src*=".svg"]{object-fit:fill}.loading{opacity:0}.failed{display:none}@media screen{[loading=lazy],iframe:not(.loading,.failed)~img{display:none}}@media print{img{color-scheme:light}iframe:has(~img){display:none}}`;
+    const figure = `iframe,img,button{color-scheme:${this.#applied.theme}}img{width:100%;object-fit:contain}img[src*=".svg"]{object-fit:fill}.loading{opacity:0}.failed{display:none}@media screen{[loading=lazy],iframe:not(.loading,.failed)~img{display:none}}@media print{img{color-scheme:light}iframe:has(~img){display:none}}`;
     this.#sheet.replaceSync(
-      `:host{display:block;position:relative;width:${length("width") || "100%"};max-width:100%}:host([hidden]),label{display:none}iframe{display:block;width:100%;border:0;border-radius:8px}slot[name]{display:block;position:absolute;bottom:0;background:Canvas}${layout}${isFigure ? figure + progress : ""}`,
+      `:host{display:block;position:relative;width:${length("width") || "100%"};max-width:100%}:host([hidden]),label,button{display:none}iframe{display:block;width:100%;border:0;border-radius:8px}slot[name]{display:block;position:absolute;bottom:0;background:Canvas}${layout}${isFigure ? figure + progress + retry : ""}`,
     );
   }
 

@@ -4,7 +4,7 @@ import { html } from "lit";
 import { AsyncDirective, directive } from "lit/async-directive.js";
 import { reloadPage } from "../browser/address.js";
 import { rendering } from "../browser/translation.js";
-import { onDemand } from "../pure/on-demand.js";
+import { failureListeners, onDemand } from "../pure/on-demand.js";
 
 /**
  * Call it once, at module level: `const legend = lazy("the legend", () => import("./legend.js"))`. In a template,
@@ -76,5 +76,7 @@ export function lazy(name, load) {
  * @param {() => void} retry
  */
 export function loadFailure(error, retry) {
-  return html`${/** @type {Error} */ (error).message} <button @click=${retry}>Retry</button> <button @click=${reloadPage}>Reload</button>`;
+  const { message } = /** @type {Error} */ (error);
+  for (const listener of failureListeners) listener(message);
+  return html`${message} <button @click=${retry}>Retry</button> <button @click=${reloadPage}>Reload</button>`;
 }

@@ -3,7 +3,7 @@
 /** Imports that are pending or have succeeded, by chunk, so that none is evaluated twice. @type {Map<string, Promise<any>>} */
 const imports = new Map();
 let attempts = 0;
-/** They hear the message of each failed download. @type {Set<(message: string) => void>} */
+/** They hear the message of a failed download whenever a view shows it. Other failures are optional, or are tried again. @type {Set<(message: string) => void>} */
 export const failureListeners = new Set();
 
 /**
@@ -24,8 +24,6 @@ export async function onDemand(name, load) {
   } catch (cause) {
     imports.delete(chunk);
     await globalThis.recoverFromRedeploy?.();
-    const message = `Could not load ${name}. Check your connection and try again, or reload the page.`;
-    for (const listener of failureListeners) listener(message);
-    throw new Error(message, { cause });
+    throw new Error(`Could not load ${name}. Check your connection and try again, or reload the page.`, { cause });
   }
 }

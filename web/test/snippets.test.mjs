@@ -56,3 +56,11 @@ test("in Markdown, the caption stays the text of the link to the run", () => {
   assert.equal(image?.children?.map(({ content }) => content).join(""), embed.caption);
   assert.match(markdown.render(codeFor("image-markdown", embed)), /^<p><a href="https:\/\/example.org\/a%29\/#v=1"><img src="vsr-7-0.png" [^<]*><\/a><\/p>/);
 });
+
+test("every iframe takes the height for a narrow column", () => {
+  const fluidHeight = "clamp(420px, 900px - 50cqw, 700px)";
+  for (const kind of KINDS) {
+    const code = codeFor(kind, { ...FIGURE, fluidHeight });
+    assert.ok(code.includes(fluidHeight) && code.includes("inline-size"), kind);
+  }
+});

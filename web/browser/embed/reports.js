@@ -112,7 +112,11 @@ export function reportFailures({ store }, isDrawing) {
     }
     known = reason;
   });
-  failureListeners.add((reason) => {
-    if (isDrawing()) report({ type: "failed", reason, isDownload: true });
-  });
+  const reportView = (/** @type {string} */ reason) => {
+    if (!isDrawing()) return;
+    // A view shows its error again on every render.
+    failureListeners.delete(reportView);
+    report({ type: "failed", reason, isDownload: true });
+  };
+  failureListeners.add(reportView);
 }

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { packStory } from "../../pure/story/url.js";
 import { expect, poll } from "../expect.mjs";
 import { idle, openEmbedTab, openHost, pressPlay, replica } from "../host-page.mjs";
 import { Person } from "../person.mjs";
@@ -75,6 +76,18 @@ test("on a phone, Share's three views fit, and a swipe over Messages scrolls the
     await swipe(page, lanes);
     await close();
   }
+});
+
+test("a story's code has one height, however many views it has", async () => {
+  const author = await Person.calm(host.site);
+  const story = "# Mine\n\n## R0 crashes\n\n    20.crash.0\n";
+  await author.open(`v=1&do=20.crash.0&text=${await packStory(story)}`);
+  const code = await openEmbedTab(author.page);
+  for (const name of ["Logs", "Messages"]) await author.page.getByRole("checkbox", { name }).check();
+  await poll(code).toMatch(/<vsr-playground [^>]*show="cluster messages logs".*R0 crashes/s);
+  const text = await code();
+  assert.doesNotMatch(text, /cqw/);
+  await author.close();
 });
 
 test("on a phone, a view that does not fit leaves the swipe to the post, and scrolls by buttons", async () => {

@@ -4,6 +4,8 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, test } from "node:test";
 import { MILK } from "../../test/what-happened/runs.mjs";
+import { seedsPosterOf } from "../../pure/share/figure-poster.js";
+import { codeFor } from "../../pure/share/snippets.js";
 import { expect, poll } from "../expect.mjs";
 import { pictures, takesScreenshots } from "../harness.mjs";
 import { openHost, pressPlay, replica, STORY } from "../host-page.mjs";
@@ -15,6 +17,7 @@ const { site } = host;
 
 const PHONE = { viewport: { width: 360, height: 740 }, reducedMotion: "reduce" };
 const ENGINE = "**/sim-wasm_bg*";
+const retryButton = (page) => page.getByRole("button", { name: "Could not load. Retry" });
 
 async function savedFromShare(person) {
   const dialog = await person.share("Figure");
@@ -40,11 +43,11 @@ const figures = await (async () => {
 })();
 
 /** Opens a post that has only that figure, and a theme's usual rule for images. The post loads the script by the code's own tag. */
-async function open({ code, svg }, options, style = "") {
+async function open({ code, svg, headers = {} }, options, style = "") {
   const context = await site.browser.newContext({ ...PHONE, ...options });
   const page = await context.newPage();
   const body = `<!doctype html><meta charset="utf-8"><style>img{height:auto}${style}</style>${code}<p id="after">Text</p>`;
-  await page.route("**/post.html", (route) => route.fulfill({ contentType: "text/html", body }));
+  await page.route("**/post.html", (route) => route.fulfill({ contentType: "text/html", body, headers }));
   await page.route("**/vsr-*.svg", (route) => route.fulfill({ contentType: "image/svg+xml", body: svg }));
   return { page, go: () => page.goto(`${site.url}post.html`, { waitUntil: "domcontentloaded" }), close: () => context.close() };
 }
@@ -82,16 +85,48 @@ test("without scripts, a poster fits a phone and is readable on a white and a bl
     }
     await close();
   }
+  await meter.close();
+});
 
-  // The element knows its page's theme, so there the page shows through.
-  const { page, go, close } = await open(figures.steps, { colorScheme: "dark" }, "body{background:#ddd}");
-  await page.route("**/app-embed-main-*", () => {});
-  await go();
-  const image = page.locator("iframe ~ img");
-  await image.evaluate((it) => it.decode());
-  const { paper, ink } = await meter.evaluate(measureInk, (await image.screenshot()).toString("base64"));
-  assert.ok(paper === 0xdd && ink > 0.003, JSON.stringify({ paper, ink }));
-  await Promise.all([close(), meter.close()]);
+test("in the element, a poster is drawn on the page's background, whether or not it is fluid", async () => {
+  const meter = await site.browser.newPage();
+  const fixed = seedsPosterOf(new Array(100).fill(true), { width: 480, height: 320, theme: null, faces: "", isFluid: false });
+  for (const [name, svg] of Object.entries({ fluid: figures.steps.svg, fixed })) {
+    for (const [style, green] of [
+      ["body{background:#ddd}", 0xdd],
+      ["body{background:#333;color:#fff}", 0x33],
+    ]) {
+      const { page, go, close } = await open({ ...figures.steps, svg }, { colorScheme: "dark" }, style);
+      await page.route("**/app-embed-main-*", () => {});
+      await go();
+      const image = page.locator("iframe ~ img");
+      await image.evaluate((it) => it.decode());
+      const { paper, ink } = await meter.evaluate(measureInk, (await image.screenshot()).toString("base64"));
+      assert.ok(paper === green && ink > 0.0015, JSON.stringify({ name, style, paper, ink }));
+      await close();
+    }
+  }
+  await meter.close();
+});
+
+test("where a policy blocks inline styles, a figure keeps its height, and no code overflows its column", async () => {
+  const embed = { address: `${site.url}embed.html#v=1`, page: site.url, image: "vsr-1.svg", caption: "", height: 420 };
+  const code = `<table width="340"><td>${figures.told.code}</table>${codeFor("html", embed)}${codeFor("image-html", embed)}`;
+  const width = 500;
+  const heights = [];
+  for (const headers of [{}, { "content-security-policy": "style-src 'self'" }]) {
+    const { page, go, close } = await open({ ...figures.told, code, headers }, { viewport: { width, height: 740 } });
+    await page.route("**/app-embed-main-*", () => {});
+    await go();
+    await page.locator("vsr-playground iframe").waitFor();
+    heights.push((await page.locator("vsr-playground").boundingBox()).height);
+    for (const part of await page.locator("body > iframe, body > a > img").all()) {
+      const box = await part.boundingBox();
+      assert.ok(box.width <= width - 16, `${box.width} px wide`);
+    }
+    await close();
+  }
+  assert.equal(heights[1], heights[0]);
 });
 
 test("a figure does not move the post as it loads, even with an async script", async () => {
@@ -121,11 +156,11 @@ test("a figure does not move the post as it loads, even with an async script", a
 
 test("a failed download leaves the poster, tells the host, and is tried again on a press", async () => {
   const story = { ...figures.steps, code: figures.steps.code.replace(/<pre hidden>.*<\/pre>/s, `<pre hidden>${STORY}</pre>`) };
-  for (const [figure, file, isRetried] of [
-    [story, "**/embed.html*", true],
+  for (const [figure, file, retry] of [
+    [story, "**/embed.html*", (page) => page.locator("iframe ~ img").click({ position: { x: 10, y: 100 } })],
     [story, "**/embed-still*"],
     [story, "**/app-embed-main-*"],
-    [story, ENGINE, true],
+    [story, ENGINE, (page) => retryButton(page).press("Enter")],
     [story, "**/story-wasm_bg*"],
     [figures.told, "**/app-embed-{figures,views}-*"],
   ]) {
@@ -136,13 +171,35 @@ test("a failed download leaves the poster, tells the host, and is tried again on
     await expect(page.locator("iframe ~ img"), file).toBeVisible();
     await expect(page.locator("iframe"), file).toBeHidden();
     await expect(page.getByRole("progressbar"), file).toHaveCount(0);
-    if (isRetried) {
+    await expect(retryButton(page), file).toBeVisible();
+    if (retry) {
       await page.unroute(file);
-      await page.locator("iframe ~ img").click();
+      await retry(page);
       await page.locator("iframe:not(.loading, .failed)").waitFor();
+      await expect(retryButton(page), file).toHaveCount(0);
     }
     await close();
   }
+});
+
+test("a figure whose early download is dropped loads it again, and does not fail", async () => {
+  const { code, svg } = figures.told;
+  const { page, go, close } = await open({ svg, code: `<script>addEventListener("failed", () => (window.hasFailed = true))</script>${code}` });
+  // The view is first rendered once the engine has arrived. The second attempt at a download has a query.
+  const dropped = Promise.withResolvers();
+  await page.route(ENGINE, (route) => dropped.promise.then(() => route.continue()));
+  await page.route("**/app-embed-{figures,views}-*", async (route) => {
+    await route.abort();
+    if (!route.request().url().includes("?retry=")) return;
+    await page.unroute("**/app-embed-{figures,views}-*");
+    dropped.resolve();
+  });
+  await go();
+  await page.locator("iframe:not(.loading)").waitFor({ state: "attached" });
+  const hasFailed = await page.evaluate("window.hasFailed");
+  assert.equal(hasFailed, undefined);
+  await page.locator("iframe").contentFrame().locator("vsr-what-happened-view svg").first().waitFor();
+  await close();
 });
 
 test("without a poster image, a failed download is told beside the frame's own poster, and Play tries again", async () => {

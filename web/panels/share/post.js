@@ -144,6 +144,8 @@ export class Post extends Panel {
     const isTall =
       this.#views.length > 1 || this.#views.some((view) => view === "executor" || VIEWS[view].hidesRun) || this.state.story.caption?.step === "challenge";
     const height = this.#height ?? (isTall ? HEIGHT.combined : HEIGHT.usual);
+    // A story fits on one screen, whatever its views.
+    const isStacked = this.#height === null && this.#views.length >= STACKED.views && !branchOf(this.state)?.telling;
     const preview = fragmentForm(address);
     const embed = {
       ...frameSource(address),
@@ -151,7 +153,7 @@ export class Post extends Panel {
       image: imageName(this.state, "png"),
       caption: this.#caption,
       height,
-      ...(this.#height === null && this.#views.length >= STACKED.views && { fluidHeight: stackedHeight(this.#views.length, height) }),
+      ...(isStacked && { fluidHeight: stackedHeight(this.#views.length, height) }),
     };
     const story = this.#ownStory;
     const format = story && STORY_FORMATS[this.#kind];

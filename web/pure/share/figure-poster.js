@@ -48,7 +48,7 @@ const STACKED_WIDTH = 560;
 const THEMES = "@media (prefers-color-scheme:dark){.light{display:none}.dark{display:inline}}";
 /** An image cannot see the page behind it, so it has a background. The element names its page's theme in the URL, as `#on-dark`, to drop that. */
 const BACKGROUNDS = { light: PALETTES.light.sheet, dark: PALETTES.dark.stage };
-const CLEAR = "#on-light:target~.light,#on-dark:target~.dark{display:none}";
+const CLEAR = "#on-light:target+.light,#on-dark:target+.dark{display:none}";
 /** A box of another shape has margins around the view box. */
 const EVERYWHERE = { x: -10_000, y: -10_000, width: 20_000, height: 20_000 };
 

@@ -32,6 +32,8 @@ export const FILE_KINDS = {
 };
 
 const STYLE = "border:0;border-radius:8px";
+/** Where a content security policy blocks that style, the default border would make the frame wider than its column. */
+const NO_BORDER = 'frameborder="0"';
 /** Makes `cqw` refer to the post's column. A container has no width of its own. */
 export const CONTAINER = { "container-type": "inline-size", width: "100%" };
 
@@ -84,14 +86,15 @@ export function codeFor(kind, { address, isOwnCopy = false, page, image, caption
   const name = caption.trim() || "VSR Playground";
   const [href, title, text] = [escaped(page), escaped(name), inline(name)];
   const frame = `${frameAttributes(address, isOwnCopy)} title="${title}" width="100%" height="${height}"`;
-  const contained = (/** @type {string} */ iframe) => (fluidHeight ? `<div${styleAttribute(kind, CONTAINER)}>${iframe}</div>` : iframe);
+  const inContainer = (/** @type {string} */ iframe) => `<div${styleAttribute(kind, CONTAINER)}>${iframe}</div>`;
+  const contained = (/** @type {string} */ iframe) => (fluidHeight ? inContainer(iframe) : iframe);
   switch (kind) {
     case "url":
       return address;
     case "image-markdown":
       return `[![${text}](${image})](${page.replaceAll("(", "%28").replaceAll(")", "%29")})`;
     case "image-html":
-      return `<a href="${href}"><img src="${escaped(image)}" alt="${title}" width="600" style="max-width:100%"></a>`;
+      return `<a href="${href}"><img src="${escaped(image)}" alt="${title}" width="100%" style="max-width:600px"></a>`;
     case "element":
     case "vue": {
       // Private parameters become attributes too, since earlier copies refuse them in `link`.
@@ -102,18 +105,20 @@ export function codeFor(kind, { address, isOwnCopy = false, page, image, caption
     }
     case "mdx": {
       const more = fluidHeight ? `, height: "${fluidHeight}"` : "";
-      return withLink(contained(`<iframe ${frame} style={{ border: 0, borderRadius: 8${more} }} allow="clipboard-write" />`), href, text);
+      return withLink(contained(`<iframe ${frame} frameBorder="0" style={{ border: 0, borderRadius: 8${more} }} allow="clipboard-write" />`), href, text);
     }
     case "hugo": {
       const hugoTitle = '{{ .Get "title" | htmlUnescape }}';
-      const template = `<iframe src="{{ .Get "src" | safeURL }}" title="${hugoTitle}" width="100%" height="{{ .Get "height" }}" style="${STYLE}" allow="clipboard-write"></iframe>`;
+      const style = `${STYLE}{{ with .Get "fluid" }};height:{{ . | safeCSS }}{{ end }}`;
+      const template = `<iframe src="{{ .Get "src" | safeURL }}" title="${hugoTitle}" width="100%" height="{{ .Get "height" }}" ${NO_BORDER} style="${style}" allow="clipboard-write"></iframe>`;
       // Posts written for an earlier version of the shortcode pass no `href`.
-      const shortcode = withLink(template, '{{ or (.Get "href") (.Get "src") | safeURL }}', hugoTitle);
-      return `${shortcode}\n\n{{< vsr src=${quoted(address)} href=${quoted(page)} title=${quoted(name)} height="${height}" >}}`;
+      const shortcode = withLink(inContainer(template), '{{ or (.Get "href") (.Get "src") | safeURL }}', hugoTitle);
+      const more = fluidHeight ? ` fluid="${fluidHeight}"` : "";
+      return `${shortcode}\n\n{{< vsr src=${quoted(address)} href=${quoted(page)} title=${quoted(name)} height="${height}"${more} >}}`;
     }
     default: {
       const more = fluidHeight ? `;height:${fluidHeight}` : "";
-      return withLink(contained(`<iframe ${frame} style="${STYLE}${more}" allow="clipboard-write"></iframe>`), href, text);
+      return withLink(contained(`<iframe ${frame} ${NO_BORDER} style="${STYLE}${more}" allow="clipboard-write"></iframe>`), href, text);
     }
   }
 }
