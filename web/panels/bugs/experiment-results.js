@@ -246,7 +246,7 @@ export class Results extends Panel {
     const other = stalls.with_pauses && { ...request, base: runOf(stalls.with_pauses.link), vary: stalls.with_pauses.vary };
     const button =
       other && html`<button @click=${() => (isEmbed ? this.#experimenter.start(other) : openReady(this.app, { request: other }))}>Compare with pauses</button>`;
-    return html`<p class="assumption small">${stalls.assumption} ${button ?? nothing}</p>`;
+    return html`<p class="assumption small">${stalls.assumption} ${button ?? nothing} ${stalls.with_pauses?.replaced}</p>`;
   }
 
   /** On the page, the task has the title and the progress. @param {ExperimentState} state */

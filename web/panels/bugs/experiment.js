@@ -3,7 +3,7 @@
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { isEmbed } from "../../browser/host.js";
-import { SEEDS_DEFAULT } from "../../pure/analysis/experiment.js";
+import { SEEDS_DEFAULT, valuesFromForm } from "../../pure/analysis/experiment.js";
 import { suggestedValues, varyGroups } from "../../pure/analysis/experiment-choices.js";
 import { progressText } from "../../pure/analysis/experiment-text.js";
 import { findReady, READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
@@ -204,8 +204,9 @@ export class ExperimentView extends Task {
     const option = (/** @type {string} */ key, /** @type {string} */ text) => html`<option value=${key} .selected=${live(key === chosen)}>${text}</option>`;
     const isListed = chosen === "" || groups.some(([, choices]) => choices.some(({ key }) => key === chosen));
     const isFault = (/** @type {string} */ wanted) => this.#faults.choices.some(({ key }) => key === wanted);
-    const isTimed = isFault(chosen) || this.#settings.some(({ key, unit }) => key === chosen && unit === "ticks");
-    const hasBareTicks = isTimed && /(^|,)\s*[1-9]\d*\s*(,|$)/.test(form.values[valuesName]);
+    // Only a URL joins keys with a slash, and their values keep its syntax.
+    const isTimed = chosen.includes("/") ? /(^|\/)\d/.test(chosen) : this.#settings.some(({ key, unit }) => key === chosen && unit === "ticks");
+    const hasBareTicks = isTimed && /(^|[,/])\s*[1-9]\d*\s*([,/]|$)/.test(form.values[valuesName]);
     const choose = async (/** @type {Event} */ event) => {
       const key = /** @type {HTMLSelectElement} */ (event.target).value;
       form.fill({ [name]: key, [valuesName]: suggestedValues(key, this.#settings) });
@@ -227,7 +228,10 @@ export class ExperimentView extends Task {
     this.app.store.takeOver();
     const form = this.#form;
     const { key, values, secondKey, secondValues, seeds } = form.values;
-    const axis = (/** @type {string} */ name, /** @type {string} */ list) => `${name}=${list.trim().replace(/\s*,\s*/g, ",")}`;
+    const axis = (/** @type {string} */ name, /** @type {string} */ list) =>
+      `${name}=${valuesFromForm(name, list)
+        .trim()
+        .replace(/\s*,\s*/g, ",")}`;
     const [ticks, threshold] = [form.ticks("length"), form.ticks("threshold")].map((time) => (time === null ? "" : durationText(time).replace(" ", "")));
     form.fill({ distribution: "" });
     void this.#experimenter.start({

@@ -1,5 +1,6 @@
 /** The rows of More…: the engine's tools, and the faults that have no single target. */
 
+import { primaryOf } from "../../pure/faults.js";
 import { regionActions } from "../../pure/stage/regions.js";
 import { controlName } from "../../pure/stage/tools.js";
 import { mayEdit } from "../../state/store.js";
@@ -89,8 +90,7 @@ export function faultsOf(app, frame) {
     ...row("Cluster", "fail-region", label, hint, () => commands.act(act)),
     key: `region ${region.name}`,
   }));
-  const primary = frame.replicas.find(({ up, primary: isPrimary, status }) => up && isPrimary && status === "normal");
-  const stepDown = () => (primary ? commands.act(`step-down.${primary.id}`) : store.notices.notify("There is no primary at the moment."));
+  const stepDown = () => commands.act(`step-down.${primaryOf(frame)}`);
   const beginRolling = () => {
     tools.arm("kill");
     store.notices.notify(`${ROLLING_HINT}.`);

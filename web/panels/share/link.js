@@ -5,6 +5,7 @@ import { copyText, copyWhenReady } from "../../browser/clipboard.js";
 import { save } from "../../browser/picture-files.js";
 import { puzzleUrl } from "../../browser/puzzle.js";
 import { shareUrl } from "../../browser/share-url.js";
+import { experimentMarkdown } from "../../pure/analysis/experiment-markdown.js";
 import { countText, secondsText } from "../../pure/format.js";
 import { SCREENS } from "../../pure/routes.js";
 import { whatHappenedMarkdown } from "../../pure/share/markdown.js";
@@ -17,7 +18,7 @@ import { branchOf } from "../../state/store.js";
 import { untilToShare } from "../../state/what-happened/arrivals.js";
 import "../editor/authoring.js";
 import { Panel, shared } from "../panel.js";
-import { draftNote } from "./note-field.js";
+import { draftNote, shownExperiment } from "./note-field.js";
 import "./public-address.js";
 
 /**
@@ -115,8 +116,12 @@ export class ShareLink extends Panel {
     return SCREENS[this.state.route.screen].hasRun;
   }
 
+  get #takesNote() {
+    return this.#hasRun || shownExperiment(this.state) !== null;
+  }
+
   get #note() {
-    return this.#hasRun ? draftNote(this.state) : "";
+    return this.#takesNote ? draftNote(this.state) : "";
   }
 
   get #field() {
@@ -134,12 +139,12 @@ export class ShareLink extends Panel {
     const button = (/** @type {string} */ label, /** @type {() => unknown} */ onClick) =>
       html`<button ?disabled=${isRefused} @click=${onClick}>${label}</button>`;
     return html`${isOfScreen && run.shown.tick > 0 ? this.#startField() : nothing}
-      ${this.#hasRun ? noteField : nothing}
+      ${this.#takesNote ? noteField : nothing}
       <p class="soft">This URL ${this.#purpose()}</p>
       <textarea readonly aria-label="URL" .value=${this.#url} @focus=${() => this.#field.select()}></textarea>
       <div class="row">
         <button class="main" ?disabled=${isRefused} @click=${this.#copy}>Copy URL</button>
-        ${isOfScreen ? button("Copy as Markdown", this.#copyMarkdown) : nothing}
+        ${isOfScreen || shownExperiment(this.state)?.done ? button("Copy as Markdown", this.#copyMarkdown) : nothing}
         ${"share" in navigator ? button("Send to an app…", this.#send) : nothing}
         ${this.#hasRun ? button("Save as a file", this.#save) : nothing}
         <span class="soft num">${countText(this.#url.length)} characters</span>
@@ -208,8 +213,11 @@ export class ShareLink extends Panel {
 
   async #copyMarkdown() {
     const [url, note] = [this.#url, this.#note];
-    const markdown = this.app.whatHappened.current().then((result) => whatHappenedMarkdown(result, url, note));
-    this.#say("Replaying the run…");
+    const results = shownExperiment(this.state);
+    const markdown = results
+      ? Promise.resolve(experimentMarkdown(results, { url, note, measure: this.state.jobs.forms.experiment?.distribution }))
+      : this.app.whatHappened.current().then((result) => whatHappenedMarkdown(result, url, note));
+    this.#say(results ? "" : "Replaying the run…");
     try {
       if (await copyWhenReady(markdown, this.renderRoot)) return this.#say("Copied as Markdown.");
       this.#say(DENIED, await markdown);

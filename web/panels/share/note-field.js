@@ -1,4 +1,4 @@
-/** The field in Share for the sender's note. A note that came with the run is passed on only if the visitor asks. */
+/** The field in Share, and under the results of Compare, for the sender's note. A note that came with the run is passed on only if the visitor asks. */
 
 import { css, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
@@ -8,11 +8,17 @@ import { Panel, shared } from "../panel.js";
 
 /** @import { State } from "../panel.js" */
 
-/** By run, so that closing Share to add an action loses no text. @type {Map<number | undefined, string>} */
+/** By run, so that closing Share to add an action loses no text. @type {Map<number | "experiment" | undefined, string>} */
 const drafts = new Map();
 
-/** @param {State} state @returns {string} the visitor's note for the shown run, even one that is too long */
-export const draftNote = (state) => cleanNote(drafts.get(branchOf(state)?.run) ?? "");
+/** @param {Readonly<State>} state @returns the results of Compare, while they are on screen */
+export const shownExperiment = ({ route, jobs }) => (route.screen === "bugs" && route.task === "experiment" ? jobs.experimentState : null);
+
+/** Results have a draft of their own, because opening one of their runs changes the shown run. @param {Readonly<State>} state */
+const draftKey = (state) => (shownExperiment(state) ? "experiment" : branchOf(state)?.run);
+
+/** @param {State} state @returns {string} the visitor's note for the shown run or results, even one that is too long */
+export const draftNote = (state) => cleanNote(drafts.get(draftKey(state)) ?? "");
 
 /** Fires `note` when the note changes. */
 export class NoteField extends Panel {
@@ -45,7 +51,7 @@ export class NoteField extends Panel {
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
-    return [branchOf(state)?.run, state.senderNote];
+    return [draftKey(state), state.senderNote];
   }
 
   /** @override */
@@ -61,7 +67,7 @@ export class NoteField extends Panel {
           placeholder="Optional: what should the recipient look at?"
           aria-describedby="hint refusal"
           aria-invalid=${isTooLong}
-          .value=${live(drafts.get(branchOf(this.state)?.run) ?? "")}
+          .value=${live(drafts.get(draftKey(this.state)) ?? "")}
           @input=${() => this.#change(this.#field.value)}
         />
       </label>
@@ -83,12 +89,12 @@ export class NoteField extends Panel {
       this.#change(senderNote);
       this.focus();
     };
-    return html`The sender’s note is not in this URL. <button @click=${include}>Include it</button>`;
+    return html`The sender’s note is not passed on. <button @click=${include}>Include it</button>`;
   }
 
   /** @param {string} text */
   #change(text) {
-    drafts.set(branchOf(this.state)?.run, text);
+    drafts.set(draftKey(this.state), text);
     this.requestUpdate();
     this.dispatchEvent(new Event("note"));
   }

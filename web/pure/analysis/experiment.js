@@ -1,5 +1,6 @@
 /** Converts an experiment request to URL parameters and a CLI command. The engine parses the fields' text. */
 
+import { durationText } from "../format.js";
 import { runOf } from "../link.js";
 
 /**
@@ -13,6 +14,28 @@ import { runOf } from "../link.js";
 
 export const EXPERIMENT_KEYS = ["vary", "seeds", "ticks", "threshold", "base", "measure"];
 export const SEEDS_DEFAULT = "200";
+
+/** A number, and its unit if it has one. */
+const TIME = /(\d*\.?\d+)(\s*(?!forever)[a-z]+)?/gi;
+
+/**
+ * Gives a unit to the bare numbers among a fault's values, unless the engine gives them that of the last value.
+ * @param {string} key
+ * @param {string} values which may go on with `;` and another setting
+ * @param {(number: string) => string} withUnit
+ */
+function withUnits(key, values, withUnit) {
+  if (!/^\s*\d[^/]*$/.test(key)) return values;
+  return values.replace(/^[^;&]*/, (list) =>
+    [...list.matchAll(TIME)].at(-1)?.[2] ? list : list.replace(TIME, (time, number, unit) => (unit ? time : withUnit(number))),
+  );
+}
+
+/** A bare number for a fault is seconds in the form. @param {string} key @param {string} values */
+export const valuesFromForm = (key, values) => withUnits(key, values, (seconds) => `${seconds}s`);
+
+/** A bare number for a fault is ticks in a URL. @param {string} key @param {string} values */
+export const valuesForForm = (key, values) => withUnits(key, values, (ticks) => (ticks.includes(".") ? ticks : durationText(Number(ticks))));
 
 /**
  * @param {ExperimentRequest} request

@@ -157,7 +157,7 @@ export function survivalText(survival, passed, actions) {
   const sentences = [
     `${counted(passed, "seed")} ${ordeal}, with ${work} in total.`,
     idle > 0 && idle < passed && `In ${counted(idle, "seed")}, no request was answered, so no write was acknowledged.`,
-    idle === passed && "No request was answered, so no write was acknowledged or checked. Send a write, or raise the load in Settings.",
+    idle === passed && "No request was answered, so no write was acknowledged or checked. Send a write, then fuzz again.",
     hasSkipped && `An action was impossible at its time, and skipped, in ${counted(skipped_actions, "case")}.`,
     seeds_with_loss > 0 && `In ${counted(seeds_with_loss, "seed")}, faults destroyed every copy of an acknowledged op.`,
     seeds_stalled > 0 && `${counted(seeds_stalled, "seed")} ended in an expected stall.`,

@@ -1,5 +1,6 @@
 /** Runs an experiment in workers, without changing the shown run. An engine in the page summarises what they measure. */
 
+import { valuesForForm } from "../../pure/analysis/experiment.js";
 import { durationText } from "../../pure/format.js";
 import { runOf } from "../../pure/link.js";
 import { Engine } from "../../sim/engine.js";
@@ -32,7 +33,15 @@ const asInForm = (time) => (/^\s*\d+\s*$/.test(time) ? durationText(Number(time)
 /** @param {ExperimentRequest} request @returns {Record<string, string>} the form's fields. A third setting stays in the second's values */
 function fieldsOf({ vary, seeds, ticks, threshold = "" }) {
   const [, key = "", values = "", secondKey = "", secondValues = ""] = /^([^=]*)=?([^;]*);?([^=]*)=?(.*)$/s.exec(vary) ?? [];
-  return { key, values, secondKey, secondValues, seeds, length: asInForm(ticks), threshold: asInForm(threshold) };
+  return {
+    key,
+    values: valuesForForm(key, values),
+    secondKey,
+    secondValues: valuesForForm(secondKey, secondValues),
+    seeds,
+    length: asInForm(ticks),
+    threshold: asInForm(threshold),
+  };
 }
 
 export class Experimenter {

@@ -53,7 +53,10 @@ test("seeds in which nothing was written say so, and random faults come with loa
   useFakeWorkers(t);
   const app = await openPage("v=1&load=0&own-client=yes&at=100");
   const summary = ({ survival, done }) => survivalText(survival, done, 0);
-  assert.match(summary(await fuzz(app, "here", 2)), /0 replies in total\. No request was answered, so no write was acknowledged/);
+  assert.match(
+    summary(await fuzz(app, "here", 2)),
+    /0 replies in total\. No request was answered, so no write was acknowledged or checked\. Send a write, then/,
+  );
   assert.doesNotMatch(summary(await fuzz(app, "storm", 2)), /no write was acknowledged/);
 });
 

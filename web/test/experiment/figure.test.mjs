@@ -44,7 +44,8 @@ test("a figure of throughput names its unit, its variants and its runs, and one 
     words.join(" "),
     /^Throughput by fault profile .*Heavy faults .*10% packet loss.*per second \(higher is better\).*40\ss, with 3 seeds.*3\sreplicas/,
   );
-  assert.match(posterWords(`${experiment}&measure=availability&threshold=700ms`).join(" "), /more than 700\sms/);
+  for (const measure of ["availability", "latency_p50", "latency_p99"])
+    assert.match(posterWords(`${experiment}&ticks=300&measure=${measure}&threshold=700ms`).join(" "), /more than 700\sms/);
 });
 
 test("a picture's totals explain the errors that the workload provokes", () => {

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { compareCommand, parseExperiment, writeExperiment } from "../../pure/analysis/experiment.js";
+import { compareCommand, parseExperiment, valuesForForm, valuesFromForm, writeExperiment } from "../../pure/analysis/experiment.js";
 import { experimentMarkdown } from "../../pure/analysis/experiment-markdown.js";
 import { resultsOf } from "./measure.mjs";
 
@@ -27,6 +27,20 @@ test("the Markdown has the question, the note, the figures, the assumption and e
     assert.ok(markdown.includes(text), `${text} in ${markdown}`);
   assert.doesNotMatch(markdown, /incomplete/);
   assert.match(experimentMarkdown({ ...state, done: 3 }, sender), /incomplete\. Stopped: 3 of 4 runs/);
+});
+
+test("a bare number for a fault is seconds in the form, and ticks in a URL", () => {
+  const typed = {
+    "1, 2.5, forever": "1s, 2.5s, forever",
+    "1 2 forever": "1s 2s forever",
+    "500 ms, 2": "500 ms, 2s",
+    "100, 200 ms": "100, 200 ms",
+    "1;loss=0,1": "1s;loss=0,1",
+  };
+  for (const [values, expected] of Object.entries(typed)) assert.equal(valuesFromForm("300.length", values), expected);
+  assert.equal(valuesFromForm("replicas", "3, 5"), "3, 5");
+  assert.equal(valuesForForm("300.crash.1.start", "50,420"), "500 ms,4.2 s");
+  assert.equal(valuesForForm("300.length", "1,2,4s"), "1,2,4s");
 });
 
 test("the threshold is in the experiment's URL and in its command", () => {
