@@ -375,7 +375,7 @@ class PlaygroundElement extends (hasDom ? HTMLElement : /** @type {typeof HTMLEl
         .replace(/[;{}]/g, "");
     const isFigure = this.#isOn("figure");
     const given =
-      length("height") || (this.matches("[rule]") && "600px") || (isFigure ? `${this.matches("[adjust]") ? 500 : this.#isOn("steps") ? 440 : 320}px` : "");
+      length("height") || (this.matches("[rule]") && "600px") || (isFigure ? `${this.matches("[adjust]") ? 560 : this.#isOn("steps") ? 440 : 320}px` : "");
     // What happened needs more lines on a phone than in the author's column.
     const height = given && this.matches("[show*=what-happened]") ? `max(${given},${this.#neededHeight}px)` : given;
     // Reserve space for each extra view, a story's logs and a challenge's card, so that Play does not change the height.

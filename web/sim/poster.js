@@ -38,11 +38,12 @@ import { lacksCards, withViolationCards } from "./violation-cards.js";
 
 /**
  * @typedef {import("./engine.js").Glue} Glue
+ * @typedef {Parameters<typeof drawDistribution>[0]} Compared
  * @typedef {import("../pure/fault-edit/figure.js").Adjusting} Adjusting
  * @typedef {import("../pure/types.js").Playground} Playground
  * @typedef {import("../pure/share/figure-poster.js").Pane} Pane
  * @typedef {{ tick: number, range: import("../pure/figure/forms.js").Range, marks: import("../pure/story/marks.js").Marks | null, step?: import("../pure/share/figure-poster.js").Step, cue?: ReturnType<typeof cueAt>, cued?: ReturnType<typeof cuedTable>, plan?: ReturnType<typeof planCardPicture> }} Moment
- * @typedef {Moment & { glue: Glue, link: string, options: URLSearchParams, figure: import("../pure/share/figure.js").Figure }} Subject
+ * @typedef {Moment & { compared?: Compared | null | undefined, glue: Glue, link: string, options: URLSearchParams, figure: import("../pure/share/figure.js").Figure }} Subject
  */
 
 /** About three hours of cluster time, which take a few seconds. */
@@ -59,13 +60,13 @@ const PANES = { cluster: clusters, compare: () => [], experiment, crashes, "what
 
 /**
  * @param {Glue} glue
- * @param {{ link: string, at: number | null, story: import("../pure/types.js").Telling | null, adjusting?: Adjusting | null }} run
- *   at: the tick in its URL; adjusting: the replays for `adjust`, if they are already made
+ * @param {{ link: string, at: number | null, story: import("../pure/types.js").Telling | null, adjusting?: Adjusting | null, compared?: Compared | null }} run
+ *   at: the tick in its URL; adjusting, compared: the replays for `adjust` or `vary`, if they are already made
  * @param {URLSearchParams} options those of a figure, and `width`, `height`, `at`, `step` and `words`
  * @param {string} faces CSS that embeds the fonts
  * @returns {string} SVG; throws a message for the user
  */
-export function renderPoster(glue, { link, at, story, adjusting }, options, faces) {
+export function renderPoster(glue, { link, at, story, adjusting, compared }, options, faces) {
   const figure = figureOf(options);
   if (figure.error) throw new Error(figure.error);
   const size = { width: sizeIn(options, "width", POSTER_SIZE.width), height: sizeIn(options, "height", figure.hasSteps ? STEPS.height : POSTER_SIZE.height) };
@@ -88,7 +89,7 @@ export function renderPoster(glue, { link, at, story, adjusting }, options, face
   if (figure.hasSteps && story && lacksCards(story, link)) return posterWithoutRules(glue, link, story, options, faces);
   const moment = figure.hasSteps ? stepOf(glue, link, story, options) : momentOf(glue, figure, at, options, views.includes("experiment"));
   if (Math.max(moment.tick, Number.isFinite(moment.range.to) ? moment.range.to : 0) > TICKS_MAX) throw new Error(TOO_LONG);
-  const subject = { ...moment, glue, link, options, figure };
+  const subject = { ...moment, glue, link, options, figure, compared };
   return posterOf(
     drawn.flatMap((panes) => panes(subject)),
     moment.step ?? null,
@@ -290,11 +291,12 @@ function whatHappened(subject) {
 }
 
 /** @param {Subject} subject @returns {Pane[]} */
-function experiment({ glue, link, options }) {
+function experiment({ glue, link, options, compared }) {
   const request = parseExperiment(options, link);
   if (!request) throw new Error("an experiment needs vary, such as vary=replicas=3,5,7");
   const measure = measureIn(options);
   if (measureError(measure)) throw new Error(measureError(measure));
+  if (compared) return [{ draw: (form) => drawDistribution(compared, form, measure) }];
   const { base: run, vary, seeds, ticks, threshold = "" } = request;
   const results = new glue.ExperimentResults(run, vary, seeds, ticks);
   results.set_threshold(threshold);

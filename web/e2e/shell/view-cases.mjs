@@ -49,5 +49,6 @@ export const CASES = [
   ["beat=7", "challenge=lose-hi", ["vsr-guided", "Your friend needed 7"]],
   [`vary=replicas%3D3,5&seeds=2&ticks=300&measure=view_changes&base=${btoa("v=1&load=1")}`, RUN, ["select:has([value=view_changes]:checked)", "per run"]],
   [`vary=replicas%3D3,5&seeds=2&ticks=300&base=${btoa("v=1&load=1")}`, RUN, ["vsr-find-bugs", /3 replicas.*5 replicas|replicas\W+3.*replicas\W+5/s]],
+  ["vary=replicas%3D3,5&seeds=2&ticks=300&threshold=70", RUN, ["vsr-find-bugs", /outage.{0,60}700\sms/s]],
   ["view=fuzz&bug=early-reply&first=1&fixed=1", RUN, tab("Plant a bug"), ["vsr-find-bugs", /fix/i]],
 ];

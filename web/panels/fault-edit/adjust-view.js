@@ -5,7 +5,7 @@ import { report } from "../../browser/embed/parent.js";
 import { openInNewTab } from "../../browser/new-tab.js";
 import { FRONT_PAGE, isEmbedsOnly } from "../../browser/site.js";
 import { isOn } from "../../pure/embed-options.js";
-import { readAdjustOptions, sentenceOf } from "../../pure/fault-edit/adjust.js";
+import { faultsText, readAdjustOptions, sentenceOf, outageText } from "../../pure/fault-edit/adjust.js";
 import { drawAdjustFigure } from "../../pure/fault-edit/figure.js";
 import { onGrid, sliderGrid } from "../../pure/fault-edit/grid.js";
 import { partAt } from "../../pure/fault-edit/handle.js";
@@ -164,7 +164,7 @@ export class AdjustView extends Panel {
   #drag(start) {
     const [run, drawing, shown] = [this.#run, this.#drawing, this.#run?.shown];
     if (!run || !drawing || !shown) return null;
-    const drag = { move: (/** @type {number} */ value) => run.set(value), release: () => this.#settle(), cancel: () => run.set(shown.value) };
+    const drag = { move: (/** @type {number} */ value) => run.moveTo(value), release: () => this.#settle(), cancel: () => run.moveTo(shown.value) };
     if (this.#isOnCurve(start)) return follower(drag, (x) => (this.#drawing ?? drawing).valueAt(x));
     if (!partAt(drawing.grips, start)) return null;
     return follower(drag, (x) => onGrid(sliderGrid(shown.slider), shown.value + (x - start.x) * drawing.ticksPerPixel));
@@ -172,7 +172,7 @@ export class AdjustView extends Panel {
 
   /** Ends a gesture, and tells the host page its run. @param {number} [value] */
   #settle(value) {
-    if (value !== undefined) this.#run?.set(value);
+    if (value !== undefined) this.#run?.moveTo(value);
     if (this.#run) report({ type: "state", link: this.#run.link });
   }
 
@@ -198,6 +198,7 @@ export class AdjustView extends Panel {
     const { layers, panel, grips } = this.#drawing;
     const { subject, result, rest } = sentenceOf(slider, replay, options.measure);
     return html`<p class="unseen">${new URLSearchParams(this.query).get("caption")}</p>
+      <p class="unseen">${faultsText(replay.strip)} ${outageText(replay.strip)}</p>
       <div class="surface" @pointerdown=${pointer} @pointermove=${pointer} @pointerup=${pointer} @pointercancel=${pointer}>
         ${layers.map((markup) => html`<svg aria-hidden="true" .innerHTML=${markup}></svg>`)}
         ${grips.map((area) => html`<div class="target grip" .style=${placeOf(area)}></div>`)}

@@ -15,6 +15,7 @@ import { bugFigure, crashesFigure, experimentFigure, ruleFigure } from "../../pu
 import { SANS } from "../../pure/fonts.js";
 import { mergeLink, valueIn } from "../../pure/link.js";
 import { frameName } from "../../pure/share/snippets.js";
+import { Experimenter } from "../../state/analysis/experimenter.js";
 import { RuleChecker } from "../../state/analysis/rule-checker.js";
 import { linkOf } from "../../state/branches.js";
 import { drawPoster } from "../../state/editor/draw-poster.js";
@@ -208,7 +209,8 @@ export class TaskFigure extends Panel {
     this.#message = "Drawing the poster…";
     this.requestUpdate();
     try {
-      save(svgFile(await drawPoster(link, options, await facesInline(SANS))), poster);
+      const compared = query.has("vary") ? await this.app.jobs.get(Experimenter).completeResults() : null;
+      save(svgFile(await drawPoster(link, options, await facesInline(SANS), null, compared)), poster);
       [this.#savedPoster, this.#message, this.#error] = [poster, "", ""];
     } catch (error) {
       [this.#message, this.#error] = ["", `Cannot draw the poster: ${messageOf(error)}`];

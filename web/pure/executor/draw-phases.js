@@ -43,7 +43,8 @@ export function drawPhases({ title, phases }, form) {
     return link + row;
   });
   const heading = at({ x: width / 2, y: 0 }, fitted(11, title, 15, width, colours.ink, BOLD));
-  const origin = { x: (form.width - width * scale) / 2, y: (form.height - top * scale) / 2 };
+  // It starts at the same height in most ticks, so that it does not jump between steps.
+  const origin = { x: (form.width - width * scale) / 2, y: Math.max(0, (form.height - heightOf(steadyLines, PADDING.max) * scale) / 2) };
   return at(origin, heading + rows.join(""), ` scale(${scale.toFixed(3)})`);
 }
 

@@ -44,7 +44,7 @@ export function readStreams(sources, names, tick) {
     return { name: `${name} stream`, seed: runs.length === 1 ? `child seed ${seeds[0].slice(0, DIGITS)}` : shared, ...comparison };
   });
   const shown = names.map((name, index) => (isReseeded(sources[index]) ? "Reseeded" : name));
-  return { title: `Three PRNG streams, ticks ${from} to ${tick}`, names: shown, streams };
+  return { title: `Three of the PRNG streams, ticks ${from} to ${tick}`, names: shown, streams };
 }
 
 /** @param {Source} source */
@@ -76,19 +76,26 @@ function compareDraws(subject, runs) {
   return { subject, samples, verdict: runs.length > 1 && keys.length > 0 ? verdict : "", differs: differing.length > 0 };
 }
 
-/** The sample is from the latest tick that differs, or else from the latest with several tasks. @param {Run[]} runs @returns {Comparison} */
+/**
+ * The sample is from the latest tick that differs, or else from the latest with several tasks. It prefers one that has the same
+ * tasks in each run, since others would suggest that the work differs.
+ * @param {Run[]} runs
+ * @returns {Comparison}
+ */
 function compareOrders(runs) {
   const orders = runs.map(({ ticks }) => new Map(ticks.map((schedule) => [String(schedule.tick), orderOf(schedule)])));
   const { keys, differing } = differences(orders.map((ticks) => new Map([...ticks].map(([tick, order]) => [tick, order.join()]))));
-  const tick = differing.at(-1) ?? keys.findLast((key) => new Set(orders[0].get(key)).size > 1) ?? keys.at(-1) ?? "0";
-  const polls = orders.map((ticks) => ticks.get(tick) ?? []);
-  const start = Math.max(
-    0,
-    polls[0].findIndex((task, index) => polls.some((others) => others[index] !== task)),
-  );
-  const verdict = differing.length > 0 ? `differs in ${counted(differing.length, "tick")}` : "the same so far";
-  const samples = polls.map((order) => order.slice(start, start + SAMPLES));
-  return { subject: `Task order in tick ${tick}`, samples, verdict: runs.length > 1 ? verdict : "", differs: differing.length > 0 };
+  const samplesOf = (/** @type {string} */ tick) => {
+    const polls = orders.map((ticks) => ticks.get(tick) ?? []);
+    const start = polls[0].findIndex((task, index) => polls.some((others) => others[index] !== task));
+    return polls.map((order) => order.slice(Math.max(0, start)).slice(0, SAMPLES));
+  };
+  const hasSameTasks = (/** @type {string} */ tick) => new Set(samplesOf(tick).map((tasks) => tasks.toSorted().join())).size === 1;
+  const busy = keys.findLast((key) => new Set(orders[0].get(key)).size > 1);
+  const tick = differing.findLast(hasSameTasks) ?? differing.at(-1) ?? busy ?? keys.at(-1) ?? "0";
+  const verdict = differing.length > 0 ? counted(differing.length, "tick differs", "ticks differ") : "the same so far";
+  const subject = `${hasSameTasks(tick) ? "Task order" : "Some polls"} in tick ${tick}`;
+  return { subject, samples: samplesOf(tick), verdict: runs.length > 1 ? verdict : "", differs: differing.length > 0 };
 }
 
 /** @param {TickSchedule} schedule */

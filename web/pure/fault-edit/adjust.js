@@ -1,19 +1,23 @@
-/** Reads the options of a figure with `adjust`, and words its sentence. The engine reads the attribute itself. */
+/** Reads the options of a figure with `adjust`, and words its sentences. The engine reads the attribute itself. */
 
 import { measureIn } from "../analysis/experiment.js";
 import { isOn } from "../embed-options.js";
-import { durationText, listText } from "../format.js";
+import { capitalised, durationText, listText } from "../format.js";
 import { figureOf } from "../share/figure.js";
+import { mergedFaults } from "../strip/bands.js";
 import { valueText } from "./grid.js";
 import { FIGURE_MEASURES, MEASURES } from "./measures.js";
 
-/** @import { FigureSlider, RunOutcome } from "../types.js" */
+/** @import { FigureSlider, LaneWait, RunOutcome, Strip, StripFault } from "../types.js" */
 /** @import { Measure } from "./measures.js" */
 
 /** @typedef {{ adjust: string, from: number, to: number, group: string, measure: Measure }} AdjustOptions */
 
 /** That of an element without `height`. */
-export const ADJUST_HEIGHT = 500;
+export const ADJUST_HEIGHT = 560;
+const FAULTS_NAMED = 2;
+/** A shorter timeout says little about its outage. */
+const TIMEOUT_SHARE = 1 / 3;
 const EXCLUDED = ["vary", "compare", "bug", "rule"];
 
 /** @param {URLSearchParams} options @returns {AdjustOptions} throws a message for the author */
@@ -47,4 +51,68 @@ export function sentenceOf({ lead, unit }, { value, outcome }, measure) {
     result: `${measure.phrase(outcome)}.`,
     rest: `In ${durationText(outcome.ticks)}: ${listText(others.toReversed())}.`,
   };
+}
+
+/** @param {StripFault} fault */
+const isOnOneReplica = ({ word, links, replicas }) => links.length === 0 && replicas.length === 1 && word !== "";
+
+/** Names the replica too, since a reader of a figure may mistake one lane for the next. @param {StripFault} fault */
+export const nameOf = (fault) => (isOnOneReplica(fault) ? `R${fault.replicas[0]} ${fault.word}` : fault.label);
+
+/** @param {Strip} strip @returns {StripFault[]} */
+const scriptedFaults = ({ faults }) => mergedFaults(faults.filter(({ by }) => by === "person" || by === "story"));
+
+/** @param {number} count */
+const timesText = (count) => ["never", "once", "twice"][count] ?? `${count} times`;
+
+/** @param {Strip} strip @param {StripFault[]} faults each on one replica @returns {string} the roles that they found it in */
+function rolesText({ roles }, faults) {
+  const countAs = (/** @type {string} */ wanted) => {
+    const spans = roles.filter(({ role }) => role === wanted);
+    return faults.filter(({ replicas: [id], from: tick }) => spans.some((it) => it.replica === id && it.from < tick && (it.until ?? tick) >= tick)).length;
+  };
+  const counts = Object.entries({ "the primary": countAs("primary"), "a backup": countAs("backup") });
+  const parts = counts.flatMap(([role, count]) => (count === 0 ? [] : `${count === faults.length ? "each time" : timesText(count)} as ${role}`));
+  return parts.length > 0 ? `, ${listText(parts)}` : "";
+}
+
+/** @param {Strip} strip @returns {string} the faults of a replay, such as `R0 paused twice for 3 s, each time as the primary.` */
+export function faultsText(strip) {
+  const scripted = scriptedFaults(strip);
+  const kindOf = (/** @type {StripFault} */ fault) => (isOnOneReplica(fault) ? fault.word : fault.label);
+  const kinds = [...new Set(scripted.map(kindOf))];
+  const parts = kinds.slice(0, FAULTS_NAMED).map((kind) => {
+    const alike = scripted.filter((fault) => kindOf(fault) === kind);
+    const lengths = new Set(alike.map(({ from, until }) => (until === null ? 0 : until - from)));
+    const length = lengths.size === 1 && !lengths.has(0) ? ` for ${durationText([...lengths][0])}` : "";
+    if (alike.length === 1) return nameOf(alike[0]) + length;
+    if (!isOnOneReplica(alike[0])) return `${kind} ${timesText(alike.length)}${length}`;
+    const victims = [...new Set(alike.map(({ replicas: [id] }) => `R${id}`))];
+    const isInTurn = alike.slice(1).every(({ from }, index) => from >= (alike[index].until ?? Infinity));
+    const how = victims.length < alike.length ? ` ${timesText(alike.length)}` : isInTurn ? " in turn" : "";
+    // After a view change, the same fault hits a backup.
+    return `${listText(victims)} ${kind}${how}${length}${rolesText(strip, alike)}`;
+  });
+  if (parts.length === 0) return "No scripted faults.";
+  const hasOthers = kinds.length > FAULTS_NAMED || strip.brief_faults.length > 0 || strip.faults.some(({ by }) => by !== "person" && by !== "story");
+  return `${capitalised(parts.join("; "))}${hasOthers ? "; and other faults" : ""}.`;
+}
+
+/**
+ * The engine's words for a timeout that filled much of the longest outage, with its own reason. Without one, it says when the outage ended.
+ * @param {Strip} strip
+ */
+export function outageText(strip) {
+  const [outage] = strip.outages.toSorted((a, b) => b.ticks - a.ticks);
+  if (!outage) return `Only a wait of over ${durationText(strip.outage_ticks)} is drawn as an outage.`;
+  const [name, end] = [strip.outages.length > 1 ? "longest outage" : "outage", outage.until ?? strip.now];
+  const endsInIt = (/** @type {{ until: number | null }} */ { until }) => until !== null && until > outage.from && until <= end;
+  const lengthOf = (/** @type {LaneWait} */ { from, until }) => (until ?? end) - from;
+  const [longest] = strip.timeouts.filter((wait) => wait.kind === "timeout" && endsInIt(wait)).sort((a, b) => lengthOf(b) - lengthOf(a));
+  if (longest && lengthOf(longest) >= TIMEOUT_SHARE * outage.ticks) return `In the ${name}: ${longest.text}`;
+  if (outage.until === null) return `The ${name} had not ended when the run did.`;
+  const [fault] = scriptedFaults(strip)
+    .filter(endsInIt)
+    .sort((a, b) => (b.until ?? 0) - (a.until ?? 0));
+  return fault?.until ? `The ${name} ended ${durationText(end - fault.until)} after the fault did.` : "";
 }

@@ -65,11 +65,14 @@ export function drawCurve({ points, grid, measure, title, value, current, isAlon
     return line(`M${left} ${round(y(amount))}H${right}`, colours.rule, 1) + label(left - 6, y(amount), text, TEXT_SIZE, colours.soft, { "text-anchor": "end" });
   });
   const track = base + TRACK_GAP;
-  const ticks = axisOf(grid, right - left).map(({ tick, text }) => label(x(tick), track + 18, text, TEXT_SIZE, colours.soft, CENTRED));
+  const marks = axisOf(grid, right - left);
+  // An axis that does not start at a round value would seem to start at 0.
+  if (!marks[0] || x(marks[0].tick) - left > AXIS_LABEL_WIDTH / 2) marks.unshift({ tick: grid.from, text: valueText(grid.unit, grid.from) });
+  const ticks = marks.map(({ tick, text }) => label(x(tick), track + 18, text, TEXT_SIZE, colours.soft, CENTRED));
   const regions = regionsOf(steps);
   const knob = x(value ?? grid.to);
   const plot = [
-    drawRegions(regions, grid.unit, top, base, colours),
+    drawRegions(regions, isAlone ? (value) => valueText(grid.unit, value) : secondsText, top, base, colours),
     ...levels,
     ...steps.map((it) => (it.outcome && isHarmed(it.outcome) ? drawHarm(it, base, colours) : "")),
     line(pathOf(steps, measure, y), colours.ink, 2, { class: "values" }),
@@ -82,7 +85,9 @@ export function drawCurve({ points, grid, measure, title, value, current, isAlon
     label(isAlone ? (left + right) / 2 : width, track + 33, title, TEXT_SIZE, colours.ink, { ...BOLD, "text-anchor": isAlone ? "middle" : "end" }),
     box({ left, right: knob, y: track, height: 6 }, { fill: FAULT.fill }),
     point ? drawCurrent(point, track, colours) : "",
-    point && isAlone ? drawValue(measure.text(current.outcome), point, { left, right }, colours) : "",
+    point && isAlone
+      ? drawValue(measure.isTime ? valueText("ticks", measure.of(current.outcome) ?? 0) : measure.text(current.outcome), point, { left, right }, colours)
+      : "",
     tag("circle", { class: "knob", cx: knob, cy: track, r: KNOB_RADIUS, fill: FAULT.fill, stroke: colours.ink, "stroke-width": 1.5 }),
     line(`M${round(knob - 2.5)} ${track - 3.5}l-3.5 3.5 3.5 3.5m5-7 3.5 3.5-3.5 3.5`, FAULT.ink, 1.5),
   ];
@@ -124,12 +129,12 @@ function regionsOf(steps) {
   return regions;
 }
 
-/** Names each above the plot, where it has room. @param {Region[]} regions @param {Grid["unit"]} unit @param {number} top @param {number} base @param {Colours} colours */
-function drawRegions(regions, unit, top, base, colours) {
+/** Names each above the plot, where it has room. @param {Region[]} regions @param {(value: number) => string} textOf @param {number} top @param {number} base @param {Colours} colours */
+function drawRegions(regions, textOf, top, base, colours) {
   const drawn = regions.map(({ left, right, count, exactStart }, index) => {
     const hue = count === undefined ? colours.soft : colours.views[hueIndex(count)];
     const name = count ? counted(count, "view change") : "no view change";
-    const exact = exactStart === null ? [] : [`${name} from ${unit === "ticks" ? secondsText(exactStart) : valueText(unit, exactStart)}`];
+    const exact = exactStart === null ? [] : [`${name} from ${textOf(exactStart)}`];
     const texts = count === undefined ? ["no room"] : [...exact, name, ...(count ? [String(count)] : [])];
     // The first and the last label may use the margins.
     const [least, most] = [index === 0 ? 0 : left + 3, right + (index === regions.length - 1 ? MARGIN.right : -2)];

@@ -4,7 +4,7 @@ import { at, BOLD, fitted, tag } from "../draw/svg.js";
 import { wrapText } from "../share/wrap.js";
 import { drawOverview, overviewHeight } from "../strip/draw.js";
 import { label } from "../strip/marks.js";
-import { curveTitle, sentenceOf } from "./adjust.js";
+import { curveTitle, faultsText, nameOf, sentenceOf, outageText } from "./adjust.js";
 import { drawCurve } from "./curve.js";
 import { sliderGrid, valueText } from "./grid.js";
 import { drawHandle, lookOf } from "./handle.js";
@@ -34,12 +34,15 @@ export const LANE_HEIGHT = 22;
 const FOOTER_HEIGHT = 24;
 
 const TITLE = { size: 18, line: 23 };
+const SMALL = { size: 12.5, line: 16 };
 const NOTE = { size: 13.5, line: 18 };
 /** A narrower figure has two lines for each part of its sentence. */
 const WIDE = 620;
 const PANEL = { gap: 10, padding: 8, heading: 26, least: 170 };
 /** For the key, and the tags of faults. */
 const LANE_EXTRAS = 40;
+/** Of the longest sentences about a timeout, on one line. */
+const TIMEOUT_TEXT_WIDTH = 980;
 const START = { "text-anchor": "start" };
 
 /**
@@ -50,20 +53,22 @@ const START = { "text-anchor": "start" };
  */
 export function drawAdjustFigure(adjusting, { from, to, measure }, { width, height, colours }) {
   const { slider, value, fault, replay, points, rows, seed } = adjusting;
-  const words = drawWords(sentenceOf(slider, replay, measure), isHarmed(replay.outcome), { width, colours });
-  const runs = [{ strip: replay.strip, edited: replay.fault?.acts ?? [], ...(rows !== undefined && { rows }) }];
+  const words = drawWords(sentenceOf(slider, replay, measure), faultsText(replay.strip), isHarmed(replay.outcome), { width, colours });
+  const faults = replay.strip.faults.map((each) => (each.icon === "down" || each.links.length > 0 ? each : { ...each, word: nameOf(each) }));
+  const runs = [{ strip: { ...replay.strip, faults }, edited: replay.fault?.acts ?? [], ...(rows !== undefined && { rows }) }];
   const bottom = height - FOOTER_HEIGHT;
-  const room = bottom - words.height - PANEL.gap - PANEL.least;
+  const free = bottom - words.height - PANEL.gap - PANEL.least;
   // The curve stays where it is, however many rows the outages need.
   const plain = [{ ...runs[0], rows: 1 }];
-  const lanesHeight = Math.max(overviewHeight(plain), Math.min(room, overviewHeight(plain, LANE_HEIGHT) + LANE_EXTRAS));
+  const timeout = drawTimeout(outageText(replay.strip), free - overviewHeight(plain) - LANE_EXTRAS, { width, colours });
+  const lanesHeight = Math.max(overviewHeight(plain), Math.min(free - timeout.height, overviewHeight(plain, LANE_HEIGHT) + LANE_EXTRAS));
   const hasKey = lanesHeight >= overviewHeight(runs) + LANE_EXTRAS;
   const lanes = drawOverview({ runs, range: { from, to } }, { width: width - 1, height: lanesHeight, colours, hasKey });
   const look = fault && lookOf({ fault, preview: replay.fault && { strip: replay.strip, fault: replay.fault } });
   const parts = /** @type {const} */ ([slider.is_length ? "end" : "move"]);
   const handle = fault && look && drawHandle({ fault, look, ghost: null, dragged: null, parts }, lanes, { width, colours });
 
-  const top = words.height + lanesHeight + PANEL.gap;
+  const top = words.height + lanesHeight + timeout.height + PANEL.gap;
   const origin = { x: PANEL.padding, y: top + PANEL.heading };
   const title = `${slider.label}: ${valueText(slider.unit, value)}`;
   const curve = drawCurve(
@@ -81,7 +86,7 @@ export function drawAdjustFigure(adjusting, { from, to, measure }, { width, heig
   return {
     layers: [
       frame.join("") + at(origin, curve.layers[0]),
-      words.markup + underWords(lanes.markup + label(0, lanes.bottom + 9, "time", 11.5, colours.soft)),
+      words.markup + underWords(lanes.markup + label(0, lanes.bottom + 9, "time", 11.5, colours.soft) + at({ x: 0, y: lanesHeight }, timeout.markup)),
       underWords(handle?.markup ?? "") + at(origin, curve.layers[1]),
     ],
     valueAt: (x) => curve.valueAt(x - origin.x),
@@ -91,15 +96,31 @@ export function drawAdjustFigure(adjusting, { from, to, measure }, { width, heig
   };
 }
 
-/** Its height depends on the width alone. @param {ReturnType<typeof sentenceOf>} sentence @param {boolean} isBad @param {Omit<Form, "height">} form */
-function drawWords({ subject, result, rest }, isBad, { width, colours }) {
+/** The fonts of a figure are narrower than `wrapText` assumes. @param {string} text @param {number} width @param {number} count */
+const noteLines = (text, width, count, size = NOTE.size) => wrapText(text, width / (0.93 * size), count);
+
+/**
+ * Its height depends on the width alone.
+ * @param {ReturnType<typeof sentenceOf>} sentence @param {string} faults @param {boolean} isBad @param {Omit<Form, "height">} form
+ */
+function drawWords({ subject, result, rest }, faults, isBad, { width, colours }) {
   const count = width < WIDE ? 2 : 1;
   const titles = count === 2 ? [subject, result] : [`${subject} ${result}`];
-  // The fonts of a figure are narrower than `wrapText` assumes.
-  const notes = count === 2 ? wrapText(rest, width / (0.93 * NOTE.size), 2) : [rest];
+  const noteAt = (/** @type {number} */ row) => count * TITLE.line + (row + 0.5) * NOTE.line;
+  const ofFaults = noteLines(faults, width, count);
   const lines = [
     ...titles.map((text, row) => fitted((row + 0.5) * TITLE.line, text, TITLE.size, width, isBad ? colours.bad : colours.ink, { ...BOLD, ...START })),
-    ...notes.map((text, row) => label(0, count * TITLE.line + (row + 0.5) * NOTE.line, text, NOTE.size, isBad ? colours.bad : colours.soft)),
+    ...ofFaults.map((text, row) => label(0, noteAt(row), text, NOTE.size, colours.ink)),
+    ...noteLines(rest, width, count).map((text, row) => label(0, noteAt(row + ofFaults.length), text, NOTE.size, isBad ? colours.bad : colours.soft)),
   ];
-  return { markup: lines.join(""), height: count * (TITLE.line + NOTE.line) + 8 };
+  return { markup: lines.join(""), height: count * (TITLE.line + 2 * NOTE.line) + 6 };
+}
+
+/** Its height depends on the width alone. A low figure leaves it out. @param {string} text @param {number} room @param {Omit<Form, "height">} form */
+function drawTimeout(text, room, { width, colours }) {
+  const count = Math.ceil(TIMEOUT_TEXT_WIDTH / width);
+  const height = count * SMALL.line + 4;
+  if (height > room) return { markup: "", height: 0 };
+  const lines = noteLines(text, width, count, SMALL.size).map((line, row) => label(0, 4 + (row + 0.5) * SMALL.line, line, SMALL.size, colours.ink));
+  return { markup: lines.join(""), height };
 }

@@ -89,11 +89,11 @@ function noteOf({ plan, summaries }, metric) {
   const settings = plan.settings.map((setting) => setting.replace(" ", "\u00a0")).join(", ");
   const sentences = [
     `Each dot is one simulated run of ${durationText(plan.ticks)}, with ${counted(seeds, "seed")} per row. The line is the median.`,
+    metric === "throughput" && "A client waits for each reply, so this is not peak capacity.",
     METRICS[metric].usesThreshold && outageText(plan),
     plan.disk_stalls && "Heartbeats go on during a disk stall.",
     `Viewstamped Replication${settings && ` with ${settings}`}.`,
     plan.actions.length > 0 && `Actions: ${plan.scenario}.`,
-    metric === "throughput" && "Clients wait for each reply.",
     summaries.some(({ detail }) => detail) && "Clogs briefly stall a link.",
   ];
   return keepUnits(sentences.filter(Boolean).join(" "));

@@ -21,9 +21,9 @@ import { puzzleOf } from "../rule/review.js";
 
 /** A rule and a planted bug have runs of their own. */
 const NO_RUN = "v=1";
-const HEIGHTS = { rule: 600, bug: 720, crashes: 470, experiment: 400 };
+const HEIGHTS = { rule: 600, bug: 720, crashes: 470, experiment: 420 };
 /** With more variants than the usual height has room for. */
-const VARIANT_HEIGHT = { each: 56, margins: 200 };
+const VARIANT_HEIGHT = { each: 56, margins: 220 };
 
 /** @param {Exercise} exercise @param {string} draft what its editor holds @returns {TaskFigure} */
 export function ruleFigure(exercise, draft) {

@@ -107,7 +107,7 @@ export const PICTURES = {
         return { tick: Math.max(0, window.from - 1), range: window };
       }
       const isOnePage = Boolean(range.isOnePage) && tick <= range.to && range.to - range.from <= WRITE_TICKS_MAX;
-      const isShort = !isFitted && !isOnePage && tick >= range.from && tick <= range.to && range.to - range.from <= TASK_RANGE.ticks;
+      const isShort = !isFitted && !isOnePage && tick >= range.from && tick <= range.to && range.to > 0 && range.to - range.from <= TASK_RANGE.ticks;
       if (isShort) return { tick: Math.max(0, range.from - 1), range: { from: range.from, to: range.to, isShort } };
       const [from, to] = isFitted || isOnePage ? [range.from, range.to] : windowAround(Math.max(1, tick), range);
       return { tick: Math.max(0, from - 1), range: { from, to, isOnePage } };

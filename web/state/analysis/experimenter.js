@@ -128,6 +128,18 @@ export class Experimenter {
     return this.#results?.points(metric) ?? [];
   }
 
+  /** @returns the results once the experiment has ended; null if it was stopped early */
+  async completeResults() {
+    const current = () => this.#store.state.jobs.experimentState;
+    const request = current()?.request;
+    await new Promise((resolve) => {
+      const stop = current()?.isRunning ? this.#store.subscribe(() => current()?.isRunning || resolve(stop?.())) : resolve(null);
+    });
+    const [state, results] = [current(), this.#results];
+    if (!state || !results || state.request !== request || state.done < state.plan.runs) return null;
+    return { ...state, points: (/** @type {Metric} */ metric) => results.points(metric) };
+  }
+
   csv() {
     return this.#results?.csv() ?? "";
   }

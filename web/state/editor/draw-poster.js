@@ -10,11 +10,12 @@ import { AdjustedRun } from "../fault-edit/adjusted-run.js";
  * @param {URLSearchParams} options
  * @param {string} faces
  * @param {import("../../pure/types.js").Telling | null} [story]
+ * @param {import("../../sim/poster.js").Compared | null} [compared] the complete results of its experiment
  * @returns {Promise<string>} SVG
  */
-export async function drawPoster(link, options, faces, story = null) {
+export async function drawPoster(link, options, faces, story = null, compared = null) {
   const adjusting = options.has("adjust") ? await replayInWorkers(link, options) : null;
-  return (await Engine.make()).use((glue) => renderPoster(glue, { link, at: null, story, adjusting }, options, faces));
+  return (await Engine.make()).use((glue) => renderPoster(glue, { link, at: null, story, adjusting, compared }, options, faces));
 }
 
 /** A curve's replays would freeze the page. @param {string} link @param {URLSearchParams} options */

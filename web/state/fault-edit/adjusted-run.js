@@ -70,7 +70,7 @@ export class AdjustedRun {
     const ends = versions([slider.min, slider.max]);
     const shared = Math.min(to, ...ends.map((version) => version.shared ?? to));
     this.#opened = { edits, slider, shared };
-    this.set(slider.start);
+    this.moveTo(slider.start);
     const plan = (/** @type {number[]} */ values) => ({
       shared,
       horizon: to,
@@ -81,7 +81,7 @@ export class AdjustedRun {
   }
 
   /** Moves the slider as far as its range allows. @param {number} wanted */
-  set(wanted) {
+  moveTo(wanted) {
     if (!this.#opened || this.#isClosed) return;
     const { edits, slider } = this.#opened;
     const value = Math.min(slider.max, Math.max(slider.min, wanted));

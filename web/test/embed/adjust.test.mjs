@@ -52,7 +52,7 @@ for (const [adjust, linkAt] of Object.entries(CASES)) {
     const poster = engine.use((glue) => replayAdjusted(glue, LINK, options));
     assert.deepEqual([poster.points, poster.replay], [points, run.shown.replay]);
 
-    for (const value of [slider.min, slider.min + 7, slider.max + 50]) run.set(value);
+    for (const value of [slider.min, slider.min + 7, slider.max + 50]) run.moveTo(value);
     while (run.shown.replay.value !== slider.max) await sleep(5);
     assert.deepEqual(run.shown.replay.outcome, outcomeOf(linkAt(slider.max), 1100));
     assert.deepEqual(outcomeOf(run.link, 1100), run.shown.replay.outcome);
@@ -82,6 +82,19 @@ test("a poster has the sentence and the curve of its measure", () => {
   assert.ok(/<path[^>]* class="values"/.exec(svg)[0].split("H").length > 100);
   const throughput = posterWords("adjust=retry=0.4s..0.5s&to=1500&measure=Throughput").words;
   assert.ok(throughput.includes(`Client timeout of 500 ms: ${(replies / 15).toFixed(1)} replies per second.`), `${throughput}`);
+});
+
+test("a poster names the faults, and the timeout that expired in the outage", () => {
+  const text = (query, link) => posterWords(query, link).words.join(" ");
+  assert.match(text("adjust=300.length=4s..4.2s&to=1500"), /R0 cut from R1, R2 for 4\.2 s\..*In the outage: R0 waited 3\.6 s for its next resend/);
+  assert.match(text("adjust=300.length=7s..7.1s&to=1500"), /In the outage: R\d waited 5 s for a heartbeat from R0/);
+  const pauses = `${CLUSTER}&act=100.pause.0_150.resume.0_500.pause.0_550.resume.0`;
+  assert.match(text("adjust=retry=0.4s..0.5s&to=900", pauses), /R0 paused twice for 500 ms, each time as the primary\..*Only a wait of over [\d.]+ s is drawn/);
+  const longer = `${CLUSTER}&act=100.pause.0_400.resume.0_900.pause.0_1200.resume.0`;
+  assert.match(text("adjust=heartbeat-wait=4.9s..5s&to=1500", longer), /The longest outage ended \d+ ms after the fault did/);
+  assert.match(text("adjust=heartbeat-wait=1.9s..2s&to=1500", longer), /R0 paused twice for 3 s, once as the primary and once as a backup/);
+  const inTurn = `${CLUSTER}&act=100.pause.0_400.resume.0_900.pause.1_1200.resume.1`;
+  assert.match(text("adjust=heartbeat-wait=1.9s..2s&to=1500", inTurn), /R0 and R1 paused in turn for 3 s, each time as the primary/);
 });
 
 test("a wrong option is an error that names it", () => {

@@ -70,6 +70,6 @@ test("the figure of `tick` draws the six phases in order, and answers its questi
 
 test("the figure of `streams` shows another task order beside the same delays and requests", async () => {
   const { poster, step } = await figureOf("streams");
-  assert.match(poster, /executor stream.*differs in \d+ ticks.*Reseeded.*network stream.*all \d+ the same.*workload stream.*all \d+ the same/);
+  assert.match(poster, /executor stream.*\d+ ticks differ.*Reseeded.*network stream.*all \d+ the same.*workload stream.*all \d+ the same/);
   assert.match(await step(3), /R0 append \| R1 append .*Reseeded \| R1 append \| R0 append/);
 });

@@ -57,7 +57,7 @@ const linkOf = ({ cluster, others, from }) => `${cluster}&act=${from}.cut.0-${ot
 
 /** Its curve is timed from its first lanes. @param {Site} site @param {(typeof RUNS)[number]} run */
 async function timeFigure(site, run) {
-  const { page, close } = await site.open({ viewport: { width: 700, height: 500 } });
+  const { page, close } = await site.open({ viewport: { width: 700, height: 560 } });
   await page.goto(`${site.url}embed.html?figure=1&to=${run.ticks}#${linkOf(run)}&adjust=${run.from}.length%3D0.1s..10s`);
   const slider = page.getByRole("slider");
   await slider.evaluate(() => performance.mark("pressed"));

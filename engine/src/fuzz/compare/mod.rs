@@ -45,7 +45,7 @@ use crate::run::monitor::Monitor;
 use crate::scenario::duration::to_ticks;
 use crate::scenario::written::rule_of_key;
 use crate::scenario::{
-    Run, Story, decode, encode, excerpt_for_error, seeds_from_text, ticks_from_text,
+    MILLION, Run, Story, decode, encode, excerpt_for_error, seeds_from_text, ticks_from_text,
 };
 use crate::trace::outage::threshold_ticks;
 use meter::Meter;
@@ -461,11 +461,27 @@ fn changed_settings(original: &Run, variants: &[Variant], runs: &[Run]) -> Vec<S
             ("clients", it.cluster.clients),
         ]
     };
+    let (clients, load) = (run.cluster.clients, run.workload.load_per_million);
+    let is_fixed = |key| variants.iter().all(|it| it.value_of(key).is_none());
+    let has_idle_client = run.workload.has_own_client
+        && load > 0
+        && ["clients", "own-client"].into_iter().all(is_fixed);
+    // An outside reader knows neither the user's own client nor a load per tick.
+    let label_of = |key: &str, value: &str| match key {
+        "clients" | "own-client" if has_idle_client && clients > 1 => {
+            format!("{} of {clients} clients sending continuously", clients - 1)
+        }
+        "load" if load > 0 => {
+            let ticks = (MILLION + load / 2) / load;
+            format!("{} mean think time", duration_text(ticks.into()))
+        }
+        _ => vary::label_of(key, value),
+    };
     let mut labels = Vec::new();
     for size @ (key, count) in sizes(&runs[0]) {
         let is_shared = |it: &Run| sizes(it).contains(&size) && !it.faults.profile.is_swarm();
         if runs.iter().all(is_shared) && variants[0].value_of(key).is_none() {
-            labels.push(vary::label_of(key, &count.to_string()));
+            labels.push(label_of(key, &count.to_string()));
         }
     }
     for pair in encode(&run).split('&') {
@@ -473,7 +489,7 @@ fn changed_settings(original: &Run, variants: &[Variant], runs: &[Run]) -> Vec<S
             && !FIXED_KEYS.contains(&key)
             && variants.iter().all(|it| it.value_of(key).is_none())
         {
-            let label = vary::label_of(key, value);
+            let label = label_of(key, value);
             if !labels.contains(&label) {
                 labels.push(label);
             }

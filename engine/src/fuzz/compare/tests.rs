@@ -885,3 +885,18 @@ fn runs_without_a_reply_are_not_reported_as_equal() {
         table.headline
     );
 }
+
+#[test]
+fn the_workload_is_described_by_its_senders_and_their_think_time() {
+    let run = crate::scenario::decode("v=1&clients=2&load=0.1&own-client=yes").unwrap();
+    let variants = super::vary::parse("loss=0,1%", &run).unwrap();
+    let settings = super::changed_settings(&run, &variants, std::slice::from_ref(&run));
+    assert_eq!(
+        settings,
+        [
+            "3 replicas",
+            "1 of 2 clients sending continuously",
+            "100 ms mean think time"
+        ]
+    );
+}
