@@ -16,7 +16,7 @@ const ROUND = { labels: ["tasks run", "run"], text: "Ready tasks are polled one 
 /** @type {Record<TickPhase, { labels: string[], text: string }>} */
 export const PHASES = {
   start: { labels: ["the tick starts"], text: "A poll runs one async task until its next await." },
-  faults: { labels: ["faults apply", "faults"], text: "Actions and random faults apply, and clients submit requests." },
+  faults: { labels: ["faults, requests", "faults"], text: "Actions and random faults apply, and clients submit requests." },
   time: {
     labels: ["timers fire", "timers"],
     text: "Virtual time advances by 10 ms. Timers and disk completions wake their tasks.",

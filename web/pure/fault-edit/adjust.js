@@ -114,5 +114,8 @@ export function outageText(strip) {
   const [fault] = scriptedFaults(strip)
     .filter(endsInIt)
     .sort((a, b) => (b.until ?? 0) - (a.until ?? 0));
-  return fault?.until ? `The ${name} ended ${durationText(end - fault.until)} after the fault did.` : "";
+  if (!fault?.until) return "";
+  const lead = fault.from - outage.from;
+  const start = lead === 0 ? "as the fault began" : `${durationText(Math.abs(lead))} ${lead > 0 ? "before" : "after"} the fault began`;
+  return `The ${name} lasted from a request ${start} until ${durationText(end - fault.until)} after it ended.`;
 }

@@ -79,8 +79,9 @@ function drawBand(outage, bar, { colours, branch }, covers) {
 /** @param {StripOutage} outage @returns {string[]} longest first */
 function labelsOf({ title, who, length, ticks, until }) {
   const tenths = Math.round(ticks / 10);
-  const compact = [`${(tenths / 10).toFixed(1)}s`, `${Math.round(tenths / 10)}s`];
-  const lengths = until === null ? [`${length} so far`, length] : [length, ...compact];
+  const lengths = until === null ? [`${length} so far`, length] : [length, `${(tenths / 10).toFixed(1)}s`];
+  // Beside the exact length elsewhere, a rounded one would read as another.
+  const rounded = until === null ? [] : [`${tenths % 10 === 0 ? "" : "~"}${Math.round(tenths / 10)}s`];
   const named = who ? [`no reply, ${lengths[0]}`, ...lengths].map((each) => `${who}: ${each}`) : [];
-  return [title, ...named, ...lengths];
+  return [title, ...named, ...lengths, ...rounded];
 }

@@ -91,7 +91,10 @@ test("a poster names the faults, and the timeout that expired in the outage", ()
   const pauses = `${CLUSTER}&act=100.pause.0_150.resume.0_500.pause.0_550.resume.0`;
   assert.match(text("adjust=retry=0.4s..0.5s&to=900", pauses), /R0 paused twice for 500 ms, each time as the primary\..*Only a wait of over [\d.]+ s is drawn/);
   const longer = `${CLUSTER}&act=100.pause.0_400.resume.0_900.pause.0_1200.resume.0`;
-  assert.match(text("adjust=heartbeat-wait=4.9s..5s&to=1500", longer), /The longest outage ended \d+ ms after the fault did/);
+  assert.match(
+    text("adjust=heartbeat-wait=4.9s..5s&to=1500", longer),
+    /The longest outage lasted from a request \d+ ms (before|after) the fault began until \d+ ms after it ended/,
+  );
   assert.match(text("adjust=heartbeat-wait=1.9s..2s&to=1500", longer), /R0 paused twice for 3 s, once as the primary and once as a backup/);
   const inTurn = `${CLUSTER}&act=100.pause.0_400.resume.0_900.pause.1_1200.resume.1`;
   assert.match(text("adjust=heartbeat-wait=1.9s..2s&to=1500", inTurn), /R0 and R1 paused in turn for 3 s, each time as the primary/);

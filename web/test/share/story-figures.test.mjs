@@ -61,7 +61,7 @@ test("outside the lessons, no step of a built-in story names a control that a fi
 
 test("the figure of `tick` draws the six phases in order, and answers its question", async () => {
   const { poster, step } = await figureOf("tick");
-  assert.match(poster, /Faults apply.*Timers fire.*Tasks run.*Packets arrive.*Tasks run.*Packets leave/);
+  assert.match(poster, /Faults, requests.*Timers fire.*Tasks run.*Packets arrive.*Tasks run.*Packets leave/);
   assert.match(poster, /Prepare from R0 to R1.*Prepare from R0 to R2.*R2 pump: stores op 3.*R1 pump: stores op 3/);
   const asking = await step(5);
   assert.match(asking, /Prepare from R0 to R2.*runs first\?.*A draw from the seeded PRNG/);

@@ -55,12 +55,12 @@ function rowOf(edited, { moves, frames, curveMs }) {
 /** @param {(typeof RUNS)[number]} run */
 const linkOf = ({ cluster, others, from }) => `${cluster}&act=${from}.cut.0-${others}_${from + 150}.join.0-${others}`;
 
-/** Its curve is timed from its first lanes. @param {Site} site @param {(typeof RUNS)[number]} run */
+/** Its curve is timed from the opening of its frame, and so includes the start of the engine. @param {Site} site @param {(typeof RUNS)[number]} run */
 async function timeFigure(site, run) {
   const { page, close } = await site.open({ viewport: { width: 700, height: 560 } });
   await page.goto(`${site.url}embed.html?figure=1&to=${run.ticks}#${linkOf(run)}&adjust=${run.from}.length%3D0.1s..10s`);
   const slider = page.getByRole("slider");
-  await slider.evaluate(() => performance.mark("pressed"));
+  await slider.evaluate(() => performance.mark("pressed", { startTime: 0 }));
   const curveMs = await timePoints(slider);
   await slider.and(page.locator("[aria-busy=false]")).waitFor();
   const start = await centreOf(slider);
