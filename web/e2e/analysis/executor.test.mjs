@@ -152,12 +152,12 @@ test("Tasks follows a story's cards, whose polls show after a reload, a fault to
   await person.page.locator("vsr-card button.main").click();
   await see(person, "Tick 62, poll 1 of 5");
   await person.page.locator("vsr-card button.main").click();
-  await person.page.locator("vsr-card").getByText("Two packets arrive at once").waitFor();
+  await person.page.locator("vsr-card").getByText("Two packets arrive in one tick").waitFor();
   await see(person, "Tick 62, 5 polls");
   await person.button("Next poll").click();
   await see(person, "Tick 62, poll 2 of 5");
   await person.picture("executor-story");
-  await expect(person.page.locator("vsr-card").getByText("Two packets arrive at once")).toBeVisible();
+  await expect(person.page.locator("vsr-card").getByText("Two packets arrive in one tick")).toBeVisible();
 
   const picture = (root) => root.locator("vsr-card-picture .task.running").getByText("forwards it to pump 2");
   await person.visit("v=1&story=hop&at=61");

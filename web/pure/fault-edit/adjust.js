@@ -56,6 +56,9 @@ export function sentenceOf({ lead, unit }, { value, outcome }, measure) {
 /** @param {StripFault} fault */
 const isOnOneReplica = ({ word, links, replicas }) => links.length === 0 && replicas.length === 1 && word !== "";
 
+/** The strip gives no length to a fault that is drawn as a point, however long it lasts. @param {StripFault} fault */
+const hasEnded = ({ from, until }) => until !== null && until > from;
+
 /** Names the replica too, since a reader of a figure may mistake one lane for the next. @param {StripFault} fault */
 export const nameOf = (fault) => (isOnOneReplica(fault) ? `R${fault.replicas[0]} ${fault.word}` : fault.label);
 
@@ -88,7 +91,7 @@ export function faultsText(strip) {
     if (alike.length === 1) return nameOf(alike[0]) + length;
     if (!isOnOneReplica(alike[0])) return `${kind} ${timesText(alike.length)}${length}`;
     const victims = [...new Set(alike.map(({ replicas: [id] }) => `R${id}`))];
-    const isInTurn = alike.slice(1).every(({ from }, index) => from >= (alike[index].until ?? Infinity));
+    const isInTurn = alike.slice(1).every(({ from }, index) => hasEnded(alike[index]) && from >= (alike[index].until ?? 0));
     const how = victims.length < alike.length ? ` ${timesText(alike.length)}` : isInTurn ? " in turn" : "";
     // After a view change, the same fault hits a backup.
     return `${listText(victims)} ${kind}${how}${length}${rolesText(strip, alike)}`;
@@ -107,14 +110,14 @@ export function outageText(strip) {
   if (!outage) return `Only a wait of over ${durationText(strip.outage_ticks)} is drawn as an outage.`;
   const [name, end] = [strip.outages.length > 1 ? "longest outage" : "outage", outage.until ?? strip.now];
   const endsInIt = (/** @type {{ until: number | null }} */ { until }) => until !== null && until > outage.from && until <= end;
-  const lengthOf = (/** @type {LaneWait} */ { from, until }) => (until ?? end) - from;
-  const [longest] = strip.timeouts.filter((wait) => wait.kind === "timeout" && endsInIt(wait)).sort((a, b) => lengthOf(b) - lengthOf(a));
+  const lengthOf = (/** @type {LaneWait} */ { from, until }) => (until ?? end) - Math.max(from, outage.from);
+  const isMostlyInIt = (/** @type {LaneWait} */ wait) => endsInIt(wait) && outage.from - wait.from <= lengthOf(wait) / 2;
+  const [longest] = strip.timeouts.filter((wait) => wait.kind === "timeout" && isMostlyInIt(wait)).sort((a, b) => lengthOf(b) - lengthOf(a));
   if (longest && lengthOf(longest) >= TIMEOUT_SHARE * outage.ticks) return `In the ${name}: ${longest.text}`;
   if (outage.until === null) return `The ${name} had not ended when the run did.`;
-  const [fault] = scriptedFaults(strip)
-    .filter(endsInIt)
-    .sort((a, b) => (b.until ?? 0) - (a.until ?? 0));
-  if (!fault?.until) return "";
+  // With several faults, “the fault” would be a guess.
+  const [fault, other] = strip.faults.filter(({ from, until }) => from <= end && (until ?? end) >= outage.from);
+  if (!fault?.until || other || !hasEnded(fault) || !endsInIt(fault)) return "";
   const lead = fault.from - outage.from;
   const start = lead === 0 ? "as the fault began" : `${durationText(Math.abs(lead))} ${lead > 0 ? "before" : "after"} the fault began`;
   return `The ${name} lasted from a request ${start} until ${durationText(end - fault.until)} after it ended.`;

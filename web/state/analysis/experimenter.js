@@ -128,7 +128,7 @@ export class Experimenter {
     return this.#results?.points(metric) ?? [];
   }
 
-  /** @returns the results once the experiment has ended; null if it was stopped early */
+  /** @returns the results once the experiment has ended. It throws if that was stopped early */
   async completeResults() {
     const current = () => this.#store.state.jobs.experimentState;
     const request = current()?.request;
@@ -136,7 +136,9 @@ export class Experimenter {
       const stop = current()?.isRunning ? this.#store.subscribe(() => current()?.isRunning || resolve(stop?.())) : resolve(null);
     });
     const [state, results] = [current(), this.#results];
-    if (!state || !results || state.request !== request || state.done < state.plan.runs) return null;
+    if (!state || !results || state.request !== request || state.done < state.plan.runs) {
+      throw new Error("the comparison did not finish. Run it to its end, with fewer seeds if it takes too long");
+    }
     return { ...state, points: (/** @type {Metric} */ metric) => results.points(metric) };
   }
 

@@ -469,7 +469,7 @@ fn changed_settings(original: &Run, variants: &[Variant], runs: &[Run]) -> Vec<S
     // An outside reader knows neither the user's own client nor a load per tick.
     let label_of = |key: &str, value: &str| match key {
         "clients" | "own-client" if has_idle_client && clients > 1 => {
-            format!("{} of {clients} clients sending continuously", clients - 1)
+            format!("{} of {clients} clients under load", clients - 1)
         }
         "load" if load > 0 => {
             let ticks = (MILLION + load / 2) / load;

@@ -895,7 +895,7 @@ fn the_workload_is_described_by_its_senders_and_their_think_time() {
         settings,
         [
             "3 replicas",
-            "1 of 2 clients sending continuously",
+            "1 of 2 clients under load",
             "100 ms mean think time"
         ]
     );
