@@ -18,7 +18,7 @@ const GAP = 4;
 /** Above and below a row's lines, together. */
 const PADDING = { min: 10, max: 26 };
 /** Where a row's number, name and facts are. */
-const COLUMNS = { number: 17, name: 33, facts: 132 };
+const COLUMNS = { number: 17, name: 33, facts: 139 };
 const FACT_SIZE = 13.5;
 /** The scale has room for this many lines, so that it is the same for most ticks. */
 const STEADY_LINES = 11;
@@ -56,7 +56,7 @@ function drawPhase({ name, state, facts, idle, lines }, number, { width, height 
   const card = box({ left: 0, right: width, y: 0, height }, { rx: 8, fill: isAhead ? "none" : sheet, ...outline });
   const disc = tag("circle", { r: 9.5, fill: isCurrent ? ink : "none", stroke: isAhead ? rule : ink });
   const badge = at({ x: COLUMNS.number, y: 0 }, disc + text(0, number, 12.5, isCurrent ? on : isAhead ? soft : ink, BOLD));
-  const label = fitted(0, name, 14, COLUMNS.facts - COLUMNS.name - 6, isAhead ? soft : ink, { ...BOLD, ...START });
+  const label = fitted(0, name, 14, COLUMNS.facts - COLUMNS.name - 12, isAhead ? soft : ink, { ...BOLD, ...START });
   const left = COLUMNS.facts + (width - WIDTH.min) / 4;
   const room = width - left - 6;
   const told = facts.map((labels, index) => {

@@ -32,7 +32,7 @@ import { wrapText } from "./wrap.js";
 /** Readable on a phone, and as high as a figure. */
 export const POSTER_SIZE = { width: 480, height: 320 };
 /** Phones and columns of text. */
-const FLUID_WIDTHS = [380, 420, POSTER_SIZE.width, 600, 700];
+const FLUID_WIDTHS = [330, 380, 420, POSTER_SIZE.width, 600, 700];
 /** What happened also has the widths that its lines are most often broken for. */
 const TOLD_WIDTHS = [340, 380, 560, 680];
 /** The height of a figure with steps, and the sizes in `panels/embed/figure-steps.js`. */
