@@ -101,13 +101,23 @@ export function faultsText(strip) {
   return `${capitalised(parts.join("; "))}${hasOthers ? "; and other faults" : ""}.`;
 }
 
+/** Waits just below the threshold have no bar, and would seem to cost nothing. A column has only its slowest reply. @param {Strip} strip */
+function shortWaitsText({ replies, outage_ticks: threshold }) {
+  const slow = replies.map(([, ticks]) => ticks).filter((ticks) => ticks > threshold / 2);
+  const rule = `Only a wait of over ${durationText(threshold)} is drawn as an outage.`;
+  if (slow.length === 0) return rule;
+  const total = durationText(slow.reduce((sum, ticks) => sum + ticks));
+  const stalls = slow.length === 1 ? `A request still stalled for ${total}` : `At least ${slow.length} requests still stalled, for ${total} in all`;
+  return `${stalls}: see the tall marks on the clients’ lane. ${rule}`;
+}
+
 /**
  * The engine's words for a timeout that filled much of the longest outage, with its own reason. Without one, it says when the outage ended.
  * @param {Strip} strip
  */
 export function outageText(strip) {
   const [outage] = strip.outages.toSorted((a, b) => b.ticks - a.ticks);
-  if (!outage) return `Only a wait of over ${durationText(strip.outage_ticks)} is drawn as an outage.`;
+  if (!outage) return shortWaitsText(strip);
   const [name, end] = [strip.outages.length > 1 ? "longest outage" : "outage", outage.until ?? strip.now];
   const endsInIt = (/** @type {{ until: number | null }} */ { until }) => until !== null && until > outage.from && until <= end;
   const lengthOf = (/** @type {LaneWait} */ { from, until }) => (until ?? end) - Math.max(from, outage.from);

@@ -96,6 +96,8 @@ test("a poster names the faults, and the timeout that expired in the outage", ()
     /The longest outage lasted from a request \d+ ms (before|after) the fault began until \d+ ms after it ended/,
   );
   assert.match(text("adjust=heartbeat-wait=1.9s..2s&to=1500", longer), /R0 paused twice for 3 s, once as the primary and once as a backup/);
+  const short = `${CLUSTER}&act=100.pause.0_250.resume.0_700.pause.0_850.resume.0`;
+  assert.match(text("adjust=retry=0.4s..0.5s&to=1200", short), /At least 2 requests still stalled, for (2\.9|3)[\d.]* s in all/);
   const inTurn = `${CLUSTER}&act=100.pause.0_400.resume.0_900.pause.1_1200.resume.1`;
   assert.match(text("adjust=heartbeat-wait=1.9s..2s&to=1500", inTurn), /R0 and R1 paused in turn for 3 s, each time as the primary/);
 });
