@@ -127,6 +127,31 @@ sweep("at every size, the first screen has the fault tools and Share, and the ca
   await person.close();
 });
 
+test("the front page names the site, says that it finds bugs by simulation, and leads to Plant a bug", async () => {
+  const person = await Person.calm(site, PHONE);
+  const { page } = person;
+  const link = page.getByRole("link", { name: "Plant a bug" });
+  await person.open("");
+  for (const [width, height] of [
+    [1440, 900],
+    [1040, 720],
+    [844, 390],
+    [360, 640],
+    [375, 553],
+  ]) {
+    await page.setViewportSize({ width, height });
+    const name = page.getByRole("heading", { name: /^VSR Playground/ });
+    await poll(async () => (await name.boundingBox()).width).toBeGreaterThan(100);
+    for (const part of [name, page.locator("vsr-welcome").getByText("bugs by deterministic simulation"), link, person.button("Heal")]) {
+      await expect(part, `${width}×${height}`).toBeInViewport({ ratio: 1 });
+    }
+  }
+  await link.tap();
+  await expect(page.getByRole("tab", { name: "Plant a bug", selected: true })).toBeVisible();
+  await expect(link).toHaveCount(0);
+  await person.close();
+});
+
 test("a URL that names a view opens it under the story’s card, and a later visit starts small again", async () => {
   const person = await sharedAt(LAPTOP.viewport);
   const { page } = person;

@@ -182,15 +182,13 @@ test("only a newcomer's first lesson says what the site is, and it still fits th
   await person.visit("challenge=fix-retry");
   await expect(line).toHaveCount(0);
 
-  const isDefined = () => page.waitForFunction(() => customElements.get("vsr-welcome"));
   await person.open("v=1&story=rescue");
-  await isDefined();
   await expect(line, "the first lesson introduces itself").toHaveCount(0);
   await person.open("v=1&story=what-to-report");
   await expect(line).toBeVisible();
   await page.evaluate(() => localStorage.setItem("vsr-course-1:rescue", "0"));
   await person.open("challenge=fix-commit");
-  await isDefined();
+  await person.idle();
   await expect(line, "a visitor with progress knows the site").toHaveCount(0);
   await person.close();
 });

@@ -145,11 +145,21 @@ export const headerStyles = css`
     }
   }
   @media (width < 900px) {
-    h1 {
+    header:not(:has([front])) h1 {
       position: absolute;
       width: 1px;
       overflow: hidden;
       clip-path: inset(50%);
+    }
+    h1 {
+      margin-right: 4px;
+      font-size: 16px;
+    }
+    h1 small {
+      font-size: 11px;
+    }
+    header:has([front]) .current {
+      font: 400 1em var(--sans);
     }
   }
   @media ${short} {
@@ -178,6 +188,15 @@ export const headerStyles = css`
     }
     vsr-run-controls + .tools {
       margin-left: 0;
+    }
+  }
+  @media (width < 350px) {
+    h1 {
+      margin-right: 0;
+      font-size: 13px;
+    }
+    h1 small {
+      display: none;
     }
   }
 `;

@@ -6,19 +6,15 @@ import { precedesInvariants } from "../../pure/story/course.js";
 import { placeOf } from "../../state/navigation/places.js";
 import { branchOf, cardFuzz } from "../../state/store.js";
 import { hasUsedEditor } from "../editor/authoring.js";
-import { lazy } from "../lazy.js";
 import { Panel, shared } from "../panel.js";
 import { placePopover, popoverStyles } from "../stage/controls.js";
 import { headerStyles } from "./header-styles.js";
 import { freePlayScreen } from "./secondary.js";
 import "./verdict.js";
+import "./welcome.js";
 
 /** @import { Place } from "../../pure/routes.js" */
 /** @import { State } from "../panel.js" */
-
-// Only a URL can lead into the middle of the course. The line downloads beside the engine, so that it moves nothing.
-const welcome = location.search || location.hash ? lazy("the welcome", () => import("./welcome.js")) : null;
-welcome?.preload().catch(() => {});
 
 const MENU_WIDTH = 250;
 const THEMES = /** @type {const} */ ([
@@ -65,7 +61,7 @@ export class Header extends Panel {
       <button class="quiet current" aria-label="Menu: ${PLACES[place].label}" popovertarget="menu" @click=${this.#placeMenu}>${PLACES[place].label}</button>
       ${this.#places()}
       ${screen === "free" ? freePlayScreen(html`<vsr-run-controls .app=${app}></vsr-run-controls>`) : nothing}
-      ${welcome?.(html`<vsr-welcome .app=${app}></vsr-welcome>`)}
+      <vsr-welcome .app=${app}></vsr-welcome>
       <div class="tools">
         ${hasVerdict(this.state) ? html`<vsr-verdict .app=${app}></vsr-verdict>` : nothing}
         ${leadsToCourse ? html`<button class="quiet" @click=${() => app.course.show()}>Course</button>` : nothing}

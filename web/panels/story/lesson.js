@@ -25,13 +25,10 @@ function positionOf(story) {
 
 /** @param {Telling} story @param {{ number: number, prediction: string }} card */
 export function kicker(story, { number, prediction }) {
-  const lesson = lessonNumber(story);
   const parts = [positionOf(story)];
   if (prediction) parts.push(`You predicted: ${prediction}`);
-  // This is the front page, and a phone's header has no room for the site's name.
-  else if (lesson === 1) parts.push("VSR consensus");
-  // The cover has the title as its headline.
-  else if (number > 0) parts.push(story.title);
+  // The cover has the title as its headline, and the front page has few words to spare.
+  else if (number > 0 && lessonNumber(story) !== 1) parts.push(story.title);
   return html`<span>${parts.join(" · ")}</span>`;
 }
 
