@@ -82,8 +82,8 @@ export class ProgressControls {
       for (const restore of this.#removed.restores) restore();
       this.#removed = null;
     } else {
-      const { store, places } = this.#host.app;
-      const restores = [places.forget(COURSE_IDS), forgetReviews(store)];
+      const { store, places, course } = this.#host.app;
+      const restores = [places.forget(COURSE_IDS), forgetReviews(store), course.forgetWork()];
       this.#removed = { rules: savedProgress.rules(), results: savedProgress.reset(), restores };
     }
     this.#copier.clear();

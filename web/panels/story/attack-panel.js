@@ -111,8 +111,8 @@ export class AttackPanel extends Panel {
 
   #choices() {
     const lesson = this.#lesson;
-    const buttons = lesson.story.lesson.choices.map(({ text, setup }) => {
-      return html`<button dir="auto" @click=${() => lesson.check(setup)}>${text}</button>`;
+    const buttons = lesson.story.lesson.choices.map((choice) => {
+      return html`<button dir="auto" @click=${() => lesson.choose(choice)}>${choice.text}</button>`;
     });
     return html`<div class="choices" role="group" aria-label="Fixes">${buttons}</div>`;
   }

@@ -165,6 +165,12 @@ export class Lesson {
     });
   }
 
+  /** Picks one of the listed fixes. @param {{ text: string, setup: string }} choice */
+  choose({ text, setup }) {
+    this.#app.course.choose(text);
+    return this.check(setup);
+  }
+
   /** Replays the attack on a fix. @param {string} setup */
   check(setup) {
     return this.#play(() => replayLink(this.#state, setup));
