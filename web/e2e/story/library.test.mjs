@@ -130,5 +130,9 @@ test("Back returns to the same list and search, Return to the story, and a searc
   await page.getByRole("heading", { name: "Real bugs" }).waitFor();
   await person.button(/^Return to: Split brain/).click();
   await page.locator("vsr-card").getByRole("heading", { name: "Split brain" }).waitFor();
+  await person.library();
+  await page.getByRole("searchbox").fill("code review");
+  await person.button(/^Finale: a code review/).click();
+  await person.button("Blame the commit rule").waitFor();
   await person.close();
 });

@@ -3,12 +3,12 @@
 import { html, nothing } from "lit";
 import { counted } from "../../pure/format.js";
 import { CHALLENGES, DEEPER, FINALE_ID, FORMER_LESSONS, LESSONS, lessonTitle, SLOWER_START, UNITS } from "../../pure/story/course.js";
+import { FINALE, LESSON_TEXTS, UNIT_TEXTS } from "../../pure/story/course-texts.js";
 import { lessonToContinue } from "../../pure/story/progress.js";
 import { requestPersistence } from "../../state/course/persist.js";
 import { savedProgress } from "../../state/course/saved-progress.js";
 import { Panel, shared } from "../panel.js";
 import { courseStyles } from "./course-styles.js";
-import { LESSON_TEXTS, UNIT_TEXTS } from "./course-texts.js";
 import { ProgressControls } from "./progress-controls.js";
 
 /** @import { Progress } from "../../pure/story/progress.js" */
@@ -125,8 +125,8 @@ export class CoursePage extends Panel {
   /** @param {boolean} hasPassed */
   #finale(hasPassed) {
     return html`<section class="finale" aria-label="Finale">
-      <h3>Finale: a code review</h3>
-      <p>A colleague rewrote three rules, and one is subtly wrong. Find it, and fix it.</p>
+      <h3>${FINALE.title}</h3>
+      <p>${FINALE.hook}</p>
       <p class="progress">
         <button @click=${() => this.app.course.open(FINALE_ID)}>Open the finale</button>
         ${hasPassed ? html`<b>${CHECK} Passed</b>` : nothing}

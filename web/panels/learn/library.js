@@ -5,7 +5,8 @@ import { READY_EXPERIMENTS } from "../../pure/analysis/ready-experiments.js";
 import { pictureOf } from "../../pure/share/picture.js";
 import { readStill } from "../../pure/share/still-code.js";
 import { lessonNumber, lessonTitle } from "../../pure/story/course.js";
-import { StorySearch } from "../../pure/story/search.js";
+import { ARTICLES, FINALE } from "../../pure/story/course-texts.js";
+import { searchEntry, StorySearch } from "../../pure/story/search.js";
 import { isListedChallenge, sectionsOf } from "../../pure/story/topics.js";
 import { withSource } from "../../pure/story/url.js";
 import { branchOf } from "../../state/store.js";
@@ -24,10 +25,10 @@ const THUMB = { width: 264, height: 176 };
 const LISTS = { topics: "Stories", challenges: "Challenges" };
 const FLAG = html`<svg class="blank" viewBox="0 0 48 32" aria-hidden="true"><path d="M18 25V8h14l-3 4.5 3 4.5H18" fill="none" stroke="currentColor" stroke-linejoin="round" /></svg>`;
 const BARS = html`<svg class="blank" viewBox="0 0 48 32" aria-hidden="true"><path d="M14 7v18m0-14h9m-9 5h20m-20 5h14" fill="none" stroke="currentColor" /></svg>`;
-/** The ready experiments of Find bugs, with only the fields that the search and its results read. */
-const EXPERIMENTS = READY_EXPERIMENTS.map(
-  ({ title, hook, tags }) => /** @type {Telling} */ (/** @type {unknown} */ ({ title, hook, tags, shelf: "Experiments", rules: [], sources: [], cards: [] })),
-);
+const EXPERIMENTS = READY_EXPERIMENTS.map((ready) => searchEntry(ready, "Experiments"));
+const ARTICLE_ENTRIES = ARTICLES.map((article) => searchEntry(article, "Articles"));
+const FINALE_ENTRY = searchEntry(FINALE, "");
+const OTHER_ENTRIES = [FINALE_ENTRY, ...EXPERIMENTS, ...ARTICLE_ENTRIES];
 
 /** Where the visitor is in the library. It outlives the screen, so that Back from a story returns there. */
 const place = { view: "", extra: "", query: "", scrollTop: 0 };
@@ -133,8 +134,7 @@ export class Library extends Panel {
     if (place.extra === "write") return this.#authoring();
     if (place.extra !== "articles") return nothing;
     return html`<section aria-label="Articles">
-      <p><a href="article.html">How not to lose a write</a><br /><span class="hook">Consensus, from one machine up.</span></p>
-      <p><a href="simulation.html">How to test it</a><br /><span class="hook">Deterministic simulation testing.</span></p>
+      ${ARTICLES.map(({ url, title, hook }) => html`<p><a href=${url}>${title}</a><br /><span class="hook">${hook}</span></p>`)}
     </section>`;
   }
 
@@ -157,7 +157,7 @@ export class Library extends Panel {
     if (place.query.trim() === "" || this.#download !== "done") return null;
     const { frame } = this.state.run;
     // Rule and invariant names come with the first frame. An index without them is not kept.
-    const search = this.#search ?? new StorySearch([...this.#stories, ...this.#challenges, ...EXPERIMENTS], frame ?? { mutations: [], checks: [] });
+    const search = this.#search ?? new StorySearch([...this.#stories, ...this.#challenges, ...OTHER_ENTRIES], frame ?? { mutations: [], checks: [] });
     if (frame) this.#search = search;
     return search.find(place.query);
   }
@@ -206,7 +206,7 @@ export class Library extends Panel {
           <button class="story" @click=${() => this.#open(story)}>
             ${this.#picture(story)}<b>${titleOf(story)}</b><span class="hook">${story.hook}</span>
           </button>
-          <p class="level">${EXPERIMENTS.includes(story) ? "experiment" : story.level}</p>
+          <p class="level">${kindOf(story)}</p>
           ${hasSources && story.sources.length > 0 ? html`<p class="sources">Source: ${sourceLinks(story.sources)}</p>` : nothing}
         </li>`,
       )}
@@ -245,7 +245,7 @@ export class Library extends Panel {
 
   /** @param {Telling} story */
   #picture(story) {
-    if (story.challenge_fields) return FLAG;
+    if (story.challenge_fields || story === FINALE_ENTRY) return FLAG;
     if (EXPERIMENTS.includes(story)) return BARS;
     const name = story.name ?? "";
     const look = document.documentElement.dataset.theme === "dark" ? "dark" : "light";
@@ -262,9 +262,18 @@ export class Library extends Panel {
   #open(story) {
     place.scrollTop = this.scrollTop;
     const ready = READY_EXPERIMENTS[EXPERIMENTS.indexOf(story)];
+    const article = ARTICLES[ARTICLE_ENTRIES.indexOf(story)];
     if (ready) void openReady(this.app, ready);
+    else if (article) location.assign(article.url);
+    else if (story === FINALE_ENTRY) void this.app.course.open(FINALE.name);
     else void this.app.audience.open({ ...story, link: withSource(story.link, story) });
   }
+}
+
+/** @param {Telling} story */
+function kindOf(story) {
+  if (EXPERIMENTS.includes(story)) return "experiment";
+  return ARTICLE_ENTRIES.includes(story) ? "article" : story.level;
 }
 
 /** @param {Telling} story */

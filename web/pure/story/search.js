@@ -4,7 +4,8 @@
  */
 
 import MiniSearch from "minisearch";
-import { lessonTitle } from "./course.js";
+import { LESSONS, lessonTitle, SLOWER_START } from "./course.js";
+import { COURSE_SECTIONS, LESSON_TEXTS } from "./course-texts.js";
 import { SYNONYMS } from "./synonyms.js";
 import { byLevel, REAL_BUGS, replacementOf } from "./topics.js";
 
@@ -22,6 +23,20 @@ const STOP_WORDS = new Set(
 
 /** A term counts almost once in a field, however often it occurs and however long the field is. */
 const BM25 = { k: 0.2, b: 0, d: 0 };
+
+const NUMBERS = "one two three four five six seven eight nine ten eleven".split(" ");
+const ORDINALS = "first second third fourth fifth sixth seventh eighth ninth tenth eleventh".split(" ");
+/** A lesson's number, as in "lesson 6 of 11", "L6", "6th lesson" or "slower start 2", and the words after it. */
+const POSITION = /^(?:the )?(lesson|chapter|l|slower start)? ?(?:no |number )?(\d+)(?:st|nd|rd|th)?(?: (?:of )?\d+)?( lesson)?(?: (.*))?$/;
+
+/**
+ * Makes something other than a story searchable, with only the fields that the search and its results read.
+ * @param {{ name?: string, title: string, hook: string, tags?: string[] }} entry
+ * @param {string} shelf
+ */
+export function searchEntry({ name, title, hook, tags = [] }, shelf) {
+  return /** @type {Telling} */ (/** @type {unknown} */ ({ name, title, hook, tags, shelf, rules: [], sources: [], cards: [] }));
+}
 
 /** An index over a fixed list of stories. A story that a lesson replaces gives its rank to that lesson, and comes last. */
 export class StorySearch {
@@ -61,26 +76,27 @@ export class StorySearch {
     const queries = words.flatMap((word, index) =>
       STOP_WORDS.has(word) ? [] : { queries: phrases.filter(({ from, to }) => from <= index && index < to).map((phrase) => this.#queryOf(phrase)) },
     );
-    if (words.length > 0 && queries.length === 0) return { stories: this.#ranked(this.#stories, words), isPartial: false };
+    const named = idsNamedBy(words).flatMap((id) => this.#stories.find(({ name }) => name === id) ?? []);
+    if (words.length > 0 && queries.length === 0) return { stories: this.#ranked(this.#stories, words, named), isPartial: false };
     const complete = this.#index.search({ queries: queries.map((each) => ({ ...each, combineWith: "OR" })), combineWith: "AND" });
     const hits = complete.length > 0 ? complete : this.#index.search({ queries });
     // MiniSearch multiplies a score by the number of terms that matched, which would favour a story that mentions everything.
     for (const hit of hits) hit.score /= hit.queryTerms.length;
     hits.sort((a, b) => b.score - a.score || byLevel(this.#stories[a.id], this.#stories[b.id]));
     const found = hits.map(({ id }) => this.#stories[id]);
-    return { stories: this.#ranked(found, words), isPartial: hits.length > complete.length };
+    return { stories: this.#ranked(found, words, named), isPartial: hits.length > complete.length && named.length === 0 };
   }
 
-  /** @param {Telling[]} found best first @param {string[]} words of the query */
-  #ranked(found, words) {
+  /** @param {Telling[]} found best first @param {string[]} words of the query @param {Telling[]} named by it on the course page */
+  #ranked(found, words, named) {
     const current = found.map((story) => {
       const lesson = replacementOf(story);
       return this.#stories.find(({ name }) => lesson && name === lesson) ?? story;
     });
     const all = [...current, ...found];
     // A whole title outranks the story's replacement, and another story's id that has the same words.
-    const titled = all.filter(({ title }) => keyOf(wordsOf(title)) === keyOf(words));
-    return [...new Set([...titled, ...all])];
+    const titled = all.filter((story) => [story.title, lessonTitle(story)].some((title) => keyOf(wordsOf(title)) === keyOf(words)));
+    return [...new Set([...named, ...titled, ...all])];
   }
 
   /** Only an unknown term is completed, or corrected. @param {Phrase} phrase @returns {import("minisearch").QueryCombination} */
@@ -96,6 +112,19 @@ export class StorySearch {
   }
 }
 
+/** @param {string[]} words of a query @returns {string[]} the ids that the course page shows under that number, heading or title */
+function idsNamedBy(words) {
+  const inDigits = words.map((word) => Math.max(NUMBERS.indexOf(word), ORDINALS.indexOf(word)) + 1 || word);
+  const [, before, number, after, rest] = POSITION.exec(inDigits.join(" ")) ?? [];
+  // "Two primaries" is not the second lesson.
+  if (number && (before || after || (!rest && /^\d/.test(words[0])))) {
+    return (before === "slower start" ? SLOWER_START : LESSONS).filter((_, index) => index + 1 === Number(number));
+  }
+  const isQuery = (text = "") => words.length > 0 && wordsOf(text).join("") === words.join("");
+  const titled = Object.keys(LESSON_TEXTS).filter((id) => isQuery(LESSON_TEXTS[id]?.title));
+  return [...titled, ...COURSE_SECTIONS.flatMap(([heading, ids]) => (isQuery(heading) ? ids : []))];
+}
+
 /**
  * @param {Telling} story
  * @param {Catalog} catalog
@@ -107,15 +136,17 @@ function fieldsOf(story, { mutations, checks }) {
   const invariants = checks.filter(({ id }) => rules.some(({ oracles }) => oracles.includes(id)));
   const others = [story.broken, ...(story.alternatives ?? [])].flatMap((run) => run?.cards ?? []);
   const cards = [...story.cards, ...others].flatMap((card) => [card.title, card.text, ...card.answers.map(({ text }) => text)]);
+  const { title = "", recap = "" } = LESSON_TEXTS[name] ?? {};
+  const headings = COURSE_SECTIONS.flatMap(([heading, ids]) => (ids.includes(name) ? heading : []));
   return {
     id: [name, ...story.rules],
-    title: [story.title, lessonTitle(story)],
+    title: [story.title, lessonTitle(story), title],
     tag: story.tags,
     firstTag: story.tags.slice(0, 1),
     source: story.sources,
     invariant: invariants.flatMap((invariant) => [`invariant ${invariant.id}`, invariant.name]),
-    section: [story.shelf, story.level ?? "", REAL_BUGS.includes(name) ? "Real bugs" : ""],
-    summary: [story.hook, story.broken?.hook ?? ""],
+    section: [story.shelf, story.level ?? "", REAL_BUGS.includes(name) ? "Real bugs" : "", ...headings],
+    summary: [story.hook, story.broken?.hook ?? "", recap],
     text: [...cards, ...rules.flatMap(({ id, rule, instead }) => [`rule ${id}`, `mutation ${id}`, rule, instead])],
   };
 }

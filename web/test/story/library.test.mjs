@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { LESSON_TEXTS } from "../../panels/learn/course-texts.js";
-import { CHALLENGES, DEEPER, LESSONS, SLOWER_START } from "../../pure/story/course.js";
+import { CHALLENGES, DEEPER, LESSONS, lessonTitle, SLOWER_START, UNITS } from "../../pure/story/course.js";
+import { ARTICLES, FINALE, LESSON_TEXTS, UNIT_TEXTS } from "../../pure/story/course-texts.js";
 import { parseSources } from "../../pure/story/sources.js";
-import { StorySearch } from "../../pure/story/search.js";
+import { searchEntry, StorySearch } from "../../pure/story/search.js";
 import { SYNONYMS } from "../../pure/story/synonyms.js";
 import { isListedChallenge, REAL_BUGS, REPLACED_BY, replacementOf, sectionsOf, storyAfter } from "../../pure/story/topics.js";
 import { dist } from "../../tools/server.mjs";
@@ -96,11 +96,40 @@ test("the title of a story or a challenge finds it first, or just after a lesson
   const all = [...stories, ...challenges];
   const searchAll = new StorySearch(all, frame);
   for (const { name, title } of all) {
-    const namesakes = all.filter((other) => other.title === title);
+    const namesakes = all.filter((other) => [other.title, LESSON_TEXTS[other.name]?.title].includes(title));
     const found = searchAll.find(title).stories.map((story) => story.name);
     assert.ok(found.slice(0, namesakes.length).includes(name), `${title} finds ${found.slice(0, 3)}`);
     if (namesakes.length > 1) assert.equal(found[0], listedAs(name));
   }
+});
+
+test("each number, title and heading of the course page finds what it stands for first", () => {
+  const all = [...stories, ...challenges, searchEntry(FINALE, ""), ...ARTICLES.map((each) => searchEntry({ ...each, name: each.url }, "Articles"))];
+  const searchAll = new StorySearch(all, frame);
+  const titleOf = (id) => LESSON_TEXTS[id]?.title ?? lessonTitle(all.find(({ name }) => name === id));
+  const sixth = "Lesson 6, lesson6, lesson #6, lesson 06, L6, 6, lesson six, the sixth lesson, 6th lesson, Lesson 6 of 11, lesson 6/11";
+  const cases = [
+    ...sixth.split(", ").map((query) => [query, [LESSONS[5]]]),
+    ...LESSONS.flatMap((id, index) => [`lesson ${index + 1}`, `Lesson ${index + 1}: ${titleOf(id)}`].map((query) => [query, [id]])),
+    ...[...LESSONS, ...SLOWER_START, ...DEEPER, ...CHALLENGES].map((id) => [titleOf(id), [id]]),
+    ...["finale", "The Finale", "code review", "review", "final", FINALE.title].map((query) => [query, [FINALE.name]]),
+    ...UNITS.map((ids, index) => [UNIT_TEXTS[index][0], ids]),
+    ...ARTICLES.map(({ title, url }) => [title, [url]]),
+    ["slower start", SLOWER_START],
+    ["Slower start 2 of 3", [SLOWER_START[1]]],
+    ["go deeper", DEEPER],
+    ["challenges", CHALLENGES],
+    ["I know Raft", ["from-raft"]],
+  ];
+  const misses = cases.flatMap(([query, ids]) => {
+    const { stories: found, isPartial } = searchAll.find(query);
+    const first = found.slice(0, ids.length).map(({ name }) => name);
+    return first.join() === ids.join() && !isPartial ? [] : `${query}: wanted ${ids}, got ${first}`;
+  });
+  assert.deepEqual(misses, []);
+  for (const id of LESSONS) assert.ok(find(LESSON_TEXTS[id].recap).slice(0, 3).includes(id), `the recap of ${id}`);
+  for (const query of ["two leaders", "2 primaries", "one-way partition"])
+    assert.ok(!LESSONS.slice(0, 2).includes(searchAll.find(query).stories[0].name), query);
 });
 
 test("every synonym finds the best story for its term", () => {

@@ -1,5 +1,7 @@
 /** The words of the course page. They are not with the course's order, because the first visit does not need them. */
 
+import { CHALLENGES, DEEPER, FINALE_ID, LESSONS, SLOWER_START, UNITS } from "./course.js";
+
 /** The title and summary of each of `UNITS`. */
 export const UNIT_TEXTS = [
   ["Writes and reads", "Break a cluster, then fix its bug."],
@@ -31,3 +33,26 @@ export const LESSON_TEXTS = {
   "choose-primary": { title: "Make R2 primary" },
   "repair-loop": { title: "Repair loop" },
 };
+
+export const FINALE = {
+  name: FINALE_ID,
+  title: "Finale: a code review",
+  hook: "A colleague rewrote three rules, and one is subtly wrong. Find it, and fix it.",
+  tags: ["code review", "final exam"],
+};
+
+export const ARTICLES = [
+  { url: "article.html", title: "How not to lose a write", hook: "Consensus, from one machine up." },
+  { url: "simulation.html", title: "How to test it", hook: "Deterministic simulation testing." },
+];
+
+/** The course page's headings, each with what it lists. @type {[string, string[]][]} */
+export const COURSE_SECTIONS = [
+  ...UNITS.map((ids, index) => /** @type {[string, string[]]} */ ([UNIT_TEXTS[index][0], ids])),
+  ["Course", [...LESSONS, FINALE_ID]],
+  ["Lessons", LESSONS],
+  ["Slower start", SLOWER_START],
+  ["Go deeper", DEEPER],
+  ["Challenges", CHALLENGES],
+  ["I know Raft", ["from-raft"]],
+];
