@@ -97,6 +97,12 @@ test("by touch: bad input keeps the run and the results, Stop keeps what was mea
   await figures(page).getByText("loss 1%").waitFor();
   await person.button("Stop").tap();
   await page.getByText(/^Stopped: [1-9].* of 20.000 runs/).waitFor();
+  for (const part of ["URL", "Command line"]) {
+    const dialog = await person.share(part);
+    await expect(dialog.getByText(/to its end\. Your results cover only [1-9].* of 20.000 runs/)).toBeVisible();
+    await expect(dialog.getByText("same results")).toHaveCount(0);
+  }
+  await page.keyboard.press("Escape");
   await poll(() => person.place()).toMatchObject({ hash });
 
   await person.library();

@@ -4,6 +4,7 @@ import { css, html } from "lit";
 import { viewOf } from "../../pure/routes.js";
 import { copyText } from "../../browser/clipboard.js";
 import { compareCommand } from "../../pure/analysis/experiment.js";
+import { rerunText } from "../../pure/analysis/experiment-text.js";
 import { messageOf } from "../../state/errors.js";
 import { Panel, shared } from "../panel.js";
 
@@ -38,14 +39,19 @@ export class Command extends Panel {
   }
 
   get experiment() {
-    return viewOf(this.state.route) === "experiment" ? this.state.jobs.experimentState?.request : undefined;
+    return viewOf(this.state.route) === "experiment" ? this.state.jobs.experimentState : null;
+  }
+
+  /** A comparison can go on behind the dialog. @override @param {Readonly<import("../panel.js").State>} state */
+  watched({ jobs }) {
+    return [jobs.experimentState];
   }
 
   /** @override */
   async firstUpdated() {
     try {
       const { experiment } = this;
-      const { command, realRefusal } = experiment ? { command: compareCommand(experiment), realRefusal: "" } : await this.app.now.commandLine();
+      const { command, realRefusal } = experiment ? { command: compareCommand(experiment.request), realRefusal: "" } : await this.app.now.commandLine();
       this.#command = command;
       this.#realRefusal = realRefusal;
     } catch (error) {
@@ -61,7 +67,7 @@ export class Command extends Panel {
     const choice = html`<label class="check"><input type="checkbox" ?disabled=${!isOffered} @change=${this.#toggleReal}> Run on real processes</label>
       ${this.#realRefusal === "" ? "" : html`<p class="soft">Real processes cannot play this run: ${this.#realRefusal}.</p>`}`;
     return html`${this.experiment ? "" : choice}
-      <p class="soft">${this.experiment ? "Runs this experiment natively, with the same results." : this.#isReal ? ON_REAL_PROCESSES : replays}</p>
+      <p class="soft">${this.experiment ? `Runs this experiment natively, ${rerunText(this.experiment)}` : this.#isReal ? ON_REAL_PROCESSES : replays}</p>
       <textarea class="mono" readonly aria-label="Command" .value=${this.#shown}></textarea>
       <div class="row">
         <button class="main" ?disabled=${this.#command === ""} @click=${this.#copy}>Copy command</button>

@@ -6,6 +6,7 @@ import { save } from "../../browser/picture-files.js";
 import { puzzleUrl } from "../../browser/puzzle.js";
 import { shareUrl } from "../../browser/share-url.js";
 import { experimentMarkdown } from "../../pure/analysis/experiment-markdown.js";
+import { rerunText } from "../../pure/analysis/experiment-text.js";
 import { countText, secondsText } from "../../pure/format.js";
 import { SCREENS } from "../../pure/routes.js";
 import { whatHappenedMarkdown } from "../../pure/share/markdown.js";
@@ -128,6 +129,11 @@ export class ShareLink extends Panel {
     return /** @type {HTMLTextAreaElement} */ (this.renderRoot.querySelector("textarea"));
   }
 
+  /** A comparison can go on behind the dialog. @override @param {Readonly<import("../panel.js").State>} state */
+  watched({ jobs }) {
+    return [jobs.experimentState];
+  }
+
   /** @override */
   render() {
     const { route, run } = this.state;
@@ -173,7 +179,11 @@ export class ShareLink extends Panel {
     }
     if (route.screen === "library") return "opens the course, without your progress.";
     if (route.screen === "bugs") {
-      if (route.task === "experiment" && jobs.experiment) return "runs the same experiment, with the same results.";
+      if (route.task === "experiment" && jobs.experiment) {
+        // A rejected request leaves earlier results on screen.
+        const results = jobs.experimentState?.request === jobs.experiment && jobs.experimentState;
+        return results ? `runs the same experiment, ${rerunText(results)}` : "opens Compare with the same request, without any results.";
+      }
       if (route.task === "rule") return "opens your rule in the editor, ready to be checked.";
       if (route.task === "bug") return jobs.planted ? "plants the same bug and searches for it." : "opens Plant a bug.";
       return "opens this tab of Find bugs on the same run, without your results.";

@@ -70,6 +70,12 @@ export function progressText({ plan, done, isRunning }) {
   return `${isRunning ? "Running" : "Stopped"}: ${countText(done)} of ${runsText(plan.runs)}`;
 }
 
+/** A URL or a command always runs the whole experiment. @param {{ plan: { runs: number }, done: number }} results on screen */
+export function rerunText({ plan, done }) {
+  if (done === plan.runs) return "with the same results.";
+  return `to its end. Your results cover only ${countText(done)} of ${runsText(plan.runs)}, so they may differ.`;
+}
+
 /** @param {import("../types.js").ExperimentTable} table @param {string | undefined} chosen the metric whose distribution was asked for */
 export const shownRows = ({ rows, lead }, chosen) => rows.filter((row, index) => !row.is_detail || index === lead || row.metric === chosen);
 
