@@ -3,6 +3,7 @@
 import { html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
 import { isEmbed } from "../../browser/host.js";
+import { valueIn } from "../../pure/link.js";
 import { isStoryText } from "../../pure/story/card-marks.js";
 import { isAtEnd } from "../../pure/story/course.js";
 import { languageOf } from "../../pure/story/language.js";
@@ -168,11 +169,12 @@ export class StoryContent extends CardSource {
     const back = number > 0 ? [{ label: "Back", work: () => audience.back() }] : [];
     const story = branchOf(this.state)?.telling;
     const again = { label: "Replay", work: () => audience.again() };
-    const mend = { label: "Restore the rule", work: () => audience.mend(), isMain: step === "broke" };
+    const rules = valueIn(branchOf(this.state)?.cluster ?? "", "mutations")?.includes("-") ? "rules" : "rule";
+    const mend = { label: `Restore the ${rules}`, work: () => audience.mend(), isMain: step === "broke" };
     // An embed shows only its author's story, so it has no "Next story" button.
     const next = isEmbed ? [] : this.#onward();
     const breakIt = hasRules && !isLesson(story) ? [{ label: "Break it", work: () => audience.breakIt() }] : [];
-    const compare = { label: "Show side by side", hint: "With and without the rule", work: () => this.app.beside.openRules(), isMain: true };
+    const compare = { label: "Show side by side", hint: `With and without the ${rules}`, work: () => this.app.beside.openRules(), isMain: true };
     const broke = withMain(beside ? [mend, ...next] : [compare, mend, ...next]);
     const closing = [...breakIt, ...next, again];
     const hasMainElsewhere = step === "end" && story && hasUnseenEnding(story);
