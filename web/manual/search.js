@@ -2,10 +2,15 @@
 
 import MiniSearch from "minisearch";
 
+/** @typedef {{ id: string, page: string, heading: string, text: string, isTerm?: boolean }} Entry a section, or a term's row */
+/** @typedef {Entry & { terms?: string[] }} Hit with the words that matched */
+
+/** The words around a term in "What is a clog?" */
+const QUESTION = /^\s*(?:what(?: is| are| does|['’]s)|define|meaning of)\s+(?:(?:an?|the)\s+)?|\s+(?:mean|meaning|definition)\W*$/gi;
 const RESULTS_MAX = 20;
 const EXCERPT_LENGTH = 200;
 
-/** @type {Promise<MiniSearch> | null} */
+/** @type {Promise<ManualIndex> | null} */
 let loading = null;
 
 export function enableSearch() {
@@ -38,16 +43,54 @@ export function enableSearch() {
 }
 
 async function loadIndex() {
-  const fields = ["page", "heading", "text"];
-  const fuzzy = (/** @type {string} */ term) => (term.length > 4 ? 0.2 : false);
-  const tokenize = (/** @type {string} */ text) => text.match(/[\p{L}\p{N}]+/gu) ?? [];
-  const index = new MiniSearch({ fields, storeFields: fields, tokenize, searchOptions: { boost: { heading: 3 }, prefix: true, fuzzy, combineWith: "AND" } });
-  index.addAll(await (await fetch(SEARCH_INDEX)).json());
-  return index;
+  return new ManualIndex(await (await fetch(SEARCH_INDEX)).json());
 }
 
-/** @param {import("minisearch").SearchResult} hit */
-function resultItem({ id, page, heading, text, terms }) {
+const tokenize = (/** @type {string} */ text) => text.match(/[\p{L}\p{N}]+/gu) ?? [];
+
+/** @param {string} text @returns {string[]} lightly stemmed, so that "Clogs" and "clogged" are "clog" */
+function stemsOf(text) {
+  return tokenize(text.toLowerCase()).map((word) =>
+    word
+      .replace(/ies$/, "y")
+      .replace(/(?<=..)s$/, "")
+      .replace(/(?<=...)(?:ing|ed|e)$/, "")
+      .replace(/(?<=...)s$/, "")
+      .replace(/([gmpt])\1$/, "$1"),
+  );
+}
+
+export class ManualIndex {
+  #index;
+  /** The glossary's come first. One row can define several terms. @type {{ entry: Entry, names: string[][] }[]} */
+  #definitions;
+
+  /** @param {Entry[]} entries */
+  constructor(entries) {
+    const fields = ["page", "heading", "text"];
+    const fuzzy = (/** @type {string} */ term) => (term.length > 4 ? 0.2 : false);
+    /** @type {MiniSearch<Entry>} */
+    this.#index = new MiniSearch({ fields, storeFields: fields, tokenize, searchOptions: { boost: { heading: 3 }, prefix: true, fuzzy, combineWith: "AND" } });
+    this.#index.addAll(entries);
+    const isInGlossary = (/** @type {Entry} */ { id }) => Number(id.startsWith("glossary."));
+    const terms = entries.filter(({ isTerm }) => isTerm).sort((a, b) => isInGlossary(b) - isInGlossary(a));
+    this.#definitions = terms.map((entry) => ({ entry, names: entry.heading.split(", ").map(stemsOf) }));
+  }
+
+  /** @param {string} query @returns {Hit[]} the term's definitions, and then the best matches */
+  search(query) {
+    const wanted = stemsOf(query.replace(QUESTION, "")).join("");
+    const named = (/** @type {(name: string[]) => boolean} */ isWanted) => this.#definitions.filter(({ names }) => names.some(isWanted));
+    const exact = named((name) => name.join("") === wanted);
+    // "Quiesce" is short for "quiesce phase".
+    const defined = exact.length > 0 ? exact : named((name) => name.length === 2 && name.includes(wanted));
+    const matches = /** @type {Hit[]} */ (/** @type {unknown} */ (this.#index.search(query)));
+    return [...defined.map(({ entry }) => entry), ...matches.filter(({ id }) => defined.every(({ entry }) => entry.id !== id))];
+  }
+}
+
+/** @param {Hit} hit */
+function resultItem({ id, page, heading, text, terms = [""] }) {
   const start = text.lastIndexOf(" ", text.toLowerCase().indexOf(terms[0]) - EXCERPT_LENGTH / 4) + 1;
   const end = start + EXCERPT_LENGTH;
   const item = document.createElement("li");

@@ -57,6 +57,9 @@ test("on a phone, navigation and search work by touch, and the tutorial's Play i
   await isClean(person, "the manual's navigation");
   await page.getByRole("searchbox").fill("<b>zzzz");
   await page.getByText("No results for “<b>zzzz”").waitFor();
+  await page.getByRole("searchbox").fill("Clogs");
+  await page.getByRole("region", { name: "Search results" }).getByRole("link").first().filter({ hasText: "Glossary: clog" }).tap();
+  await expect(page.locator("tr:target")).toBeInViewport();
   await page.getByRole("searchbox").fill("Crash-recovry");
   await page.getByRole("region", { name: "Search results" }).getByRole("link").first().tap();
   await page.waitForURL(/protocol\.html#6-crash-recovery/);
@@ -150,6 +153,7 @@ test("the tutorial's first steps work in its embeds, with the buttons that it na
 
   await stepToAndPress(await start(rule), "Break it");
   await page.waitForFunction((embed) => embed.status.isViolated, await rule.elementHandle());
+  await rule.frameLocator("iframe").getByRole("button", { name: "Restore the rules" }).waitFor();
   await close();
 });
 

@@ -42,7 +42,7 @@ export async function writeManual(site, repository = repositoryUrl(process.env))
       content: html,
     };
     files[page.url] = template.replace(/\{\{(\w+)\}\}/g, (_, name) => parts[name]);
-    return sections.map(({ id, heading, text }) => ({ id: `${page.url}#${id}`, page: page.label, heading, text }));
+    return sections.map(({ id, heading, text, isTerm }) => ({ id: `${page.url}#${id}`, page: page.label, heading, text, isTerm }));
   });
   const define = { SEARCH_INDEX: JSON.stringify(`../${ASSETS}/${await writeAsset(site, "search.json", JSON.stringify(index))}`) };
   const assets = {

@@ -5,7 +5,7 @@ import MarkdownIt from "markdown-it";
 import { drawMark } from "./marks.mjs";
 
 /** @typedef {import("markdown-it").Token} Token */
-/** @typedef {{ id: string, level: number, heading: string, text: string }} Section */
+/** @typedef {{ id: string, level: number, heading: string, text: string, isTerm?: true }} Section */
 
 /** A paragraph that is only a link to a built-in story becomes a live embed. A comment after it holds further attributes. */
 const EXAMPLE = /^Example: \[([^\]]+)\]\(\.\.\/engine\/stories\/([\w-]+)\.md\)\.?(?: <!--((?: [a-z]+="[\w.-]+")+) -->)?$/;
@@ -18,6 +18,9 @@ const MARK = / <!-- mark="([\w-]+)" -->$/;
 
 /** A code block with arrows is a diagram, which must be seen whole. */
 const DIAGRAM = /-->|<--/;
+
+/** Each row of such a table is a section of its own, so that the search can lead to it. */
+const TERMS_HEADER = "| Term | Meaning |";
 
 const markdown = new MarkdownIt();
 export const { escapeHtml } = markdown.utils;
@@ -32,7 +35,12 @@ export function renderMarkdown(source, resolve) {
   const slugger = new Slugger();
   /** @type {Section[]} */
   const sections = [];
+  /** @type {Section[]} */
+  const terms = [];
+  const lines = source.split("\n");
+  let hasTerms = false;
   for (const [index, token] of tokens.entries()) {
+    if (token.type === "table_open") hasTerms = lines[token.map?.[0] ?? 0] === TERMS_HEADER;
     const [, label, story, attributes] = (token.type === "inline" && EXAMPLE.exec(token.content)) || [];
     if (story) {
       const show = attributes?.includes(" show=") ? "" : ' show="cluster logs"';
@@ -62,10 +70,17 @@ export function renderMarkdown(source, resolve) {
       const id = slugger.slug(text);
       parent.attrSet("id", id);
       sections.push({ id, level: Number(parent.tag[1]), heading: text, text: "" });
+    } else if (hasTerms && parent?.type === "td_open" && token.type === "inline") {
+      const row = tokens[index - 2];
+      if (row.type === "tr_open") {
+        const id = slugger.slug(`term ${text}`);
+        row.attrSet("id", id);
+        terms.push({ id, level: 0, heading: text, text: "", isTerm: true });
+      } else terms[terms.length - 1].text = text;
     } else if (section && text) section.text += `${text} `;
     if (picture) illustrate(token, tokens[index - 2], picture);
   }
-  return { html: markdown.renderer.render(tokens, markdown.options, {}), sections };
+  return { html: markdown.renderer.render(tokens, markdown.options, {}), sections: [...sections, ...terms] };
 }
 
 /** Removes a mark's comment from the text. @param {Token} token @returns {string | undefined} its picture */
