@@ -7,7 +7,7 @@ use super::search::EffortArgs;
 
 const HELP: &str = "\
 Examples:
-  workload-fuzz challenge                        List the built-in challenges
+  workload-fuzz challenge                        List the built-in challenges and lessons
   workload-fuzz challenge homework.md            Check a challenge file
   workload-fuzz challenge homework.md --solve    Search for a solution and print its URL
   workload-fuzz challenge view-change 'URL'      Verify one solution
@@ -23,7 +23,7 @@ Exit codes:
 #[derive(Args)]
 #[command(after_help = HELP)]
 pub(crate) struct ChallengeArgs {
-    /// A challenge file, its share URL, or the id of a built-in challenge
+    /// A challenge file, its share URL, or the id of a built-in challenge or lesson
     #[arg(value_name = "FILE|URL|ID")]
     pub(crate) challenge: Option<String>,
     /// Solution URLs, lists (text, CSV, TSV, .xlsx, .xls or .ods), students' files, or a folder or .zip of them; -

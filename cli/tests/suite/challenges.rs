@@ -2,9 +2,10 @@
 
 use std::fs::File;
 
+use engine::bindings::lesson::LESSONS;
 use serde_json::Value;
 
-use crate::harness::{TempFile, assert_refused, command, run_cli, stdout};
+use crate::harness::{TempFile, assert_refused, command, run_cli, stderr, stdout};
 
 const SOLUTION: &str = "https://example.org/#v=1&replicas=5&load=0&act=100.cut.01-234";
 
@@ -107,6 +108,76 @@ fn built_in_challenges_are_listed_and_verified_by_id() {
         ));
         assert_eq!(output.status.code(), Some(code), "{}", stdout(&output));
     }
+}
+
+#[test]
+fn the_list_and_the_error_for_an_unknown_id_name_the_lessons() {
+    let (listed, error) = (
+        stdout(&run_cli("challenge")),
+        stderr(&run_cli("challenge fix")),
+    );
+    for id in LESSONS.iter().map(|it| it.0).chain(["finale"]) {
+        assert!(
+            listed.contains(&format!("\n{id} ")) && error.contains(id),
+            "{id}"
+        );
+    }
+}
+
+#[test]
+fn the_finale_is_solved_if_all_three_rules_pass() {
+    let puzzle = "https://example.org/vsr/?rule=all&review=7";
+    let answer = |second| {
+        format!(
+            "guess=new-request&expr=acks+%3E+replicas+-+acks%0A{second}%0A%28log.view%2C+log.length%29"
+        )
+    };
+    let (right, wrong) = (
+        answer("request+%3E+last"),
+        answer("request+-+last+%3D%3D+1"),
+    );
+    let rows = [
+        (format!("{puzzle}#{right}"), "solved"),
+        (format!("Mine ({puzzle}&{right})."), "solved"),
+        (
+            format!("{puzzle} is solved by {puzzle}#v=1&seed=211&{right}"),
+            "solved",
+        ),
+        (
+            format!("<a href='{puzzle}&{right}'>here</a>").replace('&', "&amp;"),
+            "solved",
+        ),
+        (format!("{puzzle}#{wrong}"), "not-fixed"),
+        (format!("{puzzle}#{}", answer("request+%3E")), "not-fixed"),
+        (format!("{puzzle}#guess=log"), "not-fixed"),
+        (puzzle.to_owned(), "no-actions"),
+        (format!("{puzzle}1#{right}"), "changed-setup"),
+        (format!("{puzzle}#{right} {puzzle}#{wrong}"), "unreadable"),
+        (SOLUTION.to_owned(), "unreadable"),
+    ];
+    let lines = (b'A'..)
+        .zip(&rows)
+        .map(|(it, row)| format!("Ada {}oe,{}\n", char::from(it), row.0));
+    let class = TempFile::with_content(
+        "finale.csv",
+        &format!("name,url\n{}", String::from_iter(lines)),
+    );
+    let output = run_cli(&format!("challenge {puzzle} {} --json", class.path()));
+    let text = stdout(&output);
+    assert_eq!(text.lines().count(), rows.len(), "{}", stderr(&output));
+    for (line, (url, outcome)) in text.lines().zip(&rows) {
+        let row: Value = serde_json::from_str(line).unwrap();
+        assert_eq!(row["outcome"], *outcome, "{url}: {line}");
+    }
+    assert_eq!(output.status.code(), Some(1));
+    let output = run_cli(&format!("challenge finale {puzzle}1#{wrong}"));
+    assert_eq!(
+        (output.status.code(), stdout(&output).as_str()),
+        (
+            Some(1),
+            "not fixed   Named the new-request rule. Wrong fix: acks > replicas - acks; request - last == 1; (log.view, log.length)\n"
+        )
+    );
 }
 
 #[test]

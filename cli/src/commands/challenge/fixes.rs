@@ -66,7 +66,7 @@ pub(super) fn grade(challenge: &Challenge, attempts: &[Option<Attempt>]) -> Vec<
         .collect()
 }
 
-fn passes_check(rules: &Run) -> Result<bool, InputError> {
+pub(super) fn passes_check(rules: &Run) -> Result<bool, InputError> {
     let mut check = RuleCheck::new(rules, None, None)?.monitored(MONITOR);
     loop {
         if let Some(outcome) = check.step()? {

@@ -18,10 +18,14 @@ use crate::watchdog::MONITOR;
 /// Builds of earlier epochs have no `challenge` command.
 const FIRST_EPOCH_WITH_CHALLENGES: u32 = 3;
 
-const PUZZLE_ADVICE: &str = "Share gives only the puzzle: ask for the URL from Copy solution URL.";
+pub(super) const PUZZLE_ADVICE: &str =
+    "Share gives only the puzzle: ask for the URL from Copy solution URL.";
 
+#[derive(Default)]
 pub(super) struct Grade {
     /// `None` if the submission is unreadable.
+    pub(super) judged: Option<Outcome>,
+    /// `None` also for a code review, which has no run.
     pub(super) ruling: Option<Ruling>,
     /// The attempt failed, but it was made with another engine version, where it may succeed.
     pub(super) is_other_epoch: bool,
@@ -49,20 +53,15 @@ impl Grade {
     }
 
     pub(super) fn reaches_goal(&self) -> bool {
-        self.ruling
-            .as_ref()
-            .is_some_and(|ruling| ruling.outcome == Outcome::Solved)
+        self.judged == Some(Outcome::Solved)
     }
 
     pub(super) fn outcome(&self) -> String {
-        match &self.ruling {
+        match self.judged {
             None => "unreadable".to_owned(),
             Some(_) if self.is_other_epoch => "other-epoch".to_owned(),
             Some(_) if self.lacks_fix() => "not-fixed".to_owned(),
-            Some(ruling) => json!(ruling.outcome)
-                .as_str()
-                .unwrap_or_default()
-                .to_owned(),
+            Some(outcome) => json!(outcome).as_str().unwrap_or_default().to_owned(),
         }
     }
 }
@@ -97,6 +96,7 @@ pub(super) fn grade(
             let is_other_epoch =
                 judged.is_ok_and(|(run, ruling)| run.epoch != EPOCH && depends_on_engine(ruling));
             Grade {
+                judged: judged.ok().map(|(_, ruling)| ruling.outcome),
                 ruling: judged.ok().map(|(_, ruling)| ruling.clone()),
                 is_other_epoch,
                 reason: match judged {
@@ -144,6 +144,20 @@ pub(super) fn grade(
         }
         grade.fix = fix;
     }
+    let solutions = attempts.iter().map(|attempt| {
+        let (key, run) = attempt.as_ref().ok()?;
+        (!run.acts.is_empty()).then_some(key.as_str())
+    });
+    mark_repeats(&mut grades, submissions, solutions);
+    grades
+}
+
+/// Marks resubmissions, and the students whose `solutions` are equal.
+pub(super) fn mark_repeats<'a>(
+    grades: &mut [Grade],
+    submissions: &[Submission],
+    solutions: impl Iterator<Item = Option<&'a str>>,
+) {
     let students = submissions
         .iter()
         .map(|submission| submission.student.as_str());
@@ -152,10 +166,6 @@ pub(super) fn grade(
             grades[index].resubmission = Some((position + 1, group.len()));
         }
     }
-    let solutions = attempts.iter().map(|attempt| {
-        let (key, run) = attempt.as_ref().ok()?;
-        (!run.acts.is_empty()).then_some(key.as_str())
-    });
     let has_several_students = |group: &Vec<usize>| {
         let students = group
             .iter()
@@ -172,7 +182,6 @@ pub(super) fn grade(
             grades[index].identical_group = Some(number);
         }
     }
-    grades
 }
 
 /// Returns a deduplication key: attempts with equal keys get the same verdict.

@@ -5,6 +5,7 @@ mod grade;
 mod gradebook;
 mod input;
 mod report;
+mod review;
 mod solve;
 
 use std::path::Path;
@@ -12,8 +13,8 @@ use std::path::Path;
 use engine::bindings::lesson::{Homework, LESSONS, lesson_warnings};
 use engine::error::InputError;
 use engine::judge::{Judge, Outcome, goal_text};
-use engine::scenario::challenge::{CHALLENGES, Challenge};
-use engine::scenario::{ParsedStory, Run, StoryProblem, encode};
+use engine::scenario::challenge::{CHALLENGES, Challenge, Unit};
+use engine::scenario::{ParsedStory, StoryProblem, encode};
 use serde_json::{Value, json};
 
 use crate::args::challenge::ChallengeArgs;
@@ -33,6 +34,14 @@ pub(crate) fn run(arguments: &ChallengeArgs) -> Result<u8, InputError> {
     let Some(name) = &arguments.challenge else {
         return list(arguments.json);
     };
+    if let Some(review) = review::Review::named(name) {
+        if arguments.solve || !has_solutions(arguments) {
+            return Err(review::needs_solutions());
+        }
+        return verify(arguments, name, Unit::Action, true, |submissions| {
+            review.grade(submissions)
+        });
+    }
     let name = built_in_id(name).unwrap_or(name);
     let (story, staging) = open(name)?;
     let label = crate::story_input::label(name);
@@ -45,9 +54,14 @@ pub(crate) fn run(arguments: &ChallengeArgs) -> Result<u8, InputError> {
     if arguments.solve {
         return solve::run(arguments, name, &challenge, &story.run);
     }
-    if !arguments.solutions.is_empty() || !arguments.link.is_empty() {
+    if has_solutions(arguments) {
         let homework = Homework::of(&story, &staging);
-        return verify(arguments, name, &challenge, &story.run, homework.as_ref());
+        // Suggested commands run older releases, which do not accept a challenge as a URL.
+        let file = if label == "URL" { "CHALLENGE.md" } else { name };
+        let unit = challenge.budget.unit;
+        return verify(arguments, name, unit, homework.is_some(), |submissions| {
+            grade::grade(file, &challenge, &story.run, homework.as_ref(), submissions)
+        });
     }
     if arguments.gradebook.is_some() {
         let expected = "a list or folder after the challenge";
@@ -62,12 +76,16 @@ pub(crate) fn run(arguments: &ChallengeArgs) -> Result<u8, InputError> {
     Ok(0)
 }
 
+fn has_solutions(arguments: &ChallengeArgs) -> bool {
+    !arguments.solutions.is_empty() || !arguments.link.is_empty()
+}
+
 fn verify(
     arguments: &ChallengeArgs,
     name: &str,
-    challenge: &Challenge,
-    setup: &Run,
-    homework: Option<&Homework>,
+    unit: Unit,
+    is_lesson: bool,
+    grade: impl FnOnce(&[input::Submission]) -> Vec<grade::Grade>,
 ) -> Result<u8, InputError> {
     let given = arguments.solutions.iter().chain(&arguments.link);
     let given: Vec<&str> = given.map(String::as_str).collect();
@@ -80,18 +98,9 @@ fn verify(
         excluded: gradebook.into_iter().chain([name]).collect(),
     };
     let submissions = input::read(&given, &options)?;
-    // Suggested commands run older releases, which do not accept a challenge as a URL.
-    let is_url = crate::story_input::label(name) == "URL";
-    let file = if is_url { "CHALLENGE.md" } else { name };
-    let grades = grade::grade(file, challenge, setup, homework, &submissions);
+    let grades = grade(&submissions);
     if let Some(path) = gradebook {
-        gradebook::write(
-            path,
-            challenge.budget.unit,
-            homework.is_some(),
-            &submissions,
-            &grades,
-        )?;
+        gradebook::write(path, unit, is_lesson, &submissions, &grades)?;
     }
     if arguments.json {
         report::print_json(&submissions, &grades);
@@ -105,18 +114,22 @@ fn verify(
     })
 }
 
+/// The challenges, and then the course's lessons that can be graded.
 fn list(is_json: bool) -> Result<u8, InputError> {
-    for (id, text) in CHALLENGES {
+    let print =
+        |id: &str, kind: &str, title: &str| out::line(format_args!("{id:<18} {kind:<13} {title}"));
+    for entry @ (id, text) in CHALLENGES.iter().chain(LESSONS) {
         let story = ParsedStory::read(text)?;
         if is_json {
             out::line(summary(id, &story, &story.challenge()?));
+        } else if LESSONS.contains(entry) {
+            print(id, "lesson", &story.title);
         } else {
-            out::line(format_args!(
-                "{id:<18} {:<13} {}",
-                story.level.unwrap_or_default(),
-                story.title
-            ));
+            print(id, story.level.unwrap_or_default(), &story.title);
         }
+    }
+    if !is_json {
+        print(review::ID, "lesson", "A code review");
     }
     Ok(0)
 }
@@ -141,7 +154,8 @@ fn open(name: &str) -> Result<StagedStory, InputError> {
         return crate::story_input::open(name);
     }
     if !Path::new(name).is_file() {
-        let ids: Vec<&str> = CHALLENGES.iter().map(|(id, _)| *id).collect();
+        let ids = CHALLENGES.iter().chain(LESSONS).map(|(id, _)| *id);
+        let ids = Vec::from_iter(ids.chain([review::ID]));
         let expected = format!("a challenge file or URL, or one of {}", ids.join(", "));
         return Err(InputError::new(name, "no such file", expected));
     }

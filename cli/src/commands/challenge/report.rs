@@ -45,7 +45,7 @@ pub(super) fn print_text(submissions: &[Submission], grades: &[Grade]) {
     let widths = submissions.iter().map(|row| label(row).chars().count());
     let width = widths.max().unwrap_or(0).min(NAME_WIDTH_MAX);
     for (submission, grade) in submissions.iter().zip(grades) {
-        let verdict = match grade.ruling {
+        let verdict = match grade.judged {
             None => "unreadable",
             Some(_) if grade.is_solved() => "solved",
             Some(_) if grade.lacks_fix() => "not fixed",

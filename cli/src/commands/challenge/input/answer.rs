@@ -21,14 +21,19 @@ pub(super) fn has_share_url(text: &str) -> bool {
         "v%253d1",
         "#challenge=",
         "&act=",
+        "&review=",
+        "&amp;review=",
     ];
     marks.iter().any(|mark| text.contains(mark))
 }
 
-/// Whether the text seems to contain a share URL with actions, unlike the challenge's own URL.
+/// Whether the text seems to contain a share URL with actions or a review's answer, unlike the challenge's own URL.
 pub(super) fn has_attempt(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
-    has_share_url(&text) && (text.contains("act=") || text.contains("act%"))
+    has_share_url(&text)
+        && ["act=", "act%", "guess="]
+            .iter()
+            .any(|it| text.contains(it))
 }
 
 pub(super) fn find_run(answer: &str) -> Result<Run, InputError> {

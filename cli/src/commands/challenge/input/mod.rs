@@ -60,6 +60,11 @@ impl Submission {
     pub(super) fn run(&self) -> Result<Run, InputError> {
         answer::find_run(self.answer.as_ref().map_err(Clone::clone)?)
     }
+
+    /// The answer without its markup.
+    pub(super) fn text(&self) -> Result<String, InputError> {
+        self.answer.clone().map(|it| answer::without_markup(&it))
+    }
 }
 
 pub(super) struct Options<'a> {
