@@ -24,11 +24,17 @@ pub struct Gates {
     pub(crate) min_owners_compared: Option<u64>,
     /// The minimum number of non-empty poll results that the auditor has checked.
     pub(crate) min_polls_compared: Option<u64>,
+    /// Completed state transfers in topic partitions.
+    pub(crate) min_transfers: Option<u64>,
+    /// Like `min_transfers`, for the metadata group.
+    pub(crate) min_metadata_transfers: Option<u64>,
     /// Requires that some replica's final state was compared with the auditor's model.
     pub(crate) entity_oracle: bool,
     /// Requires at least one random crash if crashes are enabled, and likewise for restarts. Rates
     /// chosen by a swarm profile do not count as enabled.
     pub(crate) faults: bool,
+    /// Requires at least one wiped disk if random wipes are enabled.
+    pub(crate) wipes: bool,
 }
 
 impl Gates {
@@ -62,7 +68,20 @@ impl Gates {
         if self.entity_oracle && is_quiesced && totals.replicas_compared == 0 {
             return Some("no replica's state was compared with the replies to clients".into());
         }
-        missing_fault(run, record).filter(|_| self.faults)
+        if let Some(missing) = missing_fault(run, record).filter(|_| self.faults) {
+            return Some(missing);
+        }
+        if self.wipes && run.faults.disk.wipe_per_million > 0 && totals.wipes == 0 {
+            return Some("disk loss was enabled, but no disk was wiped".into());
+        }
+        let [metadata, partitions] = record.nonempty_transfers;
+        [
+            (self.min_transfers, partitions, "topic partitions"),
+            (self.min_metadata_transfers, metadata, "the metadata group"),
+        ]
+        .into_iter()
+        .find(|&(min, count, _)| min.is_some_and(|min| count < min))
+        .map(|(_, count, groups)| format!("too few state transfers in {groups}: {count}"))
     }
 
     /// Returns the first comparison count that is below its minimum, with its description.

@@ -3544,6 +3544,7 @@ export type Totals = {
   disk_faults: number,
   /** Damaged ops that were repaired on disk. */
   ops_mended: number,
+  /** Disks that were wiped. Wiping one again before its replica has restarted does not count. */
   wipes: number,
   /** Groups rebuilt on a replica after a wipe. */
   rebuilds: number,

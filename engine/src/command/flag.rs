@@ -78,11 +78,12 @@ flags! {
         Partitions "--partitions" | "--topic-partitions" <COUNT>:
             "Number of topic partitions, 1 to 8; each is a consensus group, in addition to the metadata \
              group [default: 1]";
-        Shards "--shards" <COUNT> => Shards: "Shards per replica, 1 to 4 [default: 1]";
+        Shards "--shards" | "--shards-per-replica" <COUNT> => Shards: "Shards per replica, 1 to 4 [default: 1]";
         Mesh "--mesh" | "--shard-channel-capacity" <COUNT> => Mesh:
             "Capacity of each shard's channel for messages from other shards";
         JournalSlots "--journal-slots" | "--wal-slots" <COUNT> => Slots:
             "Slots in each write-ahead log (WAL); fewer slots force more checkpoints";
+        RepairChunkMax "--repair-chunk-max" <COUNT> => RepairChunk: "Maximum ops per repair request";
         Retention "--retention" <COUNT> => Retention: "Messages retained per topic partition [default: 128]";
     }
     "Quorums, regions and retries" {
@@ -136,6 +137,11 @@ flags! {
         CrashPrimary "--crash-primary" => CrashPrimary: "Allow random crashes of the primary";
         MinSurvivors "--min-survivors" <COUNT> => MinSurvivors:
             "Replicas that random crashes must leave up and able to vote [default: the larger quorum]";
+        PartitionLossProb "--partition-loss-prob" <PROBABILITY>:
+            "Probability that a random restart finds its disk wiped. The whole disk is lost, where Iggy loses \
+             only the files of its topic partitions";
+        MetadataLossProb "--metadata-loss-prob" <PROBABILITY>:
+            "The same as --partition-loss-prob, where Iggy loses only the metadata's files";
         ClockOffsetMax "--clock-offset-max" <MILLISECONDS> => ClockOffsetMax:
             "Maximum clock skew of a replica [default: 0, or chosen by swarm]";
         ClockDriftMax "--clock-drift-max" <PPM> => ClockDriftMax:
@@ -179,18 +185,37 @@ flags! {
             "Minimum consumer group assignments checked against the log [default: 0]";
         MinPolls "--min-polls-compared" <COUNT>:
             "Minimum poll results checked against the log [default: 1 with --plane consumer]";
+        MinTransfers "--min-transfers-installed" <COUNT>:
+            "Minimum completed state transfers in topic partitions [default: 0]";
+        MinMetadataTransfers "--min-metadata-transfers-installed" <COUNT>:
+            "Minimum completed state transfers in the metadata group [default: 0]";
         RequireEntityOracle "--require-entity-oracle" | "--require-state-check":
             "Require that a replica's final state was checked against the replies that clients received";
-        RequireFaults "--require-faults": "Require that the configured crashes and restarts actually occurred";
+        RequireFaults "--require-faults": "Require that the configured crashes, restarts and lost disks actually occurred";
     }
     "Apache Iggy compatibility" {
-        DataDir "--data-dir" <DIRECTORY>: "Ignored: disks and snapshots are simulated in memory";
-        ReuseDataDir "--reuse-data-dir": "Ignored: every run starts with freshly formatted disks";
-        RestorePartitionFrontier "--restore-partition-frontier":
-            "Always on: a restarted replica recovers its topic partitions from disk";
         VisitEveryPartition "--visit-every-partition": "Ignored: visiting idle topic partitions does not change a run";
         Geo "--geo": "Rejected: geo-replication through object storage is not simulated";
         GeoPartitions "--geo-partitions" <COUNT>: "Ignored: applies only to --geo";
+    }
+    // `is_ignored_storage` goes by this group being the last.
+    "Apache Iggy's storage engine (not simulated)" {
+        DataDir "--data-dir" <DIRECTORY>: "Ignored";
+        ReuseDataDir "--reuse-data-dir": "Ignored";
+        RestorePartitionFrontier "--restore-partition-frontier": "Ignored";
+        DirectIo "--direct-io": "Ignored";
+        SegmentSize "--segment-size" <SIZE>: "Ignored";
+        MessagesToSave "--messages-required-to-save" <COUNT>: "Ignored";
+        BytesToSave "--size-of-messages-required-to-save" <SIZE>: "Ignored";
+        EvictedRingCapacity "--evicted-ring-capacity" <COUNT>: "Ignored";
+        EvictedRingBytes "--evicted-ring-bytes-max" <SIZE>: "Ignored";
+        JournalMemory "--journal-memory-node-bytes-max" <SIZE>: "Ignored";
+        RepairMemory "--repair-memory-bytes-max" <SIZE>: "Ignored";
+        TransferSlots "--transfer-slots" <COUNT>: "Ignored";
+        TransferSpace "--transfer-space" <SIZE>: "Ignored";
+        CheckpointIdleDelay "--checkpoint-idle-delay" <DURATION>: "Ignored";
+        CheckpointMaxDelay "--checkpoint-max-delay" <DURATION>: "Ignored";
+        WalReloadBytes "--wal-reload-node-bytes-max" <SIZE>: "Ignored";
     }
 }
 
@@ -200,5 +225,10 @@ impl Flag {
     pub(crate) fn from_name(name: &str) -> Option<Self> {
         let mut all = Self::ALL.iter().copied();
         all.find(|flag| flag.name() == name || flag.alias() == Some(name))
+    }
+
+    /// Whether the flag only configures Iggy's storage engine.
+    pub(super) fn is_ignored_storage(self) -> bool {
+        self >= Self::DataDir
     }
 }

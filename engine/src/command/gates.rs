@@ -22,8 +22,11 @@ impl RunFlags {
             min_messages_compared: count(Flag::MinRecords)?,
             min_owners_compared: count(Flag::MinOwners)?,
             min_polls_compared: count(Flag::MinPolls)?,
+            min_transfers: count(Flag::MinTransfers)?,
+            min_metadata_transfers: count(Flag::MinMetadataTransfers)?,
             entity_oracle: self.has(Flag::RequireEntityOracle),
             faults: self.has(Flag::RequireFaults),
+            wipes: self.has(Flag::RequireFaults) && self.disk_loss()?.is_some(),
         })
     }
 

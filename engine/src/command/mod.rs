@@ -3,6 +3,7 @@
 
 #[doc(hidden)]
 pub mod cut_url;
+mod disk_loss;
 mod flag;
 mod gates;
 mod pasted;
@@ -12,6 +13,8 @@ mod run_flags;
 mod shell;
 mod warnings;
 
+#[doc(hidden)]
+pub use crate::scenario::suggest::may_mean_flag;
 pub use flag::Flag;
 pub use pasted::{Pasted, read_pasted};
 pub use run_flags::RunFlags;

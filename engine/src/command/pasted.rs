@@ -133,7 +133,8 @@ fn parse_flags(words: &[&str]) -> Result<(RunFlags, Option<u64>), InputError> {
             .split_once('=')
             .map_or((word, None), |(name, value)| (name, Some(value)));
         let mut value = || {
-            let value = inline.or_else(|| words.next());
+            // An ignored flag would otherwise swallow the next one unnoticed.
+            let value = inline.or_else(|| words.next().filter(|it| !it.starts_with("--")));
             value.ok_or_else(|| InputError::new(name, "no value", "a value after the flag"))
         };
         let twice = || InputError::new(name, "given twice", "each flag once");
@@ -149,9 +150,15 @@ fn parse_flags(words: &[&str]) -> Result<(RunFlags, Option<u64>), InputError> {
                 return Err(InputError::new(name, excerpt_for_error(text), "no value"));
             }
             (_, None, _) => {
-                let names = Flag::ALL.iter().map(|flag| flag.name()).chain(["--seed"]);
-                let expected =
-                    suggest::closest_or(name, names, "a flag such as --seed or --faults");
+                let names = Flag::ALL
+                    .iter()
+                    .flat_map(|it| [Some(it.name()), it.alias()]);
+                let names = names.flatten().chain(["--seed"]);
+                let names = names.filter(|known| suggest::may_mean_flag(name, known));
+                let mut expected = Vec::from_iter(names.take(3)).join(" or ");
+                if expected.is_empty() {
+                    expected = "a flag such as --seed or --faults".into();
+                }
                 let name = excerpt_for_error(name);
                 return Err(InputError::new(name, "unknown flag", expected));
             }

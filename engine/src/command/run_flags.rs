@@ -152,6 +152,14 @@ impl RunFlags {
             let found = "geo-replication through object storage, which is not simulated";
             return Err(InputError::new("--geo", found, "a run of one cluster"));
         }
+        if self
+            .value(Flag::Plane)
+            .is_some_and(|it| suggest::is_name("scaling", it))
+        {
+            let found = "scaling, Iggy's mix that changes members under load";
+            let expected = "partition, which has its other requests; `sweep --all --strategy members` fuzzes changes of members";
+            return Err(InputError::new("--plane", found, expected));
+        }
         let cluster = &mut run.values.cluster;
         for (flag, size, max) in [
             (Flag::Replicas, &mut cluster.replicas, REPLICAS_MAX),
@@ -168,6 +176,7 @@ impl RunFlags {
                 replaced.write(0, &mut run);
             }
         }
+        self.apply_disk_loss(&mut run)?;
         if let Some(text) = self.value(Flag::Mutations) {
             run.mutations = parse_mutations(text)?;
         }
@@ -249,6 +258,9 @@ impl RunFlags {
         }
         if let Some(text) = self.value(Flag::Mutations) {
             pairs.insert("mutations", write_mutations(parse_mutations(text)?));
+        }
+        if let Some((_, per_million)) = self.disk_loss()? {
+            pairs.insert("loss-prob", Setting::Wipe.text_for_link(per_million));
         }
         for rule in self.written_rules()?.iter() {
             pairs.insert(rule.rule.key(), rule.url_value());

@@ -43,6 +43,16 @@ fn invalid_command_error_names_the_flag() {
     for (arguments, message) in [
         ("--sed 7", "--sed: unknown flag; expected --se"),
         ("--seed", "--seed: no value"),
+        ("--segment-size --crash-primary", "--segment-size: no value"),
+        ("--plane scaling", "--plane: scaling, Iggy's mix"),
+        (
+            "--partition-loss-prob 1 --metadata-loss-prob 1",
+            "--partition-loss-prob: given with --metadata-loss-prob",
+        ),
+        (
+            "--metadata-loss-prob 1 --set wipe=0.1",
+            "--metadata-loss-prob: given with --set wipe",
+        ),
         ("--seed $SEED", "--seed: $SEED"),
         ("--seed 1 --seed 2", "--seed: given twice"),
         ("--plane mixed --workload mixed", "--workload: given twice"),

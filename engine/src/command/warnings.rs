@@ -64,6 +64,17 @@ impl RunFlags {
                 warnings.push(format!("{} does nothing {reason}", flag.name()));
             }
         }
+        warnings.extend(self.disk_loss_warning(run));
+        let all = Flag::ALL.iter();
+        let ignored = all.filter(|it| it.is_ignored_storage() && self.has(**it));
+        let ignored = Vec::from_iter(ignored.map(|it| it.name()));
+        if !ignored.is_empty() {
+            let verb = if ignored.len() == 1 { "does" } else { "do" };
+            warnings.push(format!(
+                "{} {verb} nothing because Iggy's storage engine is not simulated",
+                ignored.join(", ")
+            ));
+        }
         // Other profiles, and stories, can turn faults on without any flag.
         if run.faults.profile.is_network_only() && run.story.actions().is_empty() {
             self.warn_unused_settings(run, &mut warnings);
@@ -74,9 +85,6 @@ impl RunFlags {
     fn unused_reason(&self, flag: Flag, run: &Run) -> Option<&'static str> {
         let has_crashes = run.faults.has_explicit_crashes() || run.faults.has_explicit_restarts();
         Some(match flag {
-            Flag::DataDir => "because disks are simulated in memory",
-            Flag::ReuseDataDir => "because every run starts with freshly formatted disks",
-            Flag::RestorePartitionFrontier => "because replicas always recover from disk",
             Flag::VisitEveryPartition => "because idle topic partitions have no work",
             Flag::GeoPartitions => "without --geo, which is not simulated",
             Flag::RequireFaults if !has_crashes => "without --crash-prob or --restart-prob",

@@ -25,6 +25,22 @@ pub(crate) fn closest_or(
     }
 }
 
+/// Whether `typed` may be `flag` or its beginning, perhaps misspelled. Flags share many words, so one that is merely close
+/// usually means something else.
+#[must_use]
+pub fn may_mean_flag(typed: &str, flag: &str) -> bool {
+    let typed = normalize(typed.trim_start_matches('-'));
+    let flag = flag.trim_start_matches('-');
+    let mut own = flag.split('-');
+    let is_next = |word: &str| {
+        own.next()
+            .is_some_and(|own| own.starts_with(word) || typo_distance(word, own).is_some())
+    };
+    let joined = |text: &str| text.replace('-', "");
+    typo_distance(&joined(&typed), &joined(flag)).is_some_and(|it| it <= 1)
+        || typed.split('-').all(is_next)
+}
+
 /// Corrects typos in the hyphen-separated words of `text`, using the words that occur in the help
 /// text `all`. Returns `all` if nothing was corrected.
 pub(crate) fn fix_typos(text: &str, all: &'static str) -> String {

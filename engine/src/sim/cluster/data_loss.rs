@@ -104,8 +104,10 @@ impl Cluster {
         for durable in self.node_mut(replica).durable.values_mut() {
             *durable = durable.after_wipe();
         }
+        self.node_mut(replica).wipes_since_start += 1;
+        let is_first = self.node(replica).wipes_since_start == 1;
         let record = &mut *self.record_mut();
-        record.counters.wipes += 1;
+        record.counters.wipes += u64::from(is_first);
         record.oracles.disk_wiped(replica);
     }
 

@@ -271,6 +271,7 @@ impl Cluster {
         let bus = self.bus(replica);
         let node = &mut self.nodes[usize::from(replica.0)];
         node.up = true;
+        node.wipes_since_start = 0;
         node.since = self.tick;
         node.starts_again = None;
         node.failed_region = None;

@@ -29,6 +29,8 @@ pub(crate) struct Node {
     /// Whether the replica last went down by a kill, so that its page cache survived.
     pub(crate) was_killed: bool,
     pub(crate) was_wiped: bool,
+    /// Only the first of them erases anything.
+    pub(crate) wipes_since_start: u32,
     /// The failed region that keeps the replica down, until it is restarted.
     pub(crate) failed_region: Option<Region>,
     pub(in crate::sim) durable: VecMap<GroupId, DurableState>,
@@ -71,6 +73,7 @@ impl Node {
             incarnation: Incarnation(0),
             was_killed: false,
             was_wiped: false,
+            wipes_since_start: 0,
             failed_region: None,
             durable: VecMap::new(),
             mesh: new_mesh(run),

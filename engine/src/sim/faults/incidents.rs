@@ -195,7 +195,8 @@ impl Incidents {
                 .origins
                 .extend(origin.filter(|it| Some(it.action) != last));
         }
-        if let Some(origin) = origin.filter(|it| begun == 0 && can_harm(it.action.verb)) {
+        let is_fault = |it: &Origin| can_harm(it.action.verb) && !wipes_blank_disk(cluster, it);
+        if let Some(origin) = origin.filter(|it| begun == 0 && is_fault(it)) {
             let mut incident = self.begin(cluster, Some(now), None);
             incident.origins.push(origin);
             self.end(cluster, incident);
@@ -233,6 +234,12 @@ impl Incidents {
             is_kept
         });
     }
+}
+
+/// A high rate of random wipes hits one disk in every tick of its downtime.
+fn wipes_blank_disk(cluster: &Cluster, origin: &Origin) -> bool {
+    origin.by == Actor::Nemesis
+        && matches!(origin.action.verb, Verb::Wipe(it) if cluster.node(it).wipes_since_start > 1)
 }
 
 fn can_harm(verb: Verb) -> bool {

@@ -53,6 +53,8 @@ pub struct Record {
     pub dice_crashes: u64,
     /// Random restarts.
     pub dice_restarts: u64,
+    /// Completed transfers of a snapshot with at least one op: in the metadata group, and in the topic partitions.
+    pub(crate) nonempty_transfers: [u64; 2],
     /// The last tick in which any replica entered or started a view, or adopted its log.
     pub view_moved: Option<Tick>,
     /// For each entry of [`Mutation::ALL`], the number of decisions that the mutation changed.
@@ -99,6 +101,7 @@ impl Record {
             delivered: [0; MessageKind::ALL.len()],
             dice_crashes: 0,
             dice_restarts: 0,
+            nonempty_transfers: [0; 2],
             view_moved: None,
             hits: [0; Mutation::ALL.len()],
             halted: Vec::new(),

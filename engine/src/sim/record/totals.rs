@@ -44,6 +44,7 @@ pub struct Totals {
     pub disk_faults: u64,
     /// Damaged ops that were repaired on disk.
     pub ops_mended: u64,
+    /// Disks that were wiped. Wiping one again before its replica has restarted does not count.
     pub wipes: u64,
     /// Groups rebuilt on a replica after a wipe.
     pub rebuilds: u64,
@@ -226,8 +227,10 @@ impl Record {
             ProtocolEvent::State(SnapshotEvent::Checkpointed { .. }) => {
                 self.counters.checkpoints += 1
             }
-            ProtocolEvent::State(SnapshotEvent::TransferFinished { .. }) => {
-                self.counters.transfers += 1
+            ProtocolEvent::State(SnapshotEvent::TransferFinished { op, .. }) => {
+                self.counters.transfers += 1;
+                self.nonempty_transfers[usize::from(group != GROUP_METADATA)] +=
+                    u64::from(op.0 > 0);
             }
             ProtocolEvent::Rebuilt { .. } => self.counters.rebuilds += 1,
             ProtocolEvent::Hosting(HostEvent::Overflow { .. }) => self.counters.overflows += 1,
