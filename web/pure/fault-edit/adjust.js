@@ -66,7 +66,7 @@ export const nameOf = (fault) => (isOnOneReplica(fault) ? `R${fault.replicas[0]}
 const scriptedFaults = ({ faults }) => mergedFaults(faults.filter(({ by }) => by === "person" || by === "story"));
 
 /** @param {number} count */
-const timesText = (count) => ["never", "once", "twice"][count] ?? `${count} times`;
+const timesText = (count) => ["once", "twice"][count - 1] ?? `${count} times`;
 
 /** @param {Strip} strip @param {StripFault[]} faults each on one replica @returns {string} the roles that they found it in */
 function rolesText({ roles }, faults) {
@@ -92,7 +92,8 @@ export function faultsText(strip) {
     if (!isOnOneReplica(alike[0])) return `${kind} ${timesText(alike.length)}${length}`;
     const victims = [...new Set(alike.map(({ replicas: [id] }) => `R${id}`))];
     const isInTurn = alike.slice(1).every(({ from }, index) => hasEnded(alike[index]) && from >= (alike[index].until ?? 0));
-    const how = victims.length < alike.length ? ` ${timesText(alike.length)}` : isInTurn ? " in turn" : "";
+    const order = isInTurn ? " in turn" : "";
+    const how = victims.length < alike.length ? ` ${timesText(alike.length)}` : order;
     // After a view change, the same fault hits a backup.
     return `${listText(victims)} ${kind}${how}${length}${rolesText(strip, alike)}`;
   });
@@ -122,7 +123,10 @@ export function outageText(strip) {
   const endsInIt = (/** @type {{ until: number | null }} */ { until }) => until !== null && until > outage.from && until <= end;
   const lengthOf = (/** @type {LaneWait} */ { from, until }) => (until ?? end) - Math.max(from, outage.from);
   const isMostlyInIt = (/** @type {LaneWait} */ wait) => endsInIt(wait) && outage.from - wait.from <= lengthOf(wait) / 2;
-  const [longest] = strip.timeouts.filter((wait) => wait.kind === "timeout" && isMostlyInIt(wait)).sort((a, b) => lengthOf(b) - lengthOf(a));
+  const expired = strip.timeouts.filter((wait) => wait.kind === "timeout" && isMostlyInIt(wait));
+  // Of equal timeouts, the lanes draw the first to expire, so the sentence names that one too.
+  const durationOf = (/** @type {LaneWait} */ { from, until }) => (until ?? end) - from;
+  const [longest] = expired.sort((a, b) => durationOf(b) - durationOf(a) || a.from - b.from);
   if (longest && lengthOf(longest) >= TIMEOUT_SHARE * outage.ticks) return `In the ${name}: ${longest.text}`;
   if (outage.until === null) return `The ${name} had not ended when the run did.`;
   // With several faults, “the fault” would be a guess.

@@ -87,7 +87,7 @@ test("a poster has the sentence and the curve of its measure", () => {
 test("a poster names the faults, and the timeout that expired in the outage", () => {
   const text = (query, link) => posterWords(query, link).words.join(" ");
   assert.match(text("adjust=300.length=4s..4.2s&to=1500"), /R0 cut from R1, R2 for 4\.2 s\..*In the outage: R0 waited 3\.6 s for its next resend/);
-  assert.match(text("adjust=300.length=7s..7.1s&to=1500"), /In the outage: R\d waited 5 s for a heartbeat from R0/);
+  assert.match(text("adjust=300.length=7s..7.1s&to=1500"), /In the outage: R2 waited 5 s for a heartbeat from R0/);
   const pauses = `${CLUSTER}&act=100.pause.0_150.resume.0_500.pause.0_550.resume.0`;
   assert.match(text("adjust=retry=0.4s..0.5s&to=900", pauses), /R0 paused twice for 500 ms, each time as the primary\..*Only a wait of over [\d.]+ s is drawn/);
   const longer = `${CLUSTER}&act=100.pause.0_400.resume.0_900.pause.0_1200.resume.0`;
