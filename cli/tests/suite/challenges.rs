@@ -136,6 +136,9 @@ fn the_finale_is_solved_if_all_three_rules_pass() {
         answer("request+%3E+last"),
         answer("request+-+last+%3D%3D+1"),
     );
+    let redirected = String::from_iter(form_urlencoded::byte_serialize(
+        format!("{puzzle}#{right}").as_bytes(),
+    ));
     let rows = [
         (format!("{puzzle}#{right}"), "solved"),
         (format!("Mine ({puzzle}&{right})."), "solved"),
@@ -147,6 +150,23 @@ fn the_finale_is_solved_if_all_three_rules_pass() {
             format!("<a href='{puzzle}&{right}'>here</a>").replace('&', "&amp;"),
             "solved",
         ),
+        (format!("**{puzzle}#{right}**"), "solved"),
+        (
+            format!(
+                "({puzzle}#{})",
+                right.replace("%28", "(").replace("%29", ")")
+            ),
+            "solved",
+        ),
+        (
+            format!("https://example.org/safe?url={redirected}&data=1"),
+            "solved",
+        ),
+        (
+            format!("{puzzle}#{}", right.replace("%2C", " %2C")),
+            "unreadable",
+        ),
+        (format!("{puzzle}#{}", &right[..40]), "unreadable"),
         (format!("{puzzle}#{wrong}"), "not-fixed"),
         (format!("{puzzle}#{}", answer("request+%3E")), "not-fixed"),
         (format!("{puzzle}#guess=log"), "not-fixed"),
@@ -178,6 +198,23 @@ fn the_finale_is_solved_if_all_three_rules_pass() {
             "not fixed   Named the new-request rule. Wrong fix: acks > replicas - acks; request - last == 1; (log.view, log.length)\n"
         )
     );
+}
+
+#[test]
+fn a_list_with_a_challenge_and_the_finale_needs_no_column() {
+    let review = "https://example.org/?rule=all&review=7#guess=log";
+    let class = TempFile::with_content(
+        "both.csv",
+        &format!("name,week 1,week 2\nAda Roe,{SOLUTION},{review}\n"),
+    );
+    let file = TempFile::with_content("homework.md", docs_example("markdown"));
+    for (challenge, verdict) in [
+        (file.path().to_string(), "Ada Roe  solved"),
+        ("finale".into(), "Ada Roe  not fixed"),
+    ] {
+        let output = run_cli(&format!("challenge {challenge} {}", class.path()));
+        assert!(stdout(&output).starts_with(verdict), "{}", stderr(&output));
+    }
 }
 
 #[test]

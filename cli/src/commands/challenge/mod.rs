@@ -96,6 +96,7 @@ fn verify(
         per_student: arguments.per_student,
         encoding: arguments.encoding,
         excluded: gradebook.into_iter().chain([name]).collect(),
+        is_review: review::Review::named(name).is_some(),
     };
     let submissions = input::read(&given, &options)?;
     let grades = grade(&submissions);

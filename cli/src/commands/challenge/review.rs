@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use engine::error::InputError;
 use engine::judge::Outcome;
-use engine::scenario::Run;
+use engine::scenario::{Run, plain_text};
 use rayon::prelude::*;
 
 use super::fixes::{GradedFix, passes_check};
@@ -91,26 +91,62 @@ impl Review {
 impl Answer {
     /// A solution wins over the puzzle's own URL in the same text.
     fn find(text: &str) -> Result<Self, InputError> {
+        let error = |found| {
+            InputError::new(
+                "URL",
+                found,
+                "one URL from the finale's Copy solution URL, on one line",
+            )
+        };
+        let text = plain_text(text);
         let words = text.split(|c: char| c.is_whitespace() || "\"<>[]".contains(c));
-        let mut answers = BTreeSet::from_iter(words.filter_map(Self::parse));
-        let expected = "one URL from the finale's Copy solution URL";
+        let words = Vec::from_iter(words.filter(|it| !it.is_empty()));
+        let mut answers = BTreeSet::new();
+        for (index, word) in words.iter().enumerate() {
+            let Some(answer) = Self::parse(word) else {
+                continue;
+            };
+            let is_continued = words
+                .get(index + 1)
+                .is_some_and(|next| next.contains('%') && Self::parse(next).is_none());
+            let lacks_rules = |(_, rules): &(String, String)| {
+                !rules.is_empty() && rules.split('\n').count() < RULES.len()
+            };
+            if is_continued || answer.solution.as_ref().is_some_and(lacks_rules) {
+                return Err(error("cut off or wrapped"));
+            }
+            answers.insert(answer);
+        }
         let last = answers.pop_last();
         if answers.iter().any(|it| it.solution.is_some()) {
-            return Err(InputError::new("URL", "two different solutions", expected));
+            return Err(error("two different solutions"));
         }
-        last.ok_or_else(|| InputError::new("URL", "no code review", expected))
+        last.ok_or_else(|| error("no code review"))
     }
 
-    /// The page encodes every bracket and comma, so those at the end belong to the text around the URL.
     fn parse(word: &str) -> Option<Self> {
-        let url = word.trim_end_matches(|c| ".,;:!?)'`’”".contains(c));
+        // No rule ends with these, so they belong to the text around the URL.
+        let trim = |text: &str| text.trim_end_matches(|c| ".,;:!?*_'`’”".contains(c)).len();
+        let mut url = &word[..trim(word)];
+        let own = url.split_once("review").map_or("", |it| it.1);
+        let opened = own.matches('(').count() + own.matches("%28").count();
+        let closed = own.matches(')').count() + own.matches("%29").count();
+        if let Some(inner) = url.strip_suffix(')').filter(|_| closed > opened) {
+            url = &inner[..trim(inner)];
+        }
         let parts = url.split(['?', '#']).map(str::as_bytes);
         let mut pairs = BTreeMap::from_iter(parts.flat_map(form_urlencoded::parse));
-        let seed = pairs.remove("review")?.parse().ok();
+        let Some(seed) = pairs.remove("review") else {
+            // An email filter's redirect has the URL as one value.
+            let target = pairs.values().find(|it| it.contains("&review="));
+            return Self::parse(target?);
+        };
         let rules = pairs.remove("expr").unwrap_or_default();
         let guess = pairs.remove("guess").filter(|it| RULES.contains(&&**it));
-        let solution = guess.map(|guess| (guess.into_owned(), rules.into_owned()));
-        Some(Self { solution, seed })
+        Some(Self {
+            solution: guess.map(|guess| (guess.into_owned(), rules.into_owned())),
+            seed: seed.parse().ok(),
+        })
     }
 }
 

@@ -39,7 +39,9 @@ fn has_zero_bytes_at(index: usize, bytes: &[u8]) -> bool {
 }
 
 /// Removes escapes, and invisible and lookalike characters.
-pub(in crate::scenario) fn plain_text(text: &str) -> String {
+#[doc(hidden)]
+#[must_use]
+pub fn plain_text(text: &str) -> String {
     let replace = |text: String, (escape, plain): (&str, &str)| text.replace(escape, plain);
     // UTF-16 that was decoded as UTF-8 has NULs inside its escapes.
     let unescaped = ESCAPES.into_iter().fold(text.replace('\0', ""), replace);

@@ -1,5 +1,7 @@
 //! Extracts the share URL from a student's answer: prose, HTML or a word processor's XML.
 
+use std::sync::OnceLock;
+
 use engine::error::InputError;
 use engine::scenario::{Run, find_link, has_different_runs};
 
@@ -9,6 +11,15 @@ const ESCAPE_LAYERS_MAX: usize = 4;
 const BLOCK_TAGS: [&str; 14] = [
     "p", "div", "li", "td", "th", "tr", "h1", "h2", "h3", "pre", "title", "a", "w:p", "text:p",
 ];
+
+const REVIEW_MARKS: [&str; 3] = ["&review=", ";review=", "%26review%3d"];
+
+/// Whether the command grades a code review. A list may have a column for each kind of URL, and only one is wanted.
+pub(super) static IS_REVIEW: OnceLock<bool> = OnceLock::new();
+
+fn is_review() -> bool {
+    IS_REVIEW.get() == Some(&true)
+}
 
 /// Whether the text seems to contain a share URL, valid or not.
 pub(super) fn has_share_url(text: &str) -> bool {
@@ -21,19 +32,24 @@ pub(super) fn has_share_url(text: &str) -> bool {
         "v%253d1",
         "#challenge=",
         "&act=",
-        "&review=",
-        "&amp;review=",
     ];
+    let marks = if is_review() {
+        &REVIEW_MARKS[..]
+    } else {
+        &marks
+    };
     marks.iter().any(|mark| text.contains(mark))
 }
 
 /// Whether the text seems to contain a share URL with actions or a review's answer, unlike the challenge's own URL.
 pub(super) fn has_attempt(text: &str) -> bool {
     let text = text.to_ascii_lowercase();
-    has_share_url(&text)
-        && ["act=", "act%", "guess="]
-            .iter()
-            .any(|it| text.contains(it))
+    let marks = if is_review() {
+        ["guess=", "guess%"]
+    } else {
+        ["act=", "act%"]
+    };
+    has_share_url(&text) && marks.iter().any(|mark| text.contains(mark))
 }
 
 pub(super) fn find_run(answer: &str) -> Result<Run, InputError> {

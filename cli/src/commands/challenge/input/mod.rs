@@ -78,10 +78,13 @@ pub(super) struct Options<'a> {
     pub(super) encoding: Option<&'static Encoding>,
     /// Paths to skip when reading a folder of submissions.
     pub(super) excluded: Vec<&'a str>,
+    /// The solutions are those of a code review, and have no run.
+    pub(super) is_review: bool,
 }
 
 /// Reads every argument: a URL, a file, a folder, or `-` for standard input.
 pub(super) fn read(arguments: &[&str], options: &Options) -> Result<Vec<Submission>, InputError> {
+    answer::IS_REVIEW.get_or_init(|| options.is_review);
     let student_files = students::student_files(arguments, options);
     let mut submissions = Vec::new();
     for &given in arguments
