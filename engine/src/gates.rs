@@ -33,7 +33,7 @@ pub struct Gates {
     /// Requires at least one random crash if crashes are enabled, and likewise for restarts. Rates
     /// chosen by a swarm profile do not count as enabled.
     pub(crate) faults: bool,
-    /// Requires at least one wiped disk if random wipes are enabled.
+    /// Requires at least one wiped disk.
     pub(crate) wipes: bool,
 }
 
@@ -71,7 +71,7 @@ impl Gates {
         if let Some(missing) = missing_fault(run, record).filter(|_| self.faults) {
             return Some(missing);
         }
-        if self.wipes && run.faults.disk.wipe_per_million > 0 && totals.wipes == 0 {
+        if self.wipes && totals.wipes == 0 {
             return Some("disk loss was enabled, but no disk was wiped".into());
         }
         let [metadata, partitions] = record.nonempty_transfers;

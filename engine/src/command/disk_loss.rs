@@ -43,10 +43,7 @@ impl RunFlags {
         let flag = flag.name();
         Some(match Setting::Wipe.read(run) {
             0 => format!("{flag} does nothing without --restart-prob"),
-            rate => format!(
-                "{flag} becomes wipe={}, a rate per tick of downtime, and erases the whole disk",
-                Setting::Wipe.text_for_link(rate)
-            ),
+            _ => format!("{flag} becomes the rate `wipe`, which erases the whole disk"),
         })
     }
 }

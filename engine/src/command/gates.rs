@@ -26,7 +26,7 @@ impl RunFlags {
             min_metadata_transfers: count(Flag::MinMetadataTransfers)?,
             entity_oracle: self.has(Flag::RequireEntityOracle),
             faults: self.has(Flag::RequireFaults),
-            wipes: self.has(Flag::RequireFaults) && self.disk_loss()?.is_some(),
+            wipes: self.has(Flag::RequireFaults) && self.disk_loss()?.is_some_and(|it| it.1 > 0),
         })
     }
 

@@ -25,20 +25,13 @@ pub(crate) fn closest_or(
     }
 }
 
-/// Whether `typed` may be `flag` or its beginning, perhaps misspelled. Flags share many words, so one that is merely close
-/// usually means something else.
+/// Whether `typed` is `flag` with at most one typo, perhaps without its `-prob`. Flags share many words, so one that is
+/// merely close usually means something else.
 #[must_use]
 pub fn may_mean_flag(typed: &str, flag: &str) -> bool {
-    let typed = normalize(typed.trim_start_matches('-'));
-    let flag = flag.trim_start_matches('-');
-    let mut own = flag.split('-');
-    let is_next = |word: &str| {
-        own.next()
-            .is_some_and(|own| own.starts_with(word) || typo_distance(word, own).is_some())
-    };
-    let joined = |text: &str| text.replace('-', "");
-    typo_distance(&joined(&typed), &joined(flag)).is_some_and(|it| it <= 1)
-        || typed.split('-').all(is_next)
+    let letters = |text: &str| normalize(text).replace('-', "");
+    let distance = |flag| typo_distance(&letters(typed), &letters(flag));
+    matches!(distance(flag), Some(0 | 1)) || distance(flag.trim_end_matches("-prob")) == Some(0)
 }
 
 /// Corrects typos in the hyphen-separated words of `text`, using the words that occur in the help
