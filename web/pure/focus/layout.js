@@ -25,6 +25,11 @@ const SCALES = [
   [17, 48, 28],
   [15, 34, 28],
 ];
+/** The same for tiles of one line, in the plain drawing. */
+const SMALL_SCALES = [
+  [15, 44, 18],
+  [7, 40, 15],
+];
 const TILE_GAP = 3;
 /** Leaves room for the label under a client that is cut off. */
 const CLIENT_GAP = 15;
@@ -46,8 +51,12 @@ let last = { key: "", layout: undefined };
 export function focusedLayout(size, frame, split, slots, needsTiles = false) {
   const isPlain = frame.regions.length > 0 || (frame.own_client !== null && !needsTiles);
   if (!slots || isPlain) return frameLayout(size, frame, split);
-  const key = JSON.stringify([size.width, size.height, frame.replica_count, frame.client_count, split, slots]);
-  if (key !== last.key) last = { key, layout: search(size, frame, split, slots) };
+  const key = JSON.stringify([size.width, size.height, frame.replica_count, frame.client_count, split, slots, needsTiles]);
+  if (key !== last.key) {
+    // The plain layout has room for one tile.
+    const searchAgain = () => (needsTiles && slots > 1 ? searchSmall(size, frame, split, slots) : undefined);
+    last = { key, layout: search(size, frame, split, slots) ?? searchAgain() };
+  }
   return last.layout ?? frameLayout(size, frame, split);
 }
 
@@ -80,6 +89,16 @@ function search({ width, height }, { replica_count: replicaCount, client_count: 
   else placeRing(layout, area, replicas, clients, searched);
   const hasRoomForClients = layout.regions.every((region) => region.width > 2 * layout.client.x - 8);
   return layout.log && hasRoomForClients ? { ...layout, log: { ...layout.log, tile: layout.log.cell } } : undefined;
+}
+
+/** Shrinks the clients and the tiles, so that no op is left out. @type {typeof search} */
+function searchSmall({ width, height }, { replica_count: replicaCount, client_count: clientCount }, split, slots) {
+  const { layout, area } = emptyLayout({ width, height, isGuided: true }, replicaCount, clientCount, split);
+  const clients = nodeNames(clientCount, "c");
+  const sizes = SMALL_SCALES.map((scale) => logSize(scale, slots));
+  if (split) placeSides(layout, area, clients, split, sizes);
+  else placeRing(layout, area, nodeNames(replicaCount), clients, sizes);
+  return layout.log ? { ...layout, log: layout.log } : undefined;
 }
 
 /**
