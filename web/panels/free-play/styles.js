@@ -1,7 +1,8 @@
-/** The grid of free play in each of the page's layouts. What does not fit the window scrolls. */
+/** The grid of free play in each of the page's layouts. The cluster shrinks to its minimum, and what still does not fit scrolls. */
 
 import { css } from "lit";
 import { short, upright, wide } from "../controls/sizes.js";
+import { scrollCue, scrollCueFrames } from "../what-happened/scroll-cue.js";
 
 /** The column of the tabs and cards stands beside the timeline too. */
 const tallColumn = css`
@@ -133,6 +134,7 @@ export const freePlayStyles = css`
     border: 2px solid var(--edge);
     border-radius: 2px;
   }
+  ${scrollCueFrames}
   @media ${wide} {
     .screen {
       --line-height: 28px;
@@ -261,9 +263,10 @@ export const freePlayStyles = css`
       scroll-padding-bottom: 52px;
     }
     .screen {
-      --scene-height: 50dvh;
+      /* The status line and the faults stay above the bar. */
+      --scene-height: clamp(200px, 100dvh - 320px, 320px);
       --least-size: 18px;
-      --narrow-height: 50px;
+      --narrow-height: 38px;
       grid-template:
         "head head" 44px
         "goals goals" 24px
@@ -274,14 +277,6 @@ export const freePlayStyles = css`
         "send send" auto
         "time time" auto
         "tools tools" 52px / auto minmax(0, 1fr);
-    }
-    /* Where not all rows fit, the controls come before the details. */
-    @media (height < 800px) {
-      .screen {
-        grid-template-areas:
-          "head head" "goals goals" "picture picture" "pictures undo" "send send"
-          "status status" "line line" "time time" "tools tools";
-      }
     }
     .with-lanes {
       --scene-height: 150px;
@@ -303,7 +298,12 @@ export const freePlayStyles = css`
       container: undo / inline-size;
     }
     vsr-tool-prompt {
-      grid-area: picture-end / 1 / auto / -1;
+      --prompt-inset: auto 6px 2px;
+      --prompt-height: 104px;
+      grid-area: 1 / 1 / pictures-end / -1;
+      align-self: end;
+      position: sticky;
+      bottom: var(--bar-height, 52px);
       z-index: 6;
     }
     .send {
@@ -328,12 +328,20 @@ export const freePlayStyles = css`
         scroll-padding-bottom: 140px;
       }
       .screen:not(.with-lanes, .with-pair) {
+        --bar-height: 130px;
         height: auto;
         min-height: 100%;
         .time {
           position: sticky;
           bottom: 52px;
           z-index: 4;
+        }
+        .time::before {
+          position: absolute;
+          top: -6px;
+          left: 50%;
+          translate: -50%;
+          ${scrollCue}
         }
         vsr-sheet {
           position: sticky;
@@ -366,16 +374,11 @@ export const freePlayStyles = css`
         vsr-sheet {
           padding-top: 0;
         }
-        @media (height < 660px) {
-          grid-template-rows: var(--picture-row) auto 0;
-          vsr-fault-tools {
-            display: none;
-          }
-        }
       }
     }
-    /* What a card covers must not take the focus. */
+    /* What a card or a tool's prompt covers must not take the focus. */
     .with-card .goals,
+    .screen:has(> [armed]) :is(vsr-narration, .status, .pictures, vsr-undo),
     .screen:has(> [side="bottom"]) :is(vsr-narration, .status, .pictures, vsr-undo, .send) {
       visibility: hidden;
     }
@@ -435,7 +438,8 @@ export const freePlayStyles = css`
     .screen > vsr-details {
       grid-area: 1 / -2 / tools-start / -1;
     }
-    .with-card :is(.pictures, .goals, vsr-narration, .status) {
+    .with-card .pictures,
+    :is(.with-card, .screen:has(> [armed])) :is(.goals, vsr-narration, .status) {
       visibility: hidden;
     }
     .with-pair > .scene {

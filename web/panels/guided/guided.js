@@ -107,9 +107,6 @@ const styles = css`
   /* A preview that shares a phone with the editor has room for the card and its picture. */
   :host([preview="small"]) .upright {
     grid-template: "words" auto "picture" minmax(0, 1fr) "next" auto / minmax(0, 1fr);
-    vsr-tool-prompt {
-      grid-area: next;
-    }
     & > :not(vsr-card, vsr-tool-prompt, .guided-picture), &::before, .guided-table {
       display: none !important;
     }
@@ -131,6 +128,8 @@ export class Guided extends Screen {
   });
   /** The view that this run was shown in. Its tab stays while the visitor looks at the cluster. @type {{ run: unknown, level: Level | "charts" } | null} */
   #otherView = null;
+  /** @type {number | undefined} */
+  #run;
 
   constructor() {
     super();
@@ -169,7 +168,13 @@ export class Guided extends Screen {
       cardExercise(state)?.id,
       run.beside,
       timelineView(route),
+      this.#isArmed,
+      branchOf(state)?.run,
     ];
+  }
+
+  get #isArmed() {
+    return this.state.selection.tool !== null;
   }
 
   /** On a small screen, nothing may move under the finger. */
@@ -230,6 +235,14 @@ export class Guided extends Screen {
         <button slot="end" class="quiet" @click=${() => app.audience.openInFreePlay()}>Open in free play</button>
       </vsr-transport>`,
     });
+  }
+
+  /** @override */
+  updated() {
+    // A tool's targets and a new run are in the cluster, which may be scrolled out of sight.
+    const run = branchOf(this.state)?.run;
+    if (this.#isArmed || (this.#run && run !== this.#run)) this.renderRoot.querySelector(".upright .guided-picture")?.scrollTo(0, 0);
+    this.#run = run;
   }
 
   #tabs() {

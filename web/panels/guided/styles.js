@@ -1,7 +1,11 @@
-/** The guided screen's grid at each size. The card has no box of its own: its head, words and buttons are items of this grid. */
+/**
+ * The guided screen's grid at each size. The card has no box of its own: its head, words and buttons are items of this grid.
+ * The bar keeps its size. Every other panel shrinks to its minimum, and what still does not fit scrolls.
+ */
 
 import { css } from "lit";
-import { logsHeight } from "../controls/sizes.js";
+import { logsHeight, logsMinHeight } from "../controls/sizes.js";
+import { scrollCue, scrollCueFrames } from "../what-happened/scroll-cue.js";
 
 const embedInTwoRows = css`
   grid-template: "head" auto "words" auto "tools" auto "picture" 1fr "status" auto "steps" var(--row) "next" var(--row) / minmax(0, 1fr);
@@ -110,6 +114,7 @@ export const guidedStyles = css`
   }
   .guided-steps {
     grid-area: steps;
+    visibility: var(--row-visibility);
   }
   .guided-steps > :is(vsr-transport:not(:empty), vsr-steps, vsr-run-bar) {
     flex: 1;
@@ -153,7 +158,35 @@ export const guidedStyles = css`
     --words-align: center;
     --title-size: clamp(17px, 3.05cqh, 26px);
     --text-size: clamp(14px, 1.95cqh, 17px);
-    grid-template: "head" auto "words" auto "picture" minmax(125px, 1fr) "status" auto "steps" auto "next" auto "tools" auto / minmax(0, 1fr);
+    grid-template:
+      "head" max-content
+      "words" minmax(0, max-content)
+      "picture" minmax(max(125px, 28%), 1fr)
+      "status" max-content
+      "steps" max-content
+      "next" max-content
+      "tools" max-content / minmax(0, 1fr);
+  }
+  .upright .guided-picture {
+    overflow: hidden auto;
+    &:not(.with-timeline, :has(~ [armed]))::after {
+      position: sticky;
+      bottom: 0;
+      align-self: center;
+      margin-top: -18px;
+      ${scrollCue}
+    }
+  }
+  ${scrollCueFrames}
+  /* On a phone, a tool's prompt takes the place of the playback row and the card's buttons. */
+  :is(.upright, .short) > vsr-tool-prompt {
+    --prompt-inset: auto 6px 2px;
+    --prompt-height: 90px;
+    grid-area: next;
+    align-self: end;
+  }
+  :is(.upright, .short):has(> [armed]) {
+    --row-visibility: hidden;
   }
   @container (height >= 720px) {
     .upright.story:is(.decides, :not(:has(.guided-table))):not(:has(.guided-tabs)) {
@@ -172,7 +205,6 @@ export const guidedStyles = css`
   .upright.challenge {
     --title-size: clamp(17px, 2.7cqh, 26px);
     --text-size: clamp(14px, 1.7cqh, 17px);
-    grid-template-rows: auto minmax(0, max-content) minmax(max(125px, 28%), 1fr) repeat(4, max-content);
   }
   :is(.upright, .embed) :is(.guided-picture, .guided-status) {
     flex-direction: column;
@@ -180,7 +212,7 @@ export const guidedStyles = css`
   }
   :is(.upright, .embed) .guided-picture > :first-child {
     flex: 1 1000 215px;
-    min-height: 110px;
+    min-height: var(--scene-height, 110px);
   }
   /* Its height is that of its tallest content, so that no card moves the cluster. */
   .upright .guided-table > * {
@@ -189,7 +221,7 @@ export const guidedStyles = css`
   .upright .guided-table {
     flex: 0 1 auto;
     flex-direction: column;
-    min-height: 0;
+    min-height: ${logsMinHeight};
     margin: 0;
     border-top: 1px solid var(--rule);
   }
@@ -234,7 +266,7 @@ export const guidedStyles = css`
       "steps steps tools" minmax(46px, auto) / 35% 10% minmax(0, 1fr);
   }
   .short > vsr-tool-prompt {
-    top: -8px;
+    grid-area: steps / 1;
   }
   .short .guided-table {
     flex-basis: 55%;
@@ -471,12 +503,9 @@ export const guidedStyles = css`
       z-index: 1;
     }
   }
-  /* Without a status line, the prompt has too little room above the tools, so it grows upwards from them. */
-  .upright.attack > vsr-tool-prompt {
-    --prompt-inset: auto 6px 2px;
-    --prompt-height: 94px;
-    grid-area: next;
-    align-self: end;
+  /* An attack needs room for a network partition, with the words in its logs. */
+  .upright.attack:not(.fixing) {
+    --scene-height: 164px;
   }
   .upright .guided-goal {
     grid-area: auto;

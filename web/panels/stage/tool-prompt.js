@@ -139,6 +139,12 @@ export class ToolPrompt extends Panel {
   }
 
   /** @override */
+  updated() {
+    // The screen hides what the bar covers.
+    this.toggleAttribute("armed", this.state.selection.tool !== null);
+  }
+
+  /** @override */
   render() {
     const { tool } = this.state.selection;
     if (!tool) return nothing;

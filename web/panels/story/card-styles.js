@@ -266,6 +266,7 @@ const lesson = css`
 const buttons = css`
   .row {
     grid-area: next;
+    visibility: var(--row-visibility);
     flex-wrap: nowrap;
     gap: 6px;
     min-width: 0;

@@ -32,9 +32,9 @@ export const decisionStyles = css`
     margin-top: var(--top);
   }
   :host([size="upright"]) section {
-    height: min(240px, 36cqh);
+    height: 240px;
     &.brief {
-      height: min(172px, 30cqh);
+      height: 172px;
     }
   }
   section > * {
