@@ -218,7 +218,7 @@ test("no control of free play is covered, and its status line is in sight", asyn
 test("lesson 6 draws both sides' writes on every phone", async () => {
   const { person, page } = await Phone.open(MEDIUM);
   await person.open("challenge=fix-log");
-  for (const size of [MEDIUM, NARROW, SMALL]) {
+  for (const size of [MEDIUM, NARROW, SMALL, LANDSCAPE, { width: 667, height: 375 }]) {
     await page.setViewportSize(size);
     await assertUncovered(person, "lesson 6");
     const drawn = (word) => page.locator("vsr-stage .drawing text").filter({ hasText: new RegExp(`^(7 )?${word}$`) });

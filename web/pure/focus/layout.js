@@ -96,6 +96,8 @@ function searchSmall({ width, height }, { replica_count: replicaCount, client_co
   const { layout, area } = emptyLayout({ width, height, isGuided: true }, replicaCount, clientCount, split);
   const clients = nodeNames(clientCount, "c");
   const sizes = SMALL_SCALES.map((scale) => logSize(scale, slots));
+  // A side with one replica needs nearly as much width as one with two.
+  layout.sideBase = 4 * slots;
   if (split) placeSides(layout, area, clients, split, sizes);
   else placeRing(layout, area, nodeNames(replicaCount), clients, sizes);
   return layout.log ? { ...layout, log: layout.log } : undefined;
