@@ -165,7 +165,7 @@ sweep("no control is covered at any card of the other lessons, or in the finale"
     for (let step = 1; step <= last; step += 1) {
       await person.steps.press("ArrowRight");
       await person.stands();
-      await phone.check(`${id}, step ${step}`, SIZES);
+      await phone.check(`${id}, step ${step}`, sized([SMALL], SIZES));
     }
   }
   await person.library();
@@ -180,7 +180,7 @@ sweep("no control is covered at any card of the other lessons, or in the finale"
 
 test("a tool's prompt covers no control of a lesson, a story or a challenge", async () => {
   const phone = await Phone.open(SMALL);
-  for (const link of ["challenge=fix-commit", "v=1&story=a1&at=640", "challenge=lose-hi"]) {
+  for (const link of ["challenge=fix-commit", "v=1&story=a1&at=640", "v=1&story=split-it&at=70", "challenge=lose-hi"]) {
     await phone.person.visit(link);
     await phone.tap("Partition");
     await phone.check(link, [SMALL, NARROW, LANDSCAPE]);

@@ -178,15 +178,27 @@ export const guidedStyles = css`
     }
   }
   ${scrollCueFrames}
-  /* On a phone, a tool's prompt takes the place of the playback row and the card's buttons. */
+  /* On a phone, a tool's prompt grows upwards from the bar, and what it replaces must not take the focus. */
   :is(.upright, .short) > vsr-tool-prompt {
     --prompt-inset: auto 6px 2px;
-    --prompt-height: 90px;
-    grid-area: next;
     align-self: end;
   }
-  :is(.upright, .short):has(> [armed]) {
-    --row-visibility: hidden;
+  :is(.upright, .short) > [armed] ~ .guided-status {
+    visibility: hidden;
+  }
+  /* Where it would cover a panel or a replica, it replaces the playback row and the card's buttons. */
+  :is(.upright, .short):has(.guided-goal, .guided-decision, .guided-table),
+  .short:has(> [armed="partition"]) {
+    --prompt-height: 90px;
+    & > vsr-tool-prompt {
+      grid-area: -2 / 1;
+    }
+    &.upright > vsr-tool-prompt {
+      grid-area: next;
+    }
+    &:has(> [armed]) {
+      --row-visibility: hidden;
+    }
   }
   @container (height >= 720px) {
     .upright.story:is(.decides, :not(:has(.guided-table))):not(:has(.guided-tabs)) {
@@ -264,9 +276,6 @@ export const guidedStyles = css`
       "words picture picture" minmax(0, 1fr)
       "next status status" auto
       "steps steps tools" minmax(46px, auto) / 35% 10% minmax(0, 1fr);
-  }
-  .short > vsr-tool-prompt {
-    grid-area: steps / 1;
   }
   .short .guided-table {
     flex-basis: 55%;

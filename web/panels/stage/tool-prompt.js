@@ -141,7 +141,9 @@ export class ToolPrompt extends Panel {
   /** @override */
   updated() {
     // The screen hides what the bar covers.
-    this.toggleAttribute("armed", this.state.selection.tool !== null);
+    const { tool } = this.state.selection;
+    if (tool) this.setAttribute("armed", tool.kind);
+    else this.removeAttribute("armed");
   }
 
   /** @override */
