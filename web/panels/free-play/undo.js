@@ -2,6 +2,7 @@
 
 import { css, html } from "lit";
 import { measure } from "../../pure/draw/measure.js";
+import { secondsText } from "../../pure/format.js";
 import { Panel, shared } from "../panel.js";
 
 /** The room for a line in the Undo button, and the font sizes of one line and of two. */
@@ -73,7 +74,7 @@ export class Undo extends Panel {
   /** @override */
   watched() {
     const { undoable, redoable } = this.app.commands;
-    return [undoable?.words, redoable?.words];
+    return [undoable?.words, redoable];
   }
 
   /** Undo stays focusable when there is nothing left to undo. @override */
@@ -82,10 +83,11 @@ export class Undo extends Panel {
     const { undoable, redoable } = commands;
     const action = undoable ? `: ${undoable.words}` : "";
     return html`<button class="undo ${fitOf(`Undo${action}`)}" aria-label="Undo${action}" aria-disabled=${!undoable}
-        title="Undo${action}. Rewinds to just before it (Ctrl+Z)" @click=${() => commands.undo()}>Undo<span>${action}</span></button>
+        title="Undo${action}. Rewinds to before it (Ctrl+Z)" @click=${() => commands.undo()}>Undo<span>${action}</span></button>
       <button class="reset" title="Starts again without your actions. This run stays in Runs and branches"
         @click=${this.#reset}>Reset</button>
-      <button class="redo" ?hidden=${!redoable} title="Redo: ${redoable?.words} (Ctrl+Shift+Z)" @click=${this.#redo}>Redo</button>`;
+      <button class="redo" ?hidden=${!redoable} title="Redo: ${redoable?.words}. Returns to ${secondsText(redoable?.at.tick ?? 0)} (Ctrl+Shift+Z)"
+        @click=${this.#redo}>Redo</button>`;
   }
 
   #reset() {

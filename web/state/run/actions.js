@@ -158,7 +158,7 @@ export class Actions {
     return branch ? this.#history.toRedo(branch) : undefined;
   }
 
-  /** Goes back to before the last action. What came of it stays as a branch. */
+  /** Goes back to before the last action, unless the playhead is earlier already. What came of it stays as a branch. */
   async undo() {
     const step = this.undoable;
     if (!step) return;
@@ -167,7 +167,7 @@ export class Actions {
     const before =
       step.from === step.branch ? this.#fork(branchWith(branches, branch), step.at, `undo ${step.words}`, step.acts) : branchWith(branches, step.from);
     this.#history.undo({ words: step.words, branch, at: shown, result: before.acts });
-    await this.#seeker.go(before.id, step.at);
+    await this.#seeker.go(before.id, comparePositions(shown, step.at) < 0 ? shown : step.at);
   }
 
   /** Returns to where Undo was pressed. */

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { engine, QUICK, replayer } from "../../e2e/person.mjs";
 import { rowText } from "../../pure/labels.js";
 import { actsOf, positionText } from "../../pure/link.js";
+import { branchOf } from "../../state/store.js";
 import { sized, sweep, test } from "../soak.mjs";
 import { makeParts, openPage } from "../state/node-page.mjs";
 
@@ -149,6 +150,27 @@ test("undo goes back to before the action, and redo to where undo was pressed", 
   assert.deepEqual([verifiedPlace(app), replicasUp(app)], [before, [true, true, true]]);
   await app.commands.redo();
   assert.deepEqual(verifiedPlace(app), crashed);
+});
+
+test("undo never moves the playhead forwards", async () => {
+  for (const [tick, start] of [
+    [0, ""],
+    [150, ""],
+    // Acting before a later action forks the run, and Undo returns to that run.
+    [0, "&act=900.crash.1"],
+  ]) {
+    const app = await openPage(`v=1&seed=7&${QUICK}${start}&at=200`);
+    const { acts } = branchOf(app.store.state);
+    await app.commands.act("crash.0");
+    await app.commands.seek({ tick, step: 0 });
+    await app.commands.undo();
+    assert.deepEqual([app.store.state.run.shown.tick, branchOf(app.store.state).acts], [tick, acts]);
+    await app.commands.stepTicks(300);
+    verifiedPlace(app);
+    assert.deepEqual(replicasUp(app), [true, true, true]);
+    await app.commands.redo();
+    assert.deepEqual([app.store.state.run.shown.tick, branchOf(app.store.state).acts], [tick, ["201.crash.0"]]);
+  }
 });
 
 test("paused actions share a tick, through undo, redo and a branch", async () => {
