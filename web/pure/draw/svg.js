@@ -61,17 +61,31 @@ export function textWidth(content, size) {
   return width * size;
 }
 
+/** How many times wider than its room a text may be, before it is condensed. */
+const CONDENSED_MAX = 1.45;
+/** No text is made smaller than this to fit. */
+export const FONT_MIN = 10;
+
+/** @param {string} content @param {number} size @param {number} room @returns {string} it, or as much as `fitted` can show and an ellipsis */
+export function shortened(content, size, room) {
+  let shown = content;
+  for (const letters = [...content]; letters.length > 1 && textWidth(shown, size) > room * CONDENSED_MAX; shown = `${letters.join("")}…`) letters.pop();
+  return shown;
+}
+
 /**
- * Any text, centred on (0, y). It is condensed a little to fit, and then shortened.
+ * Any text, centred on (0, y). To fit, it is condensed and then set smaller. It is shortened only if no wording fits even then.
  * @param {number} y
- * @param {string} content
+ * @param {string | string[]} content or its wordings, best first
  * @param {number} size
  * @param {number} room its greatest width
  * @param {string} fill
  * @param {Attributes} [more]
  */
 export function fitted(y, content, size, room, fill, more) {
-  let shown = content;
-  for (const letters = [...content]; letters.length > 1 && textWidth(shown, size) > room * 1.45; shown = `${letters.join("")}…`) letters.pop();
-  return text(y, escaped(shown), size, fill, textWidth(shown, size) > room ? { ...more, textLength: room, lengthAdjust: "spacingAndGlyphs" } : more);
+  const sizeOf = (/** @type {string} */ words) => Math.min(size, (room * CONDENSED_MAX) / textWidth(words, 1));
+  const wordings = [content].flat();
+  const whole = wordings.find((words) => sizeOf(words) >= Math.min(size, FONT_MIN));
+  const [shown, font] = whole === undefined ? [shortened(wordings[wordings.length - 1], size, room), size] : [whole, sizeOf(whole)];
+  return text(y, escaped(shown), font, fill, textWidth(shown, font) > room ? { ...more, textLength: room, lengthAdjust: "spacingAndGlyphs" } : more);
 }

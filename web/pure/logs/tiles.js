@@ -3,7 +3,7 @@
 import { clamp } from "../stage/areas.js";
 import { drawEntry } from "../stage/draw-log.js";
 import { FAULT } from "../stage/palette.js";
-import { at, BOLD, fitted, halo, line, tag, textWidth } from "../draw/svg.js";
+import { at, BOLD, fitted, FONT_MIN, shortened, halo, line, tag, textWidth } from "../draw/svg.js";
 import { label } from "../strip/marks.js";
 import { shortViewText } from "../views.js";
 import { spanNumbers, spanText } from "./repair.js";
@@ -119,6 +119,9 @@ export function drawTile(tile, box, colours, options) {
   return markup + drawMark(cell, main, colours, (face, inside) => tileWords(tile, inside, face, options), isDown);
 }
 
+/** For a tile that is too narrow for the word. @type {Record<string, string | undefined>} */
+const STATE_SIGNS = { missing: "–", executed: "✓" };
+
 /** @param {Tile} tile @param {Box} inside @param {string} face @param {Parameters<typeof drawTile>[3]} options */
 function tileWords(tile, inside, face, { span, size, namesView }) {
   const { cell, word, shortWord = word, differs, header, isPlain } = tile;
@@ -126,7 +129,9 @@ function tileWords(tile, inside, face, { span, size, namesView }) {
   const box = differs ? { ...inside, left: inside.left + SIGN_WIDTH } : inside;
   const sign = differs ? at({ x: inside.left + 6.5, y: 0 }, line(NOT_EQUAL, face, 1.3)) : "";
   const room = box.right - box.left;
-  const brief = fitting([word, shortWord], size, room * 1.2);
+  const name = fitting([word, shortWord], size, room * 1.2);
+  const isStateCut = name === tile.kind && shortened(name, FONT_MIN, room - 1) !== name;
+  const brief = (isStateCut && STATE_SIGNS[tile.kind]) || name;
   const view = namesView && cell?.view !== undefined ? ` v${shortViewText(cell.view)}` : "";
   if (box.bottom - box.top < TWO_LINES) {
     const text = header ? brief : fitting([word + view, brief], size, room * 1.15);

@@ -63,9 +63,12 @@ export function drawOwnClient({ own: [word, stage] = ["", ""], note, hasRead, qu
   // A long word is shortened, so that the stage stays readable.
   const letters = [...word];
   let label = `“${word}” ${stage}`;
-  while (letters.length > 2 && textWidth(label, size) > status.width * 1.2) {
+  const brief = stage === "acknowledged" ? "acked" : stage;
+  const isTooWide = () => textWidth(label, size) > status.width * 1.2;
+  if (isTooWide()) label = `“${word}” ${brief}`;
+  while (letters.length > 2 && isTooWide()) {
     letters.pop();
-    label = `“${letters.join("")}…” ${stage}`;
+    label = `“${letters.join("")}…” ${brief}`;
   }
   const detail = (hasRead && note) || (word ? label : "C0");
   // Sentences call it C0, so the box always has that name.

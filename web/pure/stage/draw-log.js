@@ -5,7 +5,7 @@ import { isDownRole } from "../replica-state.js";
 import { DIMMED } from "./palette.js";
 import { logPlace, round } from "./geometry.js";
 import { alarmPaths, crackPath, diskPaths } from "./shapes.js";
-import { at, BOLD, fitted, halo, line, tag, textWidth } from "../draw/svg.js";
+import { at, BOLD, fitted, FONT_MIN, halo, line, shortened, tag, textWidth } from "../draw/svg.js";
 import { shortViewText } from "../views.js";
 import { captionWidth } from "./areas.js";
 import { MEMBER_ROLES } from "./membership.js";
@@ -244,7 +244,7 @@ export function drawEntry(cell, size, colours, notes) {
   const crack = isDamaged && crackPath(width / 2 - Math.min(width, 14), -height / 2, Math.min(width, 14), height);
   let words = "";
   if (notes.words) words = notes.words(face);
-  else if (notes.tile) words = tileLines(notes.tile, size, face, isCommitted);
+  else if (notes.tile) words = tileLines(notes.tile, size, face, { isCommitted, isAbsent: isGap || (state === "header" && !isDamaged) });
   else if (height >= TWO_LINES) words = twoLines(cell, size, face, colours, notes);
   else if (height >= ONE_LINE) words = oneLine(cell, size, face, notes.op);
   const parts = [
@@ -272,12 +272,18 @@ export function drawEntry(cell, size, colours, notes) {
  * @param {import("./subject.js").Tile} tile
  * @param {{ width: number, height: number }} size
  * @param {string} face
- * @param {boolean} isCommitted
+ * @param {{ isCommitted: boolean, isAbsent: boolean }} entry
  */
-function tileLines({ word, status }, { width, height }, face, isCommitted) {
-  if (height < TWO_LINES) return fitted(0, isCommitted ? `${word} ✓` : word, Math.min(13, height - 4), width - 4, face, BOLD);
+function tileLines({ word, status }, { width, height }, face, { isCommitted, isAbsent }) {
+  // Without the quotes of `no “milk”`, or the brackets of `op 9 (C3)`.
+  const bare = isAbsent ? word.replace(/“(.*)”$/, "$1") : word.replace(/ \(([Cv][\d.]+)\)$/, " $1");
+  const wordings = isAbsent ? [word, bare, "missing"] : [word, bare];
+  if (height < TWO_LINES) {
+    const checked = [`${word} ✓`, `${bare} ✓`, bare, `${shortened(bare, FONT_MIN, width - 4 - FONT_MIN)} ✓`];
+    return fitted(0, isCommitted ? checked : wordings, Math.min(13, height - 4), width - 4, face, BOLD);
+  }
   const size = Math.max(12, Math.min(height * (status ? 0.44 : 0.55), (width * 0.78) / textWidth(word, 1)));
-  const heading = fitted(status ? -height * 0.17 : 0, word, size, width - 6, face, BOLD);
+  const heading = fitted(status ? -height * 0.17 : 0, wordings, size, width - 6, face, BOLD);
   return heading + (status && fitted(height * 0.27, status, Math.max(10, height * 0.24), width - 6, face));
 }
 

@@ -85,7 +85,9 @@ function faultsIn(scene, size) {
     const isInWal = pinned.some((entry) => entry.op === op);
     const isTruncated = frame.truncated.some(({ replica, entry }) => replica === id && entry.op === op);
     if (op > Math.max(head, checkpoint, executed) && !isTruncated && !isInWal && !word.startsWith("no ")) faults.push(`R${id} seems to have op ${op}`);
-    const index = unclaimed.findIndex((label) => word.startsWith(label.replace(/( ✓|…)$/, "")) && label.length >= Math.min(4, word.length));
+    const forms = [word, word.replace(/[“”()]/g, "")];
+    const isTile = (label) => forms.some((form) => form.startsWith(label.replace(/( ✓|…)$/, ""))) && label.length >= Math.min(4, word.length);
+    const index = unclaimed.findIndex(isTile);
     if (index < 0) faults.push(`R${id} has no tile “${word}”`);
     else unclaimed.splice(index, 1);
   }
