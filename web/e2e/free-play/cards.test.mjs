@@ -82,7 +82,7 @@ test("a message's card shows what it carries, and forecasts its arrival or that 
   await person.page.keyboard.press("Escape");
   await person.open(`${FREE}&act=100.crash.0_200.hold.1to2.StartView&at=680`);
   await person.link(1, 2).press("Enter");
-  await group(person, "Messages in flight")
+  await group(person, /^Messages in flight/)
     .getByRole("button", { name: /StartView\b/ })
     .first()
     .click();

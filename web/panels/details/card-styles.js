@@ -318,6 +318,10 @@ export const cardStyles = css`
     overflow-wrap: normal;
     white-space: normal;
   }
+  .subjects p {
+    margin: 0;
+    padding: 4px 7px;
+  }
   .subjects .what {
     flex: auto;
   }

@@ -54,7 +54,7 @@ export class ClusterCard extends SubjectCard {
       body: [
         subjectList("Replicas", replicas),
         subjectList("Clients", clients),
-        subjectList(`Messages in flight: ${packets.length}`, messages),
+        subjectList(`Messages in flight: ${packets.length}`, messages, packets.length),
         subjectList("Links", links),
       ],
     });

@@ -33,12 +33,17 @@ export class LinkCard extends SubjectCard {
     if (!details) return this.card({ title: ends });
     const wires = [wireOf(frame, a, b), wireOf(frame, b, a)].filter((wire) => wire !== undefined);
     const packets = details.packets.map(([key, text]) => ({ text, open: () => this.app.store.selection.selectPacket(key) }));
+    // The engine lists only the first few of each direction, and only those of the shown group.
+    const onLink = this.state.run.packets.filter(({ from, to }) => (from === a && to === b) || (from === b && to === a));
+    const total = Math.max(onLink.length, packets.length);
+    const waiting = wires.reduce((sum, wire) => sum + wire.waiting, 0);
+    const heading = `Messages in flight: ${total}${waiting > 0 ? `, ${waiting} of them waiting` : ""}`;
     const renderForms = () => wires.map((wire) => directionForm(this, wire));
     const hasForms = ["clog", "delay", "filter", "hold"].some((control) => this.allows(control));
     return this.card({
       ...details,
       name: `Link ${ends}`,
-      body: [fieldTable(details.fields), subjectList("Messages in flight", packets)],
+      body: [fieldTable(details.fields), subjectList(heading, packets, total)],
       sections: [this.eventsSection(details), this.fieldsSection(details)],
       ...actionContent(this, this.#actions(frame, wires, ends), hasForms ? renderForms : null),
     });

@@ -51,13 +51,15 @@ export function momentList({ store, commands }, lines, beforeSeek) {
  * Rows that each open another card. Only screen readers get the `prefix`.
  * @param {string} heading
  * @param {{ text: string, open: () => void, prefix?: string, note?: string, isLit?: boolean }[]} subjects
+ * @param {number} total with those that are not listed
  */
-export function subjectList(heading, subjects) {
+export function subjectList(heading, subjects, total = subjects.length) {
   if (subjects.length === 0) return nothing;
   const rows = subjects.map(
     ({ text, open, prefix, note, isLit }) => html`<button class=${isLit ? "lit" : ""} @click=${open}>
       <span class="unseen">${prefix}</span> <span class="what">${text}</span> <span class="soft num">${note}</span>
     </button>`,
   );
-  return html`<div class="subjects" role="group" aria-label=${heading}><h3>${heading}</h3>${rows}</div>`;
+  const more = total > rows.length ? html`<p class="soft small">${total - rows.length} more</p>` : nothing;
+  return html`<div class="subjects" role="group" aria-label=${heading}><h3>${heading}</h3>${rows}${more}</div>`;
 }

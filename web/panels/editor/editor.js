@@ -226,6 +226,7 @@ export class StoryEditor extends Panel {
             <button class=${isWarning ? "minor" : ""} @click=${() => this.#goTo(line)}><b>Line ${line}${isWarning ? ", warning" : ""}:</b> ${message}</button>
           </li>`,
         )}
+        ${problems.length > PROBLEMS_LISTED ? html`<li class="soft">${problems.length - PROBLEMS_LISTED} more</li>` : nothing}
       </ul>
       <div class="foot">
         <span role="status">${checking ?? status} ${failure ? "" : "Draft saved."}</span>
