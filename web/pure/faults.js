@@ -2,14 +2,17 @@
 
 import { listText } from "./format.js";
 import { arrangeLike, replicasIn } from "./partition/order.js";
+import { isDownRole } from "./replica-state.js";
+import { randomSplitTexts } from "./stage/random-split.js";
 import { nodesIn, regionOf } from "./stage/regions.js";
-import { isClient, isWalled, nodeLabel, nodeNames, splitOf, splitText, walledSplitOf } from "./stage/sides.js";
+import { isClient, isWalled, nodeLabel, nodeNames, randomSplitOf, splitOf, splitText, walledSplitOf } from "./stage/sides.js";
 import { clusterOf } from "./share/still.js";
 import { wireEnds } from "./wires.js";
 
 /**
  * @typedef {import("./types.js").Frame} Frame
  * @typedef {import("./types.js").FaultSpan} FaultSpan
+ * @typedef {import("./types.js").StripFault} Incident
  * @typedef {{ from: string, to: string }} Link
  * @typedef {import("./stage/sides.js").Split} Split
  * @typedef {string} Control the name of a tool that an embed or a challenge can offer, or `more` for what neither can
@@ -124,14 +127,14 @@ export function partitionPresets(frame) {
 /**
  * @param {Frame} frame
  * @param {Split | null} [drawn] gives the order of the sides
+ * @param {() => Incident[]} [incidents] the timeline's faults at this tick
  * @returns {Fault[]} the active faults, with all cuts of the displayed network partition merged into one entry
  */
-export function activeFaults(frame, drawn) {
-  const split = arrangeLike(splitOf(clusterOf(frame)), drawn);
-  const linksOf = (/** @type {FaultSpan} */ { links }) => links.map((link) => link.split("to")).map(([from = "", to = ""]) => ({ from, to }));
+export function activeFaults(frame, drawn, incidents = () => []) {
+  const cluster = clusterOf(frame);
+  const split = arrangeLike(walledSplitOf(cluster, isDownRole), drawn);
   const crosses = (/** @type {Link} */ { from, to }) => isWalled(split, from, to);
-  const cuts = frame.active_faults.filter(({ kind }) => kind === "cut" || kind === "random-partition");
-  const wall = cuts.filter((span) => linksOf(span).some(crosses));
+  const wall = frame.active_faults.filter((span) => span.kind === "cut" && linksOf(span).some(crosses));
   /** Returns an entry for each of the fault's links that does not cross the partition. @param {FaultSpan} span @returns {Fault[]} */
   const rest = (span) =>
     [
@@ -141,17 +144,47 @@ export function activeFaults(frame, drawn) {
       ).values(),
     ].map((links) => {
       const label = `${nodeLabel(links[0].from)}${links.length > 1 ? "–" : " → "}${nodeLabel(links[0].to)} cut`;
-      return span.kind === "cut" ? { ...faultOf(span), label, undo: joinActs(links) } : { ...faultOf(span), label };
+      return { ...faultOf(span), label, undo: joinActs(links) };
     });
-  const all = frame.active_faults.flatMap((span) => (wall.includes(span) ? rest(span) : [faultOf(span)]));
+  const all = frame.active_faults.flatMap((span) => {
+    if (span.kind !== "random-partition") return wall.includes(span) ? rest(span) : byIncident(span, incidents);
+    const sides = randomSplitOf(linksOf(span));
+    return { ...faultOf(span), label: sides ? `Random partition: ${randomSplitTexts(sides)[0]}` : span.label };
+  });
   // Two network partitions can share a link.
   const others = [...groupBy(all, ({ label, undo }) => `${label} ${undo}`).values()].map(([first]) => first);
   if (!split) return others;
-  const random = wall.find(({ kind }) => kind === "random-partition");
-  if (random) return [{ ...faultOf(random), label: `Random partition ${splitText(split)}` }, ...others];
   const undo = joinActs(wall.flatMap(linksOf).filter(crosses));
   const incident = wall.at(-1)?.incident ?? null;
   return [{ label: partitionLabel(split), verb: "Rejoin", undo, incident, control: "partition", ...(split.sides.length === 2 && { split }) }, ...others];
+}
+
+/** @param {Pick<FaultSpan, "links">} span @returns {Link[]} */
+const linksOf = ({ links }) => links.map((link) => link.split("to")).map(([from = "", to = ""]) => ({ from, to }));
+
+/**
+ * The engine reports like faults of one tick as one span, and all actions on a paused page share a tick.
+ * @param {FaultSpan} span
+ * @param {() => Incident[]} incidents
+ * @returns {Fault[]} one for each fault that the timeline has, if they add up to the span
+ */
+function byIncident(span, incidents) {
+  const whole = faultOf(span);
+  const isOnLinks = span.links.length > 0;
+  const targetOf = (/** @type {string} */ act) => act.split(".")[1];
+  const targets = isOnLinks ? span.links : span.undo.map(targetOf);
+  if (new Set(targets).size < 2) return [whole];
+  const parts = incidents()
+    .filter(({ kind, from }) => kind === span.kind && from === span.from)
+    .map(({ id, label, links, replicas }) => ({ id, label, own: isOnLinks ? links.map((ends) => ends.join("to")) : replicas.map(String) }))
+    .filter(({ own }) => own.length > 0 && own.every((target) => targets.includes(target)));
+  const covered = parts.flatMap(({ own }) => own);
+  if (parts.length < 2 || covered.sort().join() !== targets.toSorted().join()) return [whole];
+  const [first] = span.undo;
+  return parts.map(({ id, label, own }) => {
+    const undo = span.kind === "cut" ? joinActs(linksOf({ links: own })) : own.map((target) => first.replace(`.${targetOf(first)}`, `.${target}`));
+    return { ...whole, label, undo, incident: id };
+  });
 }
 
 /** @param {Split} split @returns {string} `R0 and C0 cut off` for a minority, and otherwise every side */

@@ -48,7 +48,7 @@ export function makeParts(clock = null) {
   const forecaster = new Forecaster(store, seeker, copies);
   const now = new Now(store, seeker, clock ?? player, recorder);
   const commands = new Commands(queue, player, { store, now, seeker, story: teller });
-  const tools = new Tools(store, commands);
+  const tools = new Tools(store, commands, now);
   const audience = new StoryNavigation(store, commands, teller, now);
   /** @type {() => import("./beside.js").Parts} */
   const makeOthers = () => makeParts(player);

@@ -25,17 +25,22 @@ export const DELAY_TICKS = 20;
 export class Tools {
   #store;
   #commands;
+  #now;
   /** The run in which the tool was armed. @type {number | undefined} */
   #run;
   #order = new SideOrder();
   /** @type {{ frame?: unknown, run?: number | undefined, split: Split | null }} */
   #drawn = { split: null };
+  /** By frame. @type {WeakMap<object, import("../pure/types.js").StripFault[]>} */
+  #incidents = new WeakMap();
 
   /**
    * @param {import("./store.js").Store} store
    * @param {import("./run/commands.js").Commands} commands
+   * @param {import("./now.js").Now} now
    */
-  constructor(store, commands) {
+  constructor(store, commands, now) {
+    this.#now = now;
     this.#store = store;
     this.#commands = commands;
     store.subscribe((state) => {
@@ -240,8 +245,15 @@ export class Tools {
 
   /** @returns {import("../pure/faults.js").Fault[]} */
   get faults() {
-    const { state } = this.#store;
-    return state.run.frame ? activeFaults(state.run.frame, this.split) : [];
+    const { frame } = this.#store.state.run;
+    return frame ? activeFaults(frame, this.split, () => this.#incidentsAt(frame)) : [];
+  }
+
+  /** The engine has no answer during a seek, while the frame stays on screen. @param {import("../pure/types.js").Frame} frame */
+  #incidentsAt(frame) {
+    const faults = this.#incidents.get(frame) ?? this.#now.strip(frame.tick, frame.tick, 1)?.faults;
+    if (faults) this.#incidents.set(frame, faults);
+    return faults ?? [];
   }
 
   /** Undoes every active fault: heals the network, and restarts or resumes replicas. */

@@ -57,7 +57,7 @@ function entries(colours) {
     [["handover"], "Handover; view 2.1 is view 1 of configuration 2", drawEntry({ state: "done", hue: 0, isDamaged: false, request: HANDOVER }, { width: 26, height: 20 }, colours, { op: 2 })],
     [["wall"], "Network partition", at({ x: 0, y: -15 }, drawWall(30, 0.5, "both"))],
     [["one-way wall"], "One-way: this direction is blocked", at({ x: 0, y: -15 }, drawWall(30, 0.4, "right"))],
-    [["side"], "Its side of a random partition", pill(0, "side 1", 10, FAULT.fill, FAULT.ink)],
+    [["side"], "Its side of the partition that you are picking", pill(0, "side 1", 10, FAULT.fill, FAULT.ink)],
     [["cut"], "Link cut both ways", obstacle("cut", false)],
     [["one-way cut"], "Link cut in this direction", obstacle("cut")],
     [["clog"], "Clog", obstacle("clog")],

@@ -181,9 +181,4 @@ export const stageStyles = css`
   #legend {
     padding: 12px;
   }
-  @container (max-height: 210px) {
-    button.legend {
-      display: none;
-    }
-  }
 `;

@@ -8,7 +8,7 @@ import { isEmbed } from "../../browser/host.js";
 import { onFrame, wake } from "../../browser/animation.js";
 import { followedOp } from "../../pure/analysis/history.js";
 import { isValidSplit, primaryOf } from "../../pure/faults.js";
-import { isFree } from "../../pure/draw/place.js";
+import { boxAround, isFree } from "../../pure/draw/place.js";
 import { PHONE_WIDTH } from "../../pure/stage/areas.js";
 import { takenBoxes } from "../../pure/stage/geometry.js";
 import { isShown } from "../../pure/groups.js";
@@ -50,6 +50,8 @@ const BLUR = { pace: 50, redrawMs: 100 };
 const LEGEND_WIDTH = 480;
 /** How far the Legend button reaches from its corner. */
 const LEGEND_BUTTON = { x: 66, y: 25 };
+/** A stage this low has no room for it. */
+const LEGEND_LOW_STAGE = 210;
 const QUORUMS_WIDTH = 340;
 /** The strip under the cluster that the note on quorums has to itself. */
 const UNSAFE_HEIGHT = 24;
@@ -248,6 +250,9 @@ export class Stage extends FaultPanel {
     const cluster = frame && this.#withSides(shownStill(this.state, frame, this.#isGuided, focused), frame);
     const isReady = frame && cluster && layout;
     if (isReady && !dragged) cluster.decision = shownDecision(this.state, frame, cluster, this.#pacer);
+    const isBare = this.isHalf || this.state.playback.figure || this.controls?.length === 0 || (!isEmbed && isStoryOnly(this.state));
+    const legendPlace = isBare || this.#size.height <= LEGEND_LOW_STAGE ? undefined : legendCorner(this.#transition?.to);
+    if (isReady && legendPlace) cluster.reserved = [legendPlace.word];
     const colours = PALETTES[currentLook()];
     const layers = isReady ? (focused?.focusedLayers ?? layersOf)(cluster, layout, colours, this.#layers.begin(layout, currentLook(), focused && cluster.ops.length)) : null;
     this.#drawn = isReady && layers ? { still: cluster, taken: layers.taken } : null;
@@ -275,7 +280,7 @@ export class Stage extends FaultPanel {
         ${layers?.decision && !tool ? decisionTarget(layers.decision, !isStoryOnly(this.state), this.#size.width <= PHONE_WIDTH, frame) : nothing}
         ${stroke ? ["stroke", "stroke stripes"].map((kind) => svg`<path class=${kind} d="M${stroke.from.x} ${stroke.from.y}L${stroke.to.x} ${stroke.to.y}"/>`) : nothing}
       </svg>
-      ${this.isHalf || this.state.playback.figure || tool || this.controls?.length === 0 || (!isEmbed && isStoryOnly(this.state)) ? nothing : this.#legend()}
+      ${isBare || tool ? nothing : this.#legend(legendPlace?.corner ?? "no-room")}
       ${frame && !tool && hasMinorityQuorum(frame) ? this.#quorums(frame) : nothing}
     `;
   }
@@ -300,10 +305,11 @@ export class Stage extends FaultPanel {
     return { still: this.#drawn.still, layout: this.layout, packets: this.#painter?.shown ?? [] };
   }
 
-  #legend() {
+  /** @param {string} corner its classes */
+  #legend(corner) {
     const isOpen = this.renderRoot.querySelector("#legend:popover-open") !== null;
     return html`<div @keydown=${this.keepEscape}>
-      <button class="quiet legend ${legendCorner(this.#transition?.to)}" popovertarget="legend" @click=${() => placePopover(this.#part("#legend"), this.#part(".legend"), LEGEND_WIDTH)}>Legend</button>
+      <button class="quiet legend ${corner}" popovertarget="legend" @click=${() => placePopover(this.#part("#legend"), this.#part(".legend"), LEGEND_WIDTH)}>Legend</button>
       <div id="legend" popover tabindex="0" @toggle=${() => this.requestUpdate()}>${isOpen ? legend(html`<vsr-legend .scene=${this.#legendScene()}></vsr-legend>`) : nothing}</div>
     </div>`;
   }
@@ -365,19 +371,19 @@ export class Stage extends FaultPanel {
 
 /**
  * @param {Layout | undefined} layout
- * @returns {string} the classes of the first corner in which the Legend button covers no node or log, or the class that hides it
+ * @returns the classes of the first corner in which the Legend button covers no node or log, and the area of its word
  */
 function legendCorner(layout) {
-  if (!layout) return "";
+  if (!layout) return undefined;
   const taken = takenBoxes(layout);
-  const isEmpty = (/** @type {string} */ corner) => {
-    const left = corner.includes("left") ? 0 : layout.width - LEGEND_BUTTON.x;
-    const height = corner.includes("tall") ? TOUCH_SIZE + 1 : LEGEND_BUTTON.y;
-    const top = corner.includes("bottom") ? layout.height - height : 0;
-    return isFree(layout, taken, { left, top, right: left + LEGEND_BUTTON.x, bottom: top + height });
-  };
   const forFinger = layout.width <= PHONE_WIDTH ? ["tall", "tall left"] : [];
-  return [...forFinger, "", "left", "bottom left", "bottom"].find(isEmpty) ?? "no-room";
+  for (const corner of [...forFinger, "", "left", "bottom left", "bottom"]) {
+    const height = corner.includes("tall") ? TOUCH_SIZE + 1 : LEGEND_BUTTON.y;
+    const x = corner.includes("left") ? LEGEND_BUTTON.x / 2 : layout.width - LEGEND_BUTTON.x / 2;
+    const centre = { x, y: corner.includes("bottom") ? layout.height - height / 2 : height / 2 };
+    if (isFree(layout, taken, boxAround(centre, LEGEND_BUTTON.x, height))) return { corner, word: boxAround(centre, LEGEND_BUTTON.x - 4, LEGEND_BUTTON.y) };
+  }
+  return undefined;
 }
 
 function currentLook() {

@@ -1,4 +1,4 @@
-/** Draws a network partition without moving anybody: a random one, or one that the visitor has not applied yet. */
+/** Draws a network partition that the visitor has not applied yet, without moving anybody. */
 
 import { bestSpot, boxAround, isFree, spotsAround } from "../draw/place.js";
 import { at, pill, pillWidth, tag } from "../draw/svg.js";
@@ -6,7 +6,7 @@ import { clamp, DETAIL } from "../stage/areas.js";
 import { linkBoxes } from "../stage/draw-network.js";
 import { placeOf } from "../stage/geometry.js";
 import { FAULT } from "../stage/palette.js";
-import { isClient, isWalled, nodeLabel, quorumsBySide, splitOf } from "../stage/sides.js";
+import { isClient, isWalled, nodeLabel, quorumsBySide } from "../stage/sides.js";
 import { halfSize } from "../stage/stage-motion.js";
 import { replicasIn } from "./order.js";
 
@@ -31,11 +31,9 @@ export function lanesWith({ lanes }, split) {
 
 /** @param {Still} still @returns {{ split: Split, verdicts: ReturnType<typeof quorumsBySide> } | null} */
 export function taggedSides(still) {
-  const { draft, lanes } = still;
-  const split = draft?.split ?? (lanes.some(({ block }) => block === "partitioned") ? splitOf(still) : null);
-  if (!split) return null;
-  const cluster = draft ? { ...still, outlooks: draft.outlooks } : still;
-  return { split, verdicts: quorumsBySide(cluster, split, still.focus?.quorumTerm) };
+  if (!still.draft) return null;
+  const { split, outlooks } = still.draft;
+  return { split, verdicts: quorumsBySide({ ...still, outlooks }, split, still.focus?.quorumTerm) };
 }
 
 /** @param {Layout} layout @param {string} node @returns {import("../draw/place.js").Spot} */

@@ -12,6 +12,7 @@ import { staysClogged } from "../wires.js";
 import { isAboutOp } from "../message-kinds.js";
 import { displayedTimer, diskFaults, isClockOff, isSpareRole, roleInTruth } from "../replica-state.js";
 import { membershipNote } from "../stage/membership.js";
+import { randomSplitOf } from "../stage/sides.js";
 import { withoutMembers } from "../views.js";
 
 /** @typedef {import("../stage/logs.js").Cell} StillCell */
@@ -58,10 +59,12 @@ import { withoutMembers } from "../views.js";
  */
 
 /**
- * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, decision?: Pill | undefined, hiddenDecisions?: Pill["kind"][], isPredicting?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined, subject?: import("../stage/subject.js").Subject, focus?: import("../focus/types.js").Focus, groupName?: string, draft?: Draft }} Still
+ * @typedef {{ replicas: StillReplica[], clients: StillClient[], lanes: StillLane[], packets: StillPacket[], quorums: [number, number], outlooks: import("../types.js").Outlook[] | null, ops: number[], kept: number[], idleClogs?: string[][], hidesNames?: boolean, decision?: Pill | undefined, hiddenDecisions?: Pill["kind"][], isPredicting?: boolean, mentions?: import("../stage/mentions.js").Mentions | undefined, subject?: import("../stage/subject.js").Subject, focus?: import("../focus/types.js").Focus, groupName?: string, draft?: Draft, randomSplit?: import("../stage/sides.js").Split | null, reserved?: import("../draw/place.js").Box[] }} Still
  *   a drawable snapshot of the cluster. quorums: replication and view change; outlooks: by replica, null in older codes; ops: those in the
  *   logs, none in older codes; kept: the ops to show first; idleClogs: the ends of randomly clogged links that hold nothing;
- *   mentions: what the sentence names; subject: what a guided frame is about; focus: what a card's `Subject:` adds
+ *   mentions: what the sentence names; subject: what a guided frame is about; focus: what a card's `Subject:` adds;
+ *   randomSplit: the random partition, with its links that are also cut. A code holds only its lanes;
+ *   reserved: where the page lays a button over the drawing
  */
 
 /**
@@ -125,6 +128,7 @@ export function stillOf(frame, packets, now, forecast = {}, mentions = undefined
     })),
     quorums: [frame.quorums.replication, frame.quorums.view_change],
     outlooks: outlooksOf(frame, forecast),
+    randomSplit: randomSplitOf(frame.links.filter((wire) => wire.partitioned)),
     idleClogs: frame.links.filter((wire) => wire.waiting === 0 && isRandomClog(wire, frame)).map(({ from, to }) => [from, to]),
     lanes: frame.links
       .map((wire) => laneWith(wire, frame))

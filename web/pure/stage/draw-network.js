@@ -151,17 +151,18 @@ export function linkBoxes(still, layout) {
  * @param {Still} still
  * @param {Layout} layout
  * @param {Palette} colours
+ * @param {import("./geometry.js").Box[]} reserved for other labels
  * @returns {{ lines: string, marks: string, labels: string, taken: import("./geometry.js").Box[] }} layers, from the bottom up, and the areas
  *   of the nodes, faults and labels
  */
-export function drawLinks(still, layout, { edge, ink }) {
+export function drawLinks(still, layout, { edge, ink }, reserved) {
   const links = visibleLinks(still, layout);
   const isBusy = links.filter(({ faults }) => !isCutBothWays(faults) && faults.some((lane) => laneText(lane, 0))).length > LABELS_MAX;
-  const hasManyCuts = links.filter(({ faults }) => isCutBothWays(faults)).length > CUTS_MAX;
+  const hasManyCuts = links.filter(({ faults }) => faults.some(({ block }) => block)).length > CUTS_MAX;
   const scale = round(layout.scale * (isBusy || hasManyCuts ? 0.7 : 1));
   const size = Math.max(10, 11.5 * scale);
   let [open, dead, marks, labels] = ["", "", "", ""];
-  const taken = takenBoxes(layout);
+  const taken = [...takenBoxes(layout), ...reserved];
   /** Puts a label at the first of these spots that is free, if any. @type {(label: string, size: number, spots: Point[], isInverted?: boolean) => boolean} */
   const addLabel = (label, size, spots, isInverted) => {
     const [width, height] = [pillWidth(label, size), size * 1.44];
@@ -255,6 +256,8 @@ function labelSpots(curve, { width, height }, reach) {
 
 /** @param {import("../share/still.js").StillLane} lane @param {number} names how many kinds of message to name */
 function laneText({ from, to, block, isClogged, waiting, ticksLeft, sign, kinds = [], delay }, names) {
+  // A random partition has one label for all its links.
+  if (block === "partitioned") return "";
   if (block) return names > 0 ? `${nodeLabel(from)} to ${nodeLabel(to)} blocked` : "blocked";
   const left = ticksLeft ? ` · ${(Math.ceil(ticksLeft / 10) / 10).toFixed(1)} s left` : "";
   if (isClogged) return (waiting ? `${waiting} queued` : "clogged") + left;

@@ -12,7 +12,8 @@ import { drawQuorums } from "./draw-quorums.js";
 import { bestSpot, boxAround } from "../draw/place.js";
 import { logPlace, placeOf } from "./geometry.js";
 import { DIMMED } from "./palette.js";
-import { isClient } from "./sides.js";
+import { drawRandomSplit } from "./random-split.js";
+import { isClient, randomSplitOf } from "./sides.js";
 import { at, BOLD, fitted, halo, tag, textWidth } from "../draw/svg.js";
 
 /** @import { Memo } from "../memo.js" */
@@ -61,8 +62,12 @@ export const posterLayersOf = (still, layout, colours) => stack({ still, layout,
  */
 export function stack({ still, layout, colours, memo }, annotate) {
   const { radius, log } = layout;
-  const { replicas, clients, lanes, subject } = still;
-  const links = memo([lanes, still.hidesNames, replicas.map(({ role }) => role), clients.map(({ target }) => target)], () => drawLinks(still, layout, colours));
+  const { replicas, clients, lanes, subject, reserved = [] } = still;
+  const split = still.randomSplit ?? randomSplitOf(lanes.filter(({ block }) => block === "partitioned"));
+  const random = memo([split, reserved], () => drawRandomSplit(split, layout, reserved));
+  const links = memo([lanes, split, reserved, still.hidesNames, replicas.map(({ role }) => role), clients.map(({ target }) => target)], () =>
+    drawLinks(still, layout, colours, [...reserved, ...random.boxes]),
+  );
   const node = (/** @type {string | number} */ name, /** @type {unknown} */ inputs, /** @type {() => string} */ draw) => {
     const isDimmed = subject?.dimmed.includes(Number(name)) ?? false;
     return memo([inputs, isDimmed], () => at(placeOf(layout, `${name}`), isDimmed ? tag("g", { opacity: DIMMED }, draw()) : draw()));
@@ -104,6 +109,7 @@ export function stack({ still, layout, colours, memo }, annotate) {
         () => notes.client?.(id) ?? (client.own && layout.own ? drawOwnClient(client, layout.own, colours) : drawClient(client, id, layout.client, colours)),
       ),
     ),
+    random.markup,
     links.labels,
     quorums.labels,
     notes.over,

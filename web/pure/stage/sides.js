@@ -94,11 +94,25 @@ function splitAmong(nodes, isCut) {
 }
 
 /**
+ * A random partition has two sides and no clients, so any one of its links leads to both.
+ * @param {{ from: string, to: string }[]} links that it blocks
+ * @returns {Split | null} with the senders first if it is one-way, and otherwise the smaller side
+ */
+export function randomSplitOf(links) {
+  const [first] = links;
+  if (!first) return null;
+  const sides = [links.filter(({ to }) => to === first.to).map(({ from }) => from), links.filter(({ from }) => from === first.from).map(({ to }) => to)];
+  const isTwoWay = links.some(({ from }) => from === first.to);
+  return isTwoWay ? { sides: sides.sort((a, b) => a.length - b.length), flow: "both" } : { sides, flow: "left" };
+}
+
+/**
  * @param {Cluster} cluster
+ * @param {typeof isDownRole} isDown
  * @returns {Split | null} the partition that gets a wall. Only actions make one, so random faults and crashes move nobody
  */
-export function walledSplitOf(cluster) {
-  return splitOf({ ...cluster, lanes: cluster.lanes.filter(({ block }) => block === "cut") }, () => false);
+export function walledSplitOf(cluster, isDown = () => false) {
+  return splitOf({ ...cluster, lanes: cluster.lanes.filter(({ block }) => block === "cut") }, isDown);
 }
 
 /**

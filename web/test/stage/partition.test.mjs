@@ -22,7 +22,7 @@ const OWN = { hasOwnClient: true, canSend: true };
 const splitFrom = (text) => (text ? { sides: text.split("|").map((side) => side.match(/c?\d/g)), flow: "both" } : null);
 const labelsOf = ({ draw }, size = SIZES.desktop) => inspect(draw(size), size).labels;
 
-test("a random partition gets no wall, but names its sides", () => {
+test("a random partition gets no wall, but a label", () => {
   const run = start("v=1&seed=7&replicas=5&faults=heavy");
   let partitions = 0;
   while (partitions < 5 && run.tick() < 20_000) {
@@ -31,7 +31,7 @@ test("a random partition gets no wall, but names its sides", () => {
     assert.equal(walledSplitOf(scene.still), null);
     if (!splitOf(scene.still)) continue;
     partitions += 1;
-    assert.ok(labelsOf(scene).filter((label) => /^side \d$/.test(label)).length >= 5);
+    assert.equal(labelsOf(scene).filter((label) => / cannot send to | cut off from /.test(label)).length, 1);
   }
   assert.equal(partitions, 5);
 });
