@@ -180,7 +180,7 @@ fn the_finale_is_solved_if_all_three_rules_pass() {
         .map(|(it, row)| format!("Ada {}oe,{}\n", char::from(it), row.0));
     let class = TempFile::with_content(
         "finale.csv",
-        &format!("name,url\n{}", String::from_iter(lines)),
+        format!("name,url\n{}", String::from_iter(lines)),
     );
     let output = run_cli(&format!("challenge {puzzle} {} --json", class.path()));
     let text = stdout(&output);
@@ -205,7 +205,7 @@ fn a_list_with_a_challenge_and_the_finale_needs_no_column() {
     let review = "https://example.org/?rule=all&review=7#guess=log";
     let class = TempFile::with_content(
         "both.csv",
-        &format!("name,week 1,week 2\nAda Roe,{SOLUTION},{review}\n"),
+        format!("name,week 1,week 2\nAda Roe,{SOLUTION},{review}\n"),
     );
     let file = TempFile::with_content("homework.md", docs_example("markdown"));
     for (challenge, verdict) in [
