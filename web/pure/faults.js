@@ -149,7 +149,7 @@ export function activeFaults(frame, drawn, incidents = () => []) {
   const all = frame.active_faults.flatMap((span) => {
     if (span.kind !== "random-partition") return wall.includes(span) ? rest(span) : byIncident(span, incidents);
     const sides = randomSplitOf(linksOf(span));
-    return { ...faultOf(span), label: sides ? `Random partition: ${randomSplitTexts(sides)[0]}` : span.label };
+    return { ...faultOf(span), label: sides ? `Random partition: ${randomSplitTexts(sides, frame.replica_count)[0]}` : span.label };
   });
   // Two network partitions can share a link.
   const others = [...groupBy(all, ({ label, undo }) => `${label} ${undo}`).values()].map(([first]) => first);

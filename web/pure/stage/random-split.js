@@ -18,11 +18,15 @@ const MARGIN = 3;
 /** In pixels of distance from the smaller side. */
 const COSTS = { shorterText: 120, onFault: 2000, onLink: 60 };
 
-/** @param {Split} split from `randomSplitOf` @returns {string[]} what it blocks, longest first */
-export function randomSplitTexts({ sides, flow }) {
-  const larger = sides[Number(sides[1].length >= sides[0].length)];
+/**
+ * @param {Split} split from `randomSplitOf`
+ * @param {number} replicaCount a poster's sides can lack a replica, since it knows only that a link is also cut
+ * @returns {string[]} what it blocks, longest first
+ */
+export function randomSplitTexts({ sides, flow }, replicaCount) {
+  const larger = sides.flat().length === replicaCount ? sides[Number(sides[1].length >= sides[0].length)] : null;
   const namesWith = (/** @type {string} */ rest) => sides.map((side) => (side === larger && side.length > 2 ? rest : side.map(nodeLabel).join(", ")));
-  const [[from, to], short] = [namesWith("other replicas"), namesWith("others")];
+  const [[from, to], short] = [namesWith("other replicas"), namesWith("peers")];
   if (flow === "both") return [`${from} cut off from ${to}`, `${short[0]} cut off`];
   return [`${from} cannot send to ${to}`, `${short.join(" → ")} cut`];
 }
@@ -64,7 +68,7 @@ function* spotsOf(split, layout) {
   const anchors = smaller.map((node) => placeOf(layout, node));
   const pitch = Math.max(6, layout.width / COLUMNS);
   const large = clamp(layout.radius * 0.4, 11, 14);
-  const [long, short] = randomSplitTexts(split);
+  const [long, short] = randomSplitTexts(split, Object.keys(layout.nodes).filter((node) => !isClient(node)).length);
   const wrapped = [/\S.{0,16}(?= |$)/g, /\S.{0,9}(?= |$)/g].map((line) => short.match(line) ?? []);
   const forms = [{ lines: [long], size: large }, ...[[long], [short], ...wrapped].map((lines) => ({ lines, size: FONT_MIN }))];
   for (const [rank, { lines, size }] of forms.entries()) {

@@ -83,6 +83,19 @@ for (const replicas of sized([5], [3, 5, 9])) {
   }
 }
 
+test("a poster's label names no open link where the visitor's cut hides a part of a random partition", () => {
+  for (const [settings, tick] of [
+    ["", 1200],
+    ["&partition-symmetry=symmetric", 1560],
+  ]) {
+    const { frame, still } = sceneAt(`v=1&seed=211&faults=heavy&clients=3&replicas=5${settings}&act=1.cut.0-2`, tick);
+    const svg = pictureOf(readStill(codeOf(still)), { ...POSTERS.poster, look: "light" });
+    const label = partitionLabels(svg).find((text) => /cannot send|cut off/.test(text));
+    const open = linksIn(label, 5).filter((link) => !randomLinks(frame).includes(link));
+    assert.deepEqual(open, [], label);
+  }
+});
+
 test("the label stays put while the cluster plays, and beside the visitor's own partition each has its label and its chip", () => {
   const run = start("v=1&seed=211&faults=heavy&replicas=5&clients=3&act=1.cut.01-234");
   const places = new Map();
