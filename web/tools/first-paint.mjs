@@ -7,7 +7,7 @@ import { builtInStories } from "./story-files.mjs";
 import { drawStory, loadEngine } from "./previews/story-picture.mjs";
 
 /** The picture's size on common screens. `style.css` shows the nearest, and scales it. */
-const SIZES = { desktop: [1440, 554], laptop: [1280, 408], upright: [390, 437], short: [549, 254] };
+const SIZES = { desktop: [1440, 554], laptop: [1280, 408], upright: [390, 420], short: [549, 254] };
 
 /** One drawing then serves both themes. Only in the dark palette do all colours differ. @param {string} svg */
 function withColourVariables(svg) {

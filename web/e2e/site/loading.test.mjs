@@ -42,6 +42,7 @@ test("the engine downloads once behind a loading screen, which is laid out as th
   await page.locator('progress[value="1"]').waitFor();
   await page.waitForFunction(() => document.styleSheets.length > 0);
   const before = await measure(page.locator("#loading"), page.locator("#loading"));
+  await expect(page.locator("#loading").getByText("bugs by deterministic simulation")).toBeInViewport({ ratio: 1 });
   await (await bundle).continue();
   await page.waitForFunction(() => document.fonts.size > 0);
   const after = await measure(page.locator("vsr-card"), page.locator("vsr-stage"));
