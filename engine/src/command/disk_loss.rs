@@ -43,7 +43,7 @@ impl RunFlags {
         let flag = flag.name();
         Some(match Setting::Wipe.read(run) {
             0 => format!("{flag} does nothing without --restart-prob"),
-            _ => format!("{flag} becomes the rate `wipe`, which erases the whole disk"),
+            _ => format!("{flag} wipes the whole disk, and becomes the URL key wipe"),
         })
     }
 }
