@@ -106,7 +106,9 @@ for (const viewport of [SMALL, NARROW]) {
     await assertInSight(person.button("Next hint"));
     await phone.tap("Partition");
     for (const id of [0, 1, 2]) await assertInSight(person.replica(id));
-    await phone.tap(/^Replica 0, /, /^(Client 0|Your client)\b/, "Apply partition", "Send", SKIP, "Now fix it");
+    await phone.tap(/^Replica 0, /, /^(Client 0|Your client)\b/, "Apply partition", "Next hint", "Send");
+    await assertInSight(person.replica(0));
+    await phone.tap(SKIP, "Now fix it");
     await page.getByRole("region", { name: "Write a rule" }).getByRole("textbox").fill("acks > replicas / 2");
     await phone.tap("Check my rule");
     await person.button("Replay your attack").waitFor(CHECK);
@@ -165,7 +167,7 @@ sweep("no control is covered at any card of the other lessons, or in the finale"
     for (let step = 1; step <= last; step += 1) {
       await person.steps.press("ArrowRight");
       await person.stands();
-      await phone.check(`${id}, step ${step}`, sized([SMALL], SIZES));
+      await phone.check(`${id}, step ${step}`, SIZES);
     }
   }
   await person.library();
@@ -189,6 +191,16 @@ test("a tool's prompt covers no control of a lesson, a story or a challenge", as
   await phone.person.close();
 });
 
+test("a tool's prompt covers no control of an embedded lesson, and its button is in sight", async () => {
+  const phone = await Phone.open({ width: 720, height: 420 });
+  await phone.page.goto(`${site.url}embed.html#challenge=fix-commit`);
+  await phone.person.button(/Play/).tap();
+  await phone.tap("Partition");
+  await assertInSight(phone.person.button("Cancel"));
+  await phone.check("an embedded lesson");
+  await phone.person.close();
+});
+
 test("no control of free play is covered, and its status line is in sight", async () => {
   const phone = await Phone.open(SMALL);
   const { person, page } = phone;
@@ -199,6 +211,12 @@ test("no control of free play is covered, and its status line is in sight", asyn
     await assertInSight(page.locator("vsr-narration").getByText("The next view change begins"));
     if (size === MEDIUM) await assertInSight(person.button("Send"));
   }
+  await phone.tap("Timeline");
+  await assertInSight(page.locator("vsr-free-play .time"));
+  await phone.check("the open timeline");
+  await phone.tap("Crash");
+  await assertInSight(person.replica(0));
+  await phone.tap("Cancel", "Timeline");
   await phone.check("nothing selected", sizes);
   await phone.tap(/^Replica 1, /);
   await person.card.waitFor();

@@ -46,6 +46,8 @@ export class FreePlay extends Screen {
 
   #time = new TimeSection(this);
   #side = new Side(this);
+  /** What was last scrolled into sight; undefined before the first render. @type {string | null | undefined} */
+  #wanted;
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
@@ -53,7 +55,7 @@ export class FreePlay extends Screen {
     const { isOpen, sharedLink, watch } = state.whatHappened;
     const side = [isOpen, sharedLink, watch, isShared(state), this.#side.isBesideCard, this.#side.isReading];
     const picture = [pictureOf(state), showsGroups(state), this.#hasLogs, run.beside];
-    return [openCard(state), ...picture, ...side, this.#time.hasLanes, route, jobs.estimate === null];
+    return [openCard(state), ...picture, ...side, this.#time.hasLanes, state.selection.tool !== null, route, jobs.estimate === null];
   }
 
   /** Logs and Disks give way to the cluster while a tool asks for its target. */
@@ -86,6 +88,12 @@ export class FreePlay extends Screen {
   /** @override */
   updated() {
     this.#side.keepFocus();
+    // On a small phone, an armed tool's targets or the opened lanes may be out of sight.
+    const lanes = this.#time.hasLanes ? ".time" : null;
+    const wanted = this.state.selection.tool ? ".scene" : lanes;
+    const isNew = wanted && this.#wanted !== undefined && this.#wanted !== wanted && this.#wanted !== ".scene";
+    if (isNew && this.size === "upright") this.renderRoot.querySelector(wanted)?.scrollIntoView({ block: "nearest" });
+    this.#wanted = wanted;
   }
 
   #card() {

@@ -73,6 +73,7 @@ export const sideStyles = css`
       flex: none;
       min-height: 24px;
       padding: 0;
+      outline-offset: -2px;
       color: var(--ink);
     }
     .goals > vsr-try-this {

@@ -128,8 +128,8 @@ export class Guided extends Screen {
   });
   /** The view that this run was shown in. Its tab stays while the visitor looks at the cluster. @type {{ run: unknown, level: Level | "charts" } | null} */
   #otherView = null;
-  /** @type {number | undefined} */
-  #run;
+  /** The run, its actions and whether it played, when last rendered. @type {unknown[]} */
+  #rendered = [];
 
   constructor() {
     super();
@@ -169,8 +169,13 @@ export class Guided extends Screen {
       run.beside,
       timelineView(route),
       this.#isArmed,
-      branchOf(state)?.run,
+      ...this.#activity,
     ];
+  }
+
+  get #activity() {
+    const branch = branchOf(this.state);
+    return [branch?.run, branch?.acts.length, this.state.playback.isPlaying];
   }
 
   get #isArmed() {
@@ -239,10 +244,10 @@ export class Guided extends Screen {
 
   /** @override */
   updated() {
-    // A tool's targets and a new run are in the cluster, which may be scrolled out of sight.
-    const run = branchOf(this.state)?.run;
-    if (this.#isArmed || (this.#run && run !== this.#run)) this.renderRoot.querySelector(".upright .guided-picture")?.scrollTo(0, 0);
-    this.#run = run;
+    // A tool's targets, an action's effect and playback are in the cluster, which may be scrolled out of sight.
+    const isActive = this.#activity.some((value, index) => value && value !== (this.#rendered[index] ?? value));
+    if (this.#isArmed || isActive) this.renderRoot.querySelector(".upright .guided-picture")?.scrollTo(0, 0);
+    this.#rendered = this.#activity;
   }
 
   #tabs() {

@@ -305,6 +305,16 @@ export const guidedStyles = css`
     border-top: 1px solid var(--rule);
     background: var(--paper);
   }
+  .embed.challenge > vsr-tool-prompt {
+    --prompt-inset: auto 6px 2px;
+    grid-area: 1 / 1 / -1 / -1;
+    align-self: end;
+    position: sticky;
+    bottom: 0;
+  }
+  .embed.challenge:has(> [armed]) {
+    --row-visibility: hidden;
+  }
   @media (width >= 640px) {
     .embed.challenge .reaction {
       --narrow-height: 38px;
