@@ -20,8 +20,9 @@ import { figureOf, sentencesOf, widened } from "../pure/share/figure.js";
 import { POSTER_SIZE, posterOf, STEPS, seedsPosterOf, whatHappenedPosterOf } from "../pure/share/figure-poster.js";
 import { detailedPictureOf } from "../pure/share/picture.js";
 import { isPicture, PICTURES, painterOf, recentScene } from "../pure/share/pictures.js";
+import { isDownRole } from "../pure/replica-state.js";
 import { outlooksOf } from "../pure/stage/forecast.js";
-import { splitOf } from "../pure/stage/sides.js";
+import { walledSplitOf } from "../pure/stage/sides.js";
 import { marksAt } from "../pure/story/card-marks.js";
 import { planCardPicture } from "../pure/story/card-picture.js";
 import { STORY_TICKS_MAX } from "../pure/story/limits.js";
@@ -233,7 +234,7 @@ function clusters(subject) {
     withRun(glue, each, tick, (run) => {
       const frame = frameOf(run, options);
       const still = figure.draw(frame, packetsOf(run.packets(), frame.groups), tick, marks, cue);
-      if (splitOf(still)) still.outlooks = outlooksOf(frame, { sides: predictSides(run) });
+      if (walledSplitOf(still, isDownRole)) still.outlooks = outlooksOf(frame, { sides: predictSides(run) });
       /** @type {Pane["draw"]} */
       const draw = ({ width, height, look }) => detailedPictureOf(frame, still, { width, height, look, isClear: true });
       return { draw, ...(names && { heading: `${names[index]}: hash ${frame.hash.slice(0, 8)}` }) };

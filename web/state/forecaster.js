@@ -6,7 +6,8 @@
 import { isValidSplit, partitionActs } from "../pure/faults.js";
 import { clusterOf } from "../pure/share/still.js";
 import { lastingFaults, questionsFor, situationOf } from "../pure/stage/forecast.js";
-import { splitOf } from "../pure/stage/sides.js";
+import { isDownRole } from "../pure/replica-state.js";
+import { walledSplitOf } from "../pure/stage/sides.js";
 import { ignoreTrap, inSlices } from "../sim/replay.js";
 import { branchOf } from "./store.js";
 
@@ -108,7 +109,7 @@ export class Forecaster {
     const { isPlaying, pace, figure } = this.#store.state.playback;
     if (!frame || (isPlaying && pace > PACE_MAX)) return undefined;
     const draft = this.#draftActs();
-    const questions = questionsFor(frame, !draft && splitOf(clusterOf(frame)) !== null);
+    const questions = questionsFor(frame, !draft && walledSplitOf(clusterOf(frame), isDownRole) !== null);
     if (draft?.length) questions.unshift("sides");
     return questions.find((question) => {
       // A figure has no status line, and each prediction needs a second copy of the run in memory.

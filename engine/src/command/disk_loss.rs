@@ -52,8 +52,11 @@ impl RunFlags {
 fn wipe_rate(loss: u32, run: &Run) -> u32 {
     let faults = &run.faults;
     let restart = (faults.restart_per_million + faults.cluster_restart_per_million).min(MILLION);
-    if restart == 0 || loss == MILLION {
-        return restart.min(1) * MILLION;
+    if restart == 0 {
+        return 0;
+    }
+    if loss == 0 || loss == MILLION {
+        return loss;
     }
     let fraction = |per_million| f64::from(per_million) / f64::from(MILLION);
     // A downtime is a fixed minimum, and then a geometric wait for the restart.
@@ -62,7 +65,7 @@ fn wipe_rate(loss: u32, run: &Run) -> u32 {
         let minimum = (0..faults.crash_stability_ticks.max(1)).fold(1.0, |all, _| all * tick);
         minimum * restart / (1.0 - tick * (1.0 - restart))
     };
-    let (mut low, mut high) = (loss.min(1), loss);
+    let (mut low, mut high) = (1, loss);
     while low < high {
         let middle = low.midpoint(high);
         match survives(middle) <= 1.0 - fraction(loss) {

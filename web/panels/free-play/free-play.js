@@ -46,8 +46,8 @@ export class FreePlay extends Screen {
 
   #time = new TimeSection(this);
   #side = new Side(this);
-  /** What was last scrolled into sight; undefined before the first render. @type {string | null | undefined} */
-  #wanted;
+  /** @type {{ isArmed: boolean, hasLanes: boolean } | null} */
+  #rendered = null;
 
   /** @override @param {Readonly<State>} state */
   watched(state) {
@@ -88,12 +88,14 @@ export class FreePlay extends Screen {
   /** @override */
   updated() {
     this.#side.keepFocus();
+    const before = this.#rendered;
+    const [isArmed, hasLanes] = [this.state.selection.tool !== null, this.#time.hasLanes];
+    this.#rendered = { isArmed, hasLanes };
+    if (!before || this.size !== "upright") return;
     // On a small phone, an armed tool's targets or the opened lanes may be out of sight.
-    const lanes = this.#time.hasLanes ? ".time" : null;
-    const wanted = this.state.selection.tool ? ".scene" : lanes;
-    const isNew = wanted && this.#wanted !== undefined && this.#wanted !== wanted && this.#wanted !== ".scene";
-    if (isNew && this.size === "upright") this.renderRoot.querySelector(wanted)?.scrollIntoView({ block: "nearest" });
-    this.#wanted = wanted;
+    const reveal = (/** @type {string} */ selector) => this.renderRoot.querySelector(selector)?.scrollIntoView({ block: "nearest" });
+    if (isArmed && !before.isArmed) reveal(".scene");
+    else if (hasLanes && !before.hasLanes) reveal(".time");
   }
 
   #card() {

@@ -275,7 +275,7 @@ export function drawEntry(cell, size, colours, notes) {
  * @param {{ isCommitted: boolean, isAbsent: boolean }} entry
  */
 function tileLines({ word, status }, { width, height }, face, { isCommitted, isAbsent }) {
-  // Without the quotes of `no “milk”`, or the brackets of `op 9 (C3)`.
+  // Without the quotes of `no “milk”`, or the brackets of `op 9 (C3)`. A stored poster code has only the full word.
   const bare = isAbsent ? word.replace(/“(.*)”$/, "$1") : word.replace(/ \(([Cv][\d.]+)\)$/, " $1");
   const wordings = isAbsent ? [word, bare, "missing"] : [word, bare];
   if (height < TWO_LINES) {
