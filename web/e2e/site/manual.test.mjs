@@ -12,7 +12,7 @@ import { eventually, expect, poll } from "../expect.mjs";
 import { openSite } from "../harness.mjs";
 import { Person } from "../person.mjs";
 
-const CORE_PAGES = ["Overview", "First ten minutes", "Guide to the page", "Protocol", "Share URLs", "Embedding", "Hosting"];
+const CORE_PAGES = ["Overview", "First ten minutes", "Guide to the page", "Protocol", "Share URLs", "Embedding", "Building and hosting"];
 
 let site, root, base;
 before(async () => {

@@ -27,10 +27,10 @@ const CHANGING: Section = ("membership", "How a change works");
 const LATE: Section = ("protocol", "9. Late messages");
 const TIMEOUTS: Section = ("protocol", "10. Timeouts and limits");
 const VERBS: Section = ("scripts", "Verbs");
-const SIMULATED: Section = ("not-simulated", "Simulated");
-const FAILED_FSYNC: Section = ("disks", "Failed fsync");
-const FAILED_READ: Section = ("disks", "Failed read");
-const FULL_DISK: Section = ("disks", "Full disk");
+const SIMULATED: Section = ("faults", "Simulated");
+const FAILED_FSYNC: Section = ("faults", "Failed fsync");
+const FAILED_READ: Section = ("faults", "Failed read");
+const FULL_DISK: Section = ("faults", "Full disk");
 
 #[derive(Clone, Copy)]
 pub(super) struct Reference {
