@@ -2,13 +2,14 @@
 
 use std::io::Read;
 
+use encoding_rs::WINDOWS_1252;
 use engine::command::cut_url;
 use engine::error::InputError;
 use engine::scenario::{
     EPOCH, FoundLink, Run, TEXT_BYTES_MAX, commit_of_epoch, encode, find_link, sender_note,
-    text_from_bytes,
 };
 
+use crate::encoding;
 use crate::files;
 use crate::output::out;
 
@@ -110,7 +111,7 @@ fn find_in(name: &str, source: impl Read) -> Result<(FoundLink, String), InputEr
     let read = source.take(limit).read_to_end(&mut bytes);
     let found = read
         .map_err(|error| InputError::new("text", error.to_string(), "readable text"))
-        .map(|_| text_from_bytes(&bytes))
+        .map(|_| encoding::decode(&bytes, WINDOWS_1252).0)
         .and_then(|text| Ok((find_link(&text)?, text)));
     found.map_err(|error| {
         InputError::new(

@@ -5,19 +5,17 @@ use std::io::Read;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use encoding_rs::WINDOWS_1252;
 use engine::error::InputError;
-use engine::scenario::{
-    BUILT_IN, BuiltIn, ParsedStory, STORY_BYTES_MAX, Staging, find_link, text_from_bytes,
-};
+use engine::scenario::{BUILT_IN, BuiltIn, ParsedStory, STORY_BYTES_MAX, Staging, find_link};
 use miniz_oxide::inflate::{TINFLStatus, decompress_to_vec_zlib_with_limit};
 
+use crate::encoding;
 use crate::files;
 use crate::output::out;
 
 /// Enough for the largest story, or a share link that carries it, in UTF-16.
 const INPUT_BYTES_MAX: u64 = 8 * STORY_BYTES_MAX as u64;
-/// The characters for bytes 0x80 to 0x9F. All other bytes equal their Unicode code points.
-const WINDOWS_1252: &str = "€\u{fffd}‚ƒ„…†‡ˆ‰Š‹Œ\u{fffd}Ž\u{fffd}\u{fffd}‘’“”•–—˜™š›œ\u{fffd}žŸ";
 
 pub(crate) type StagedStory = (ParsedStory, Staging);
 
@@ -63,9 +61,10 @@ fn read(name: &str, source: impl Read) -> Result<StagedStory, InputError> {
     let mut bytes = Vec::new();
     let read = source.take(INPUT_BYTES_MAX).read_to_end(&mut bytes);
     read.map_err(|error| InputError::new(name, error.to_string(), "readable text"))?;
-    let legacy = windows_1252(&bytes)
-        .inspect(|_| out::note!("{name} is not UTF-8; reading it as Windows-1252"));
-    let text = legacy.unwrap_or_else(|| text_from_bytes(&bytes));
+    let (text, is_legacy) = encoding::decode(&bytes, WINDOWS_1252);
+    if is_legacy {
+        out::note!("{name} is not UTF-8; reading it as Windows-1252");
+    }
     let is_complete = (bytes.len() as u64) < INPUT_BYTES_MAX;
     let story = if is_complete && is_url(&text) {
         from_url(&text)
@@ -91,24 +90,6 @@ fn is_file(name: &str) -> bool {
 
 fn is_url(text: &str) -> bool {
     text.contains("v=1") && !text.trim().contains('\n')
-}
-
-/// Decodes text that looks like Windows-1252, the default of Word and older Notepad. Other legacy
-/// encodings have long runs of high bytes, and are left for the parser to report. The page's
-/// `decodeText` applies the same test.
-fn windows_1252(bytes: &[u8]) -> Option<String> {
-    let has_utf8 = bytes.utf8_chunks().any(|chunk| !chunk.valid().is_ascii());
-    let has_long_run = bytes.split(u8::is_ascii).any(|run| run.len() > 3);
-    if bytes.is_ascii() || bytes.contains(&0) || has_utf8 || has_long_run {
-        return None;
-    }
-    let special = |byte: u8| WINDOWS_1252.chars().nth(byte.checked_sub(0x80)?.into());
-    Some(
-        bytes
-            .iter()
-            .map(|&byte| special(byte).unwrap_or(byte.into()))
-            .collect(),
-    )
 }
 
 /// Loads the story in a share URL. As in the web UI, the URL's seed and settings take precedence.
@@ -200,13 +181,11 @@ mod tests {
     }
 
     #[test]
-    fn windows_1252_is_decoded_and_other_legacy_encodings_are_reported() {
+    fn windows_1252_is_decoded() {
         let (story, _) = read("file", &b"# \x93Caf\xe9\x94 \x96 \x80\n## Card"[..]).unwrap();
         assert_eq!(
             (story.title.as_str(), story.problems.len()),
             ("“Café” – €", 0)
         );
-        let (cyrillic, _) = read("file", &b"# Title\n## \xcf\xf0\xe8\xe2\xe5\xf2"[..]).unwrap();
-        assert_eq!(cyrillic.problems[0].line, 2);
     }
 }

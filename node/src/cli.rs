@@ -10,7 +10,7 @@ use clap::{Args, Parser, Subcommand, value_parser};
 use engine::command::cut_url;
 use engine::ids::{REPLICAS_MAX, TICK_MICROS};
 use engine::machine::codec::{self, Answer, PAYLOAD_BYTES_MAX, POLL_MAX, Refusal, send_messages};
-use engine::scenario::{EPOCH, TEXT_BYTES_MAX, find_link, text_from_bytes, ticks_from_text};
+use engine::scenario::{EPOCH, TEXT_BYTES_MAX, find_link, ticks_from_text};
 use engine::vsr::ReplicaSet;
 use engine::{ReplicaId, Run, Setting, View};
 use serde_json::json;
@@ -489,7 +489,7 @@ fn read_link(argument: &str) -> Result<Run> {
     source
         .take(TEXT_BYTES_MAX as u64 + 1)
         .read_to_end(&mut bytes)?;
-    let found = find_link(&text_from_bytes(&bytes))?;
+    let found = find_link(&encoding_rs::UTF_8.decode(&bytes).0)?;
     if let Some(notice) = found.passed_over {
         log(format_args!("note: {notice}"));
     }

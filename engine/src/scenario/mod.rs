@@ -43,7 +43,7 @@ pub(crate) use link::{LINK_BYTES_MAX, decode_unchecked, keys as url_keys};
 pub use link::{decode, encode, seed_from_text};
 pub(crate) use mutations::mutations_from_text;
 pub use mutations::write_mutations;
-pub use pasted::{FoundLink, TEXT_BYTES_MAX, find_link, plain_text, text_from_bytes};
+pub use pasted::{FoundLink, TEXT_BYTES_MAX, find_link, plain_text};
 #[doc(hidden)]
 pub use pasted::{has_different_runs, sender_note, url_parameter, url_with_note};
 pub use plane::Plane;

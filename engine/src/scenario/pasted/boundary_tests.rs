@@ -74,14 +74,7 @@ fn generated_url_is_never_misread_after_wrapping_at_any_width() {
 }
 
 #[test]
-fn a_stray_nul_does_not_make_a_file_utf16() {
-    for text in ["name,link\nAda\0,v=1\n", "name,link\nAd\0a,v=1\n"] {
-        assert_eq!(text_from_bytes(text.as_bytes()), text);
-    }
-}
-
-#[test]
-fn url_is_found_in_utf8_and_utf16_files() {
+fn url_is_found_in_utf16_that_was_decoded_as_utf8() {
     let text = format!("{ADDRESS}#{LINK}\r\nA note.\r\n");
     let units = || text.encode_utf16();
     let little = || units().flat_map(u16::to_le_bytes);
@@ -96,11 +89,8 @@ fn url_is_found_in_utf8_and_utf16_files() {
         [0xfe, 0xff].into_iter().chain(big()).collect(),
     ];
     for (index, file) in files.iter().enumerate() {
-        let found = find_link(&text_from_bytes(file)).map(|found| found.run);
-        assert_eq!(found, decode(LINK), "file {index}");
-        // A browser reads every file as UTF-8.
         let found = find_link(&String::from_utf8_lossy(file)).map(|found| found.run);
-        assert_eq!(found, decode(LINK), "file {index} in a browser");
+        assert_eq!(found, decode(LINK), "file {index}");
     }
 }
 
@@ -184,7 +174,7 @@ mod properties {
 
         #[test]
         fn url_search_never_panics_on_arbitrary_bytes(bytes in vec(any::<u8>(), 0..200)) {
-            let _ = find_link(&text_from_bytes(&bytes));
+            let _ = find_link(&String::from_utf8_lossy(&bytes));
         }
     }
 }

@@ -19,7 +19,7 @@ pub use note::{sender_note, url_with_note};
 pub(super) use pairs::normalize_action_case;
 use pairs::{RepairedUrl, repair};
 use scan::{UrlMatch, find_in_prose, find_matches};
-pub use text::{plain_text, text_from_bytes};
+pub use text::plain_text;
 
 /// The maximum length of the text to search. The URL in it has a separate limit.
 pub const TEXT_BYTES_MAX: usize = 16 << 20;

@@ -1,4 +1,4 @@
-//! Turns a file or a paste into plain text.
+//! Turns a paste into plain text.
 
 use pulldown_cmark::{Event, Parser};
 
@@ -13,30 +13,6 @@ const ESCAPES: [(&str, &str); 6] = [
     // A long URL in a generated regression test.
     ("\\\n        ", ""),
 ];
-
-/// Decodes a file as UTF-8 or UTF-16, with or without a byte order mark.
-#[must_use]
-pub fn text_from_bytes(bytes: &[u8]) -> String {
-    let utf16 = |bytes: &[u8], read: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(read).collect();
-        String::from_utf16_lossy(&units)
-    };
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        // Without a byte order mark, the zero bytes in ASCII characters reveal UTF-16's byte order.
-        _ if has_zero_bytes_at(1, bytes) => utf16(bytes, u16::from_le_bytes),
-        _ if has_zero_bytes_at(0, bytes) => utf16(bytes, u16::from_be_bytes),
-        _ => String::from_utf8_lossy(bytes).into_owned(),
-    }
-}
-
-/// Whether the first pairs of bytes have a zero at `index` far more often than stray NUL characters explain.
-fn has_zero_bytes_at(index: usize, bytes: &[u8]) -> bool {
-    let pairs = || bytes.as_chunks::<2>().0.iter().take(512);
-    let count = |index: usize| pairs().filter(|pair| pair[index] == 0).count();
-    count(index) > count(1 - index) + pairs().count() / 8
-}
 
 /// Removes escapes, and invisible and lookalike characters.
 #[doc(hidden)]

@@ -20,8 +20,9 @@ use std::sync::Arc;
 
 use encoding_rs::{Encoding, WINDOWS_1252};
 use engine::error::InputError;
-use engine::scenario::{Run, TEXT_BYTES_MAX, text_from_bytes};
+use engine::scenario::{Run, TEXT_BYTES_MAX};
 
+use crate::encoding;
 use crate::files;
 use crate::output::out;
 
@@ -187,24 +188,7 @@ fn parse_list(given: &str, bytes: &[u8], options: &Options) -> Result<Vec<Submis
 
 /// Returns the text with `\n` line ends, and whether its encoding is a guess.
 fn decode(bytes: &[u8], options: &Options) -> (String, bool) {
-    let is_unicode = Encoding::for_bom(bytes).is_some() || bytes.contains(&0);
-    let (mut valid, mut invalid) = (0, 0);
-    for chunk in bytes.utf8_chunks() {
-        valid += chunk
-            .valid()
-            .bytes()
-            .filter(|byte| !byte.is_ascii())
-            .count();
-        invalid += chunk.invalid().len();
-    }
-    // Mostly valid UTF-8 with a few damaged bytes is still decoded as UTF-8.
-    let is_legacy = !is_unicode && invalid > 0 && (options.encoding.is_some() || invalid >= valid);
-    let text = if is_legacy {
-        let encoding = options.encoding.unwrap_or(WINDOWS_1252);
-        encoding.decode(bytes).0.into_owned()
-    } else {
-        text_from_bytes(bytes)
-    };
+    let (text, is_legacy) = encoding::decode(bytes, options.encoding.unwrap_or(WINDOWS_1252));
     let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
     (
         text.replace('\r', "\n"),
