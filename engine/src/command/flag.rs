@@ -153,7 +153,8 @@ flags! {
             "Probability that a packet is duplicated";
         DelayMin "--one-way-delay-min" <TICKS> => DelayMin: "Minimum one-way latency";
         DelayMean "--one-way-delay-mean" <TICKS> => DelayMean: "Mean one-way latency";
-        LinkCapacity "--link-capacity" <COUNT> => Capacity: "Maximum packets in flight per network link";
+        LinkCapacity "--link-capacity" <COUNT> => Capacity:
+            "Maximum packets in flight per network link, not counting clogged ones";
         // `--partition-prob` picks a default mode, so it must be applied before `--partition-mode`.
         PartitionProb "--partition-prob" <PROBABILITY> => Partition:
             "Probability per tick that a network partition starts";

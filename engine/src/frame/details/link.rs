@@ -96,7 +96,10 @@ fn state(sim: &Simulation, link: &LinkView) -> String {
         ppm => parts.push(format!("loses {ppm} ppm")),
     }
     if link.waiting > 0 {
-        parts.push(format!("{} waiting", count(link.waiting.into(), "packet")));
+        let packets = count(link.waiting.into(), "packet");
+        parts.push(format!(
+            "{packets} waiting, not counted towards the link capacity"
+        ));
     }
     parts.join("; ")
 }

@@ -145,6 +145,16 @@ fn the_last_log_of_a_view_change_is_awaited_and_then_merged() {
 }
 
 #[test]
+fn a_clogged_link_says_that_its_queue_is_outside_the_capacity() {
+    let sim = simulate("capacity=8&load=0.5&clients=2&act=50.clog.0to1.0", 3_000);
+    let card = format!("{:?}", details(&sim, "link", "0-1").unwrap().fields);
+    assert!(
+        card.contains("471 packets waiting, not counted towards the link capacity"),
+        "{card}"
+    );
+}
+
+#[test]
 fn a_refusal_shows_both_views_and_leads_to_the_gate() {
     let mut sim = simulate("load=0.2&act=100.clog.0to12.700", 795);
     let refusal = |sim: &Simulation| {

@@ -115,7 +115,7 @@ settings! {
         Network "Mean latency" to 100: "mean network latency";
     // At least 2, or the second of two consecutive packets would always evict the first.
     Capacity "capacity" faults.network.link_capacity: Number(2, 1_024) [OfSimulator]
-        Network "Link capacity" to 128: "maximum packets in flight per link";
+        Network "Link capacity" to 128: "maximum packets in flight per link, not counting clogged ones";
     Partition "partition" faults.network.partition_per_million: Rate [InjectsFaults]
         Partitions "Partition rate" to 50_000: "probability per tick that a network partition starts";
     Unpartition "unpartition" faults.network.unpartition_per_million: Rate
