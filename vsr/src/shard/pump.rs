@@ -321,9 +321,8 @@ impl<B: MessageBus> Shard<B> {
         if let Some(auth) = &self.boot.front {
             auth.revoke_deleted(machine);
         }
-        // `collect` would add a sort for this type to the wasm binary.
-        let mut alive = std::collections::BTreeMap::new();
-        alive.extend(machine.groups().iter().map(|it| (it.group, it.durability)));
+        let groups = machine.groups();
+        let alive = groups.iter().map(|it| (it.group, it.durability)).collect();
         self.host.publish(Catalogue { op, alive });
         self.mesh.notify_groups_changed();
     }

@@ -67,16 +67,7 @@ impl Sampler {
 
     /// Returns a random item, or `None` if there are none.
     pub(in crate::fuzz) fn pick<T>(&mut self, items: impl IntoIterator<Item = T>) -> Option<T> {
-        self.pick_among(&mut items.into_iter())
-    }
-
-    /// Compiled once for each type of item, not of iterator, which keeps the wasm small.
-    #[inline(never)]
-    fn pick_among<T>(&mut self, items: &mut dyn Iterator<Item = T>) -> Option<T> {
-        let mut all = Vec::new();
-        for item in items {
-            all.push(item);
-        }
+        let mut all = Vec::from_iter(items);
         let count = u32::try_from(all.len()).ok().filter(|&count| count > 0)?;
         Some(all.swap_remove(self.0.below(count) as usize))
     }

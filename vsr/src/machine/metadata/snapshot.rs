@@ -85,16 +85,15 @@ impl Metadata {
             && topics().all(|(id, _)| *id <= self.last.topic)
             && self.users.keys().all(|id| *id <= self.last.user)
             && groups().all(|(id, _)| *id <= self.last.consumer_group);
-        let are_ids_unique = are_unique(&mut topics().map(|(id, _)| id))
-            && are_unique(&mut groups().map(|(id, _)| id))
-            && are_unique(&mut partitions())
-            && are_unique(&mut tokens().map(|token| &token.hash));
-        let are_names_unique = are_unique(&mut streams().map(|stream| &stream.name))
-            && are_unique(&mut self.users.values().map(|user| &user.name))
-            && streams()
-                .all(|stream| are_unique(&mut stream.topics.values().map(|topic| &topic.name)))
+        let are_ids_unique = are_unique(topics().map(|(id, _)| id))
+            && are_unique(groups().map(|(id, _)| id))
+            && are_unique(partitions())
+            && are_unique(tokens().map(|token| &token.hash));
+        let are_names_unique = are_unique(streams().map(|stream| &stream.name))
+            && are_unique(self.users.values().map(|user| &user.name))
+            && streams().all(|stream| are_unique(stream.topics.values().map(|topic| &topic.name)))
             && topics().all(|(_, topic)| {
-                are_unique(&mut topic.consumer_groups.values().map(|group| &group.name))
+                are_unique(topic.consumer_groups.values().map(|group| &group.name))
             });
         let has_root = self
             .users
@@ -109,11 +108,9 @@ impl Metadata {
     }
 }
 
-/// Takes a trait object, because each nested iterator type would add kilobytes of wasm.
-#[inline(never)]
-fn are_unique<T: Ord>(mut items: &mut dyn Iterator<Item = T>) -> bool {
+fn are_unique<T: Ord>(mut items: impl Iterator<Item = T>) -> bool {
     let mut seen = VecSet::new();
-    (&mut items).all(|item| seen.insert(item))
+    items.all(|item| seen.insert(item))
 }
 
 impl Writer {
