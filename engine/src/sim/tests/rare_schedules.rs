@@ -4,7 +4,7 @@ use vsr::events::mark::Mark;
 use vsr::ids::{GROUP_METADATA, ReplicaId};
 
 use crate::run::Simulation;
-use crate::testing::{assert_reached, simulate, simulate_to_convergence};
+use crate::testing::{assert_reached, manual_page, simulate, simulate_to_convergence};
 
 #[test]
 fn a_replica_may_execute_and_then_install_a_snapshot_in_one_tick() {
@@ -157,6 +157,17 @@ fn an_op_that_is_corrupt_in_two_different_logs_waits_for_the_last_replica() {
         _a100.crash.0_a0.crash.1_a0.crash.2_a0.crash.3_a0.corrupt.1.op5.both_a0.corrupt.0.op5.both_a0.heal\
         _a1.restart.0_a0.restart.1_a0.restart.2_a0.never-reply_a2000.never-reply.off_a0.restart.3_a0.expect-reply.3000";
     simulate_to_convergence(url, 4_000);
+}
+
+#[test]
+fn urls_of_the_known_limits_violate_the_invariants_that_the_manual_names() {
+    let page = manual_page("protocol");
+    let urls = page.lines().filter(|line| line.starts_with("v=1"));
+    let violated = Vec::from_iter(urls.map(|url| {
+        let (_, at) = url.rsplit_once("&at=").unwrap();
+        simulate(url, at.parse().unwrap()).verdict().text[..3].to_owned()
+    }));
+    assert_eq!(violated, ["I16", "I13"]);
 }
 
 /// The primary cannot reach R1, which votes while it fetches a snapshot, and then catches up without it.
