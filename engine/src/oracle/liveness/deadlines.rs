@@ -1,4 +1,11 @@
 //! The time limits of the liveness checkers, derived from the run's timeouts and latency.
+//!
+//! A deadline counts only the latency of the links that it depends on:
+//!
+//! - I13: those between the lagging replica and its healthy peers. For a wiped replica, those between all healthy ones.
+//! - I16: those within the healthy quorum, and between the client and the primary. For a client that cannot reach the
+//!   primary, its links to the backups count instead, and with logins also the links back.
+//! - I19: those between the backup and the primary. For retries, also those of the clients that retry.
 
 use vsr::ids::{Process, Tick};
 

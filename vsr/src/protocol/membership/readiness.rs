@@ -163,6 +163,9 @@ impl Replica {
     /// The old members must be able to commit the handover, its snapshot must reach the new ones, and one of those must
     /// reach both quorums. The operator also wants every machine that is added, but a topic partition must follow the
     /// metadata group even if one has died since.
+    ///
+    /// It still waits for both quorums of the new members. With too few for a view change, one restart of their primary
+    /// would stall it, and it could not return to the old members.
     fn successor_among_new_members(
         &self,
         primary: ReplicaId,

@@ -49,6 +49,7 @@ impl Replica {
 
     /// Handles a vote from our primary. Once it has kept voting for a whole heartbeat timeout without
     /// a commit, this backup votes too: any heartbeat in that time was sent before the abdication.
+    /// Heartbeats carry no timestamp, so delayed ones from a crashed primary do postpone a backup's vote.
     pub(in crate::protocol) fn watch_abdication(&mut self, had_voted: bool, ctx: &mut Context<'_>) {
         let (now, commit_max) = (self.timers.now(), self.commit_max);
         let watched = &mut self.phase.primary_vote;

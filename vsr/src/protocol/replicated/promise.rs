@@ -1,6 +1,10 @@
 //! A wiped replica's part in a view change of a `replicated` group. It reports its log without counting towards a
 //! quorum, after it has promised to fetch nothing more from older views. `docs/replicated.md` has the safety argument,
 //! and `recovery/rebuilding/model.rs` checks it.
+//!
+//! A RequestRebuild must not count as an empty log instead. Suppose that R2's request is delayed, and R2 is rebuilt
+//! through a retry. R0 and R2 commit an op, then R0 restarts and loses it. R1 would merge its own log, R0's and the
+//! stale request, and truncate an op that R2 still holds and may have executed.
 
 use crate::ids::View;
 use crate::protocol::events::protocol::ProtocolEvent;

@@ -27,6 +27,9 @@
 //! A replica sends `ClaimIncarnation` until it has its incarnation, and `RequestRebuild` from then on. Backups respond
 //! with `ClaimAnswer` and `RebuildAnswer`, and a primary with `RebuildOffer`. In a `replicated` group, a replica makes
 //! no claim, but waits for the incarnation that it is granted in the metadata group.
+//!
+//! The grant and the log are one message. Otherwise a handover could commit between the two, and from then on the old
+//! primary must not rebuild anyone.
 
 mod claim;
 
@@ -308,6 +311,8 @@ impl Replica {
     }
 
     /// Advances the rebuild: queries peers, repairs the log, and finishes once it is all on disk.
+    /// One superblock write ends the rebuild and references any fetched snapshot. A crash between two writes would
+    /// leave an empty disk that counts as a copy.
     pub(in crate::protocol) fn rebuild_step(&mut self, ctx: &mut Context<'_>) {
         if !self.is_rebuilding() || !self.is_durable() {
             return;
