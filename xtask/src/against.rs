@@ -3,12 +3,12 @@
 //! is more reliable than either time.
 
 use crate::epochs;
-use crate::failure::Failure;
 use crate::process;
 use crate::program;
 use crate::project::Project;
 use crate::setup::{self, Needs};
 use crate::site::{self, Profile};
+use anyhow::{Context, Result};
 use std::fmt::Write as _;
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -45,7 +45,7 @@ const CASES: &[(&str, &str, &[u32])] = &[
 /// Fallback arguments that Apache Iggy's simulator also accepts.
 const FALLBACK_ARGUMENTS: &[&str] = &["--seed", "211", "--ticks", "100000"];
 
-pub(crate) fn run(project: &Project, named: &str) -> Result<(), Failure> {
+pub(crate) fn run(project: &Project, named: &str) -> Result<()> {
     let (ours, other) = (
         program::build_current(project)?,
         program::resolve(project, named)?,
@@ -86,7 +86,7 @@ pub(crate) fn run(project: &Project, named: &str) -> Result<(), Failure> {
 }
 
 /// Compares the wasm engine with that of another built site, on the same runs.
-fn in_chromium(project: &Project, other: &Path) -> Result<(), Failure> {
+fn in_chromium(project: &Project, other: &Path) -> Result<()> {
     let tools = setup::prepare(project, Needs::PAGE_AND_BROWSER)?;
     site::build(project, &tools, Profile::Release)?;
     let mut command = tools.node(project);
@@ -102,11 +102,7 @@ fn in_chromium(project: &Project, other: &Path) -> Result<(), Failure> {
 }
 
 /// Returns both binaries' seconds for each round, or `None` if either rejects the arguments.
-fn compare(
-    ours: &Path,
-    other: &Path,
-    lines: &[Vec<String>],
-) -> Result<Option<Vec<[f64; 2]>>, Failure> {
+fn compare(ours: &Path, other: &Path, lines: &[Vec<String>]) -> Result<Option<Vec<[f64; 2]>>> {
     let mut rounds = Vec::new();
     for round in 0..ROUNDS {
         let mut took = [0.0; 2];
@@ -123,15 +119,15 @@ fn compare(
     Ok(Some(rounds))
 }
 
-pub(crate) fn time(program: &Path, lines: &[Vec<String>]) -> Result<Option<f64>, Failure> {
+pub(crate) fn time(program: &Path, lines: &[Vec<String>]) -> Result<Option<f64>> {
     let started = Instant::now();
     for line in lines {
         let mut command = Command::new(program);
         command.args(line).stdin(Stdio::null());
         command.stdout(Stdio::null()).stderr(Stdio::null());
-        let status = command.status().map_err(|error| {
-            Failure::work(format!("cannot start {}: {error}", program.display()))
-        })?;
+        let status = command
+            .status()
+            .with_context(|| format!("cannot start {}", program.display()))?;
         if status.code() == Some(USAGE_ERROR) {
             return Ok(None);
         }

@@ -4,15 +4,16 @@
 //! browser and measures `dist/`. A slow result never fails the command.
 
 use crate::against;
-use crate::arguments::Arguments;
+use crate::arguments::usage_error;
 use crate::counts;
-use crate::failure::Failure;
 use crate::process;
 use crate::program;
 use crate::project::Project;
 use crate::setup::{self, Needs};
 use crate::site::{self, Profile};
 use crate::table::native_output;
+use anyhow::{Context, Result, bail, ensure};
+use lexopt::{Arg::Long, Parser, ValueExt};
 use std::ops::RangeInclusive;
 
 pub(crate) const HELP: &str = "\
@@ -43,15 +44,21 @@ const SINGLE_RUNS: [(&str, &str, RangeInclusive<u32>); 2] = [
     ),
 ];
 
-pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
-    let is_json = arguments.flag("--json");
-    let only_single_runs = arguments.flag("--single-runs");
-    let other = arguments.value("--against")?;
-    let (counts, bless) = (arguments.flag("--count"), arguments.flag("--bless"));
-    if bless && !counts {
-        return Err(arguments.usage_error("--bless requires --count"));
+pub(crate) fn run(project: &Project, mut parser: Parser) -> Result<()> {
+    let (mut is_json, mut only_single_runs) = (false, false);
+    let (mut counts, mut bless) = (false, false);
+    let mut other = None;
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("json") => is_json = true,
+            Long("single-runs") => only_single_runs = true,
+            Long("against") => other = Some(parser.value()?.string()?),
+            Long("count") => counts = true,
+            Long("bless") => bless = true,
+            _ => bail!(argument.unexpected()),
+        }
     }
-    arguments.finish()?;
+    ensure!(counts || !bless, usage_error("--bless requires --count"));
     if let Some(other) = other {
         return against::run(project, &other);
     }
@@ -74,7 +81,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
 }
 
 /// Measures what a single run pays for its report, by alternating it with a sweep of the same seed.
-fn time_single_runs(project: &Project, is_json: bool) -> Result<(), Failure> {
+fn time_single_runs(project: &Project, is_json: bool) -> Result<()> {
     let program = program::build_current(project)?;
     for (case, flags, seeds) in SINGLE_RUNS {
         let time = |command: &str| {
@@ -83,7 +90,7 @@ fn time_single_runs(project: &Project, is_json: bool) -> Result<(), Failure> {
                 line.split(' ').map(str::to_owned).collect()
             };
             against::time(&program, &Vec::from_iter(seeds.clone().map(words)))?
-                .ok_or_else(|| Failure::work(format!("workload-fuzz rejects `{command} {flags}`")))
+                .with_context(|| format!("workload-fuzz rejects `{command} {flags}`"))
         };
         let (mut singles, mut sweeps) = (Vec::new(), Vec::new());
         for _ in 0..against::ROUNDS {
@@ -105,7 +112,7 @@ fn time_single_runs(project: &Project, is_json: bool) -> Result<(), Failure> {
     Ok(())
 }
 
-fn count(project: &Project, bless: bool) -> Result<(), Failure> {
+fn count(project: &Project, bless: bool) -> Result<()> {
     let counted = counts::count(project)?;
     for line in counts::compare(project, &counted)? {
         println!("{line}");

@@ -1,9 +1,9 @@
 //! The per-user cache of build products, shared between checkouts.
 
-use crate::failure::Failure;
-use crate::files::{self, io_failure};
+use crate::files;
+use anyhow::{Context, Result};
+use fs_err::{self as fs, File};
 use std::env;
-use std::fs::File;
 use std::path::{Path, PathBuf};
 
 /// Returns the cache folder `kind/name`, first building it with `make` unless `is_valid` accepts
@@ -11,12 +11,12 @@ use std::path::{Path, PathBuf};
 ///
 /// `make` gets a temporary folder, which is removed afterwards, and returns the path inside it to
 /// keep.
-pub(crate) fn folder<E: From<Failure>>(
+pub(crate) fn folder(
     kind: &str,
     name: &str,
     is_valid: impl Fn(&Path) -> bool,
-    make: impl FnOnce(&Path) -> Result<PathBuf, E>,
-) -> Result<PathBuf, E> {
+    make: impl FnOnce(&Path) -> Result<PathBuf>,
+) -> Result<PathBuf> {
     let cache = root()?.join(kind);
     let path = cache.join(name);
     if is_valid(&path) {
@@ -29,7 +29,7 @@ pub(crate) fn folder<E: From<Failure>>(
     }
     let temporary = cache.join(format!("{name}.new"));
     files::remove(&temporary)?;
-    files::create_dir(&temporary)?;
+    fs::create_dir_all(&temporary)?;
     let outcome = make(&temporary).and_then(|made| Ok(files::replace(&path, &made)?));
     let removed = files::remove(&temporary);
     outcome?;
@@ -38,16 +38,15 @@ pub(crate) fn folder<E: From<Failure>>(
 }
 
 /// Waits until no other command holds the lock `kind/name`, unless the file system lacks locks.
-pub(crate) fn lock(kind: &str, name: &str) -> Result<File, Failure> {
+pub(crate) fn lock(kind: &str, name: &str) -> Result<File> {
     let cache = root()?.join(kind);
-    files::create_dir(&cache)?;
-    let path = cache.join(format!("{name}.lock"));
-    let lock = File::create(&path).map_err(|error| io_failure("write", &path, &error))?;
+    fs::create_dir_all(&cache)?;
+    let lock = File::create(cache.join(format!("{name}.lock")))?;
     let _ = lock.lock();
     Ok(lock)
 }
 
-pub(crate) fn root() -> Result<PathBuf, Failure> {
+pub(crate) fn root() -> Result<PathBuf> {
     let set = |name: &str| {
         env::var_os(name)
             .filter(|value| !value.is_empty())
@@ -57,6 +56,6 @@ pub(crate) fn root() -> Result<PathBuf, Failure> {
         .filter(|path| path.is_absolute())
         .or_else(|| set("HOME").map(|home| home.join(".cache")))
         .or_else(|| set("LOCALAPPDATA"))
-        .ok_or_else(|| Failure::work("no cache folder: set HOME or XDG_CACHE_HOME"))?;
+        .context("no cache folder: set HOME or XDG_CACHE_HOME")?;
     Ok(base.join("vsr-playground"))
 }

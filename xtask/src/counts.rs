@@ -1,13 +1,12 @@
 //! Counts the CPU instructions of a few commands, a measure of engine speed that barely depends on the
 //! machine. `cli/instructions.txt` holds the baseline, and the soak fails if a count has risen above it.
 
-use crate::failure::Failure;
-use crate::files::io_failure;
 use crate::program;
 use crate::project::Project;
 use crate::setup::conda;
+use anyhow::{Context, Result, bail};
+use fs_err as fs;
 use std::fmt;
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
@@ -53,7 +52,7 @@ const BLESS: &str = "`cargo xtask bench --count --bless`";
 
 /// Counts the instructions of every case. A run has two: its simulation and, as `CASE-report`, those that `--json` adds
 /// to tell what happened, explain its outages and prove a cause.
-pub(crate) fn count(project: &Project) -> Result<Vec<(String, u64)>, Failure> {
+pub(crate) fn count(project: &Project) -> Result<Vec<(String, u64)>> {
     let valgrind = conda::find_or_install(project, "valgrind", VALGRIND_VERSION)?;
     let program = program::build_fastest(project)?;
     let count = |arguments: &[&str]| instructions(&valgrind, &program, arguments);
@@ -73,13 +72,12 @@ pub(crate) fn count(project: &Project) -> Result<Vec<(String, u64)>, Failure> {
     Ok(counts)
 }
 
-fn instructions(valgrind: &Path, program: &Path, arguments: &[&str]) -> Result<u64, Failure> {
+fn instructions(valgrind: &Path, program: &Path, arguments: &[&str]) -> Result<u64> {
     let mut command = Command::new(valgrind);
     command.args(["--tool=callgrind", "--callgrind-out-file=/dev/null"]);
     command.arg(program).args(arguments);
     let output = command.stdin(Stdio::null()).output();
-    let output =
-        output.map_err(|error| Failure::work(format!("cannot start valgrind: {error}")))?;
+    let output = output.context("cannot start valgrind")?;
     let stderr = String::from_utf8_lossy(&output.stderr);
     // A command that ended early would pass as a faster one.
     if !output
@@ -88,16 +86,14 @@ fn instructions(valgrind: &Path, program: &Path, arguments: &[&str]) -> Result<u
         .is_some_and(|code| FINISHED.contains(&code))
     {
         let (words, status) = (arguments.join(" "), output.status);
-        return Err(Failure::work(format!(
-            "`workload-fuzz {words}` failed under valgrind ({status}): {stderr}"
-        )));
+        bail!("`workload-fuzz {words}` failed under valgrind ({status}): {stderr}");
     }
     let counted = stderr
         .lines()
         .find_map(|line| line.split_once("Collected : "));
     counted
         .and_then(|(_, count)| count.trim().parse().ok())
-        .ok_or_else(|| Failure::work(format!("valgrind counted nothing: {stderr}")))
+        .with_context(|| format!("valgrind counted nothing: {stderr}"))
 }
 
 /// One case's count beside its baseline. It displays as a line of the report.
@@ -154,37 +150,33 @@ impl fmt::Display for Comparison {
     }
 }
 
-pub(crate) fn compare(
-    project: &Project,
-    counts: &[(String, u64)],
-) -> Result<Vec<Comparison>, Failure> {
+pub(crate) fn compare(project: &Project, counts: &[(String, u64)]) -> Result<Vec<Comparison>> {
     let path = baseline_path(project);
-    let baselines = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
+    let baselines = fs::read_to_string(&path)?;
     let compare = |(case, count): &(String, u64)| Comparison::new(case, *count, &baselines);
     Ok(counts.iter().map(compare).collect())
 }
 
 /// Fails if a count has risen, or has no baseline.
-pub(crate) fn check(comparisons: &[Comparison]) -> Result<(), Failure> {
+pub(crate) fn check(comparisons: &[Comparison]) -> Result<()> {
     let failed = comparisons.iter().filter(|it| it.is_failure());
     let lines: String = failed.map(|it| format!("{it}\n")).collect();
     if lines.is_empty() {
         return Ok(());
     }
-    Err(Failure::work(format!(
+    bail!(
         "these instruction counts have risen by over {CHANGE_PERCENT}%, or are not in cli/instructions.txt:\n{lines}\
          Make them faster, or record a new baseline with {BLESS} and give its reason in the commit message."
-    )))
+    )
 }
 
 /// Saves the counts as the new baseline.
-pub(crate) fn bless(project: &Project, counts: &[(String, u64)]) -> Result<(), Failure> {
+pub(crate) fn bless(project: &Project, counts: &[(String, u64)]) -> Result<()> {
     let text: String = counts
         .iter()
         .map(|(case, count)| format!("{case} {count}\n"))
         .collect();
-    let path = baseline_path(project);
-    fs::write(&path, text).map_err(|error| io_failure("write", &path, &error))
+    Ok(fs::write(baseline_path(project), text)?)
 }
 
 fn baseline_path(project: &Project) -> PathBuf {

@@ -1,13 +1,14 @@
 //! `dist`: builds the site so that any static host can serve it under any path. It uploads nothing.
 
-use crate::arguments::Arguments;
+use crate::arguments::{number, usage_error};
 use crate::epochs;
-use crate::failure::Failure;
 use crate::files;
 use crate::project::Project;
 use crate::setup::{self, Needs, ToolPaths};
 use crate::site::{self, Profile};
-use std::fs;
+use anyhow::{Result, bail};
+use fs_err as fs;
+use lexopt::{Arg::Long, Parser, ValueExt};
 use std::path::Path;
 
 pub(crate) const HELP: &str = "\
@@ -30,14 +31,19 @@ const PREVIEW_PAGES: [&str; 3] = ["index.html", "article.html", "simulation.html
 /// The folders whose pages have a link preview.
 const PREVIEW_FOLDERS: [&str; 4] = ["story", "challenge", "experiment", "docs"];
 
-pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
-    let epoch = arguments.number("--epoch")?;
-    let address = address(&mut arguments)?;
-    let live_site = site_url(&mut arguments, "--epochs-from")?;
-    if epoch.is_some() && live_site.is_some() {
-        return Err(arguments.usage_error("give either --epoch or --epochs-from"));
+pub(crate) fn run(project: &Project, mut parser: Parser) -> Result<()> {
+    let (mut epoch, mut address, mut live_site) = (None, None, None);
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("epoch") => epoch = Some(number(&mut parser, "--epoch")?),
+            Long("address") => address = Some(site_url(&mut parser, "--address")?),
+            Long("epochs-from") => live_site = Some(site_url(&mut parser, "--epochs-from")?),
+            _ => bail!(argument.unexpected()),
+        }
     }
-    arguments.finish()?;
+    if epoch.is_some() && live_site.is_some() {
+        return Err(usage_error("give either --epoch or --epochs-from"));
+    }
     if let Some(number) = epoch {
         return epochs::publish_one(project, number.into());
     }
@@ -54,49 +60,34 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     Ok(())
 }
 
-/// Consumes `--address URL`.
-pub(crate) fn address(arguments: &mut Arguments) -> Result<Option<String>, Failure> {
-    site_url(arguments, "--address")
-}
-
-fn site_url(arguments: &mut Arguments, flag: &str) -> Result<Option<String>, Failure> {
-    match arguments.value(flag)? {
-        Some(wrong) if !is_http_url(&wrong) => Err(arguments.usage_error(&format!(
-            "{flag} takes the site's URL, such as https://example.org/vsr/, not `{wrong}`"
-        ))),
-        address => Ok(address),
+/// Parses the value of `flag`.
+pub(crate) fn site_url(parser: &mut Parser, flag: &str) -> Result<String> {
+    let url = parser.value()?.string()?;
+    if !is_http_url(&url) {
+        return Err(usage_error(format!(
+            "{flag} takes the site's URL, such as https://example.org/vsr/, not `{url}`"
+        )));
     }
+    Ok(url)
 }
 
 /// Builds the release site and its earlier epochs into `dist/`.
-pub(crate) fn build(
-    project: &Project,
-    tools: &ToolPaths,
-    address: Option<&str>,
-) -> Result<(), Failure> {
+pub(crate) fn build(project: &Project, tools: &ToolPaths, address: Option<&str>) -> Result<()> {
     build_current(project, tools, address)?;
     epochs::publish_all(project, &project.dist(), epochs::Build::Release).map(drop)
 }
 
-fn build_current(
-    project: &Project,
-    tools: &ToolPaths,
-    address: Option<&str>,
-) -> Result<(), Failure> {
+fn build_current(project: &Project, tools: &ToolPaths, address: Option<&str>) -> Result<()> {
     site::build(project, tools, Profile::Release)?;
-    if let Some(url) = root_relative_url(&read(&project.dist().join("index.html"))?) {
-        return Err(Failure::work(format!(
+    if let Some(url) = root_relative_url(&fs::read_to_string(project.dist().join("index.html"))?) {
+        bail!(
             "dist/index.html refers to `{url}`, which a host that serves the page under a path does not have"
-        )));
+        );
     }
     if let Some(address) = address {
         set_preview_address(&project.dist(), address)?;
     }
     Ok(())
-}
-
-fn read(page: &Path) -> Result<String, Failure> {
-    fs::read_to_string(page).map_err(|error| files::io_failure("read", page, &error))
 }
 
 fn is_http_url(text: &str) -> bool {
@@ -109,7 +100,7 @@ fn is_http_url(text: &str) -> bool {
 }
 
 /// Makes the URLs of all preview images absolute, because link preview crawlers need that.
-fn set_preview_address(site: &Path, address: &str) -> Result<(), Failure> {
+fn set_preview_address(site: &Path, address: &str) -> Result<()> {
     let mut pages = Vec::from(PREVIEW_PAGES.map(|name| site.join(name)));
     for folder in PREVIEW_FOLDERS.map(|name| site.join(name)) {
         let paths = files::names(&folder)?
@@ -119,10 +110,10 @@ fn set_preview_address(site: &Path, address: &str) -> Result<(), Failure> {
     }
     let absolute = format!("content=\"{}/", address.trim_end_matches('/'));
     for page in pages {
-        let html = read(&page)?
+        let html = fs::read_to_string(&page)?
             .replace("content=\"./", &absolute)
             .replace("content=\"../", &absolute);
-        fs::write(&page, html).map_err(|error| files::io_failure("write", &page, &error))?;
+        fs::write(&page, html)?;
     }
     Ok(())
 }
@@ -143,7 +134,7 @@ mod tests {
     fn preview_image_urls_become_absolute() {
         let site = std::env::temp_dir().join(format!("vsr-previews-{}", std::process::id()));
         for folder in PREVIEW_FOLDERS {
-            files::create_dir(&site.join(folder)).expect("writable");
+            fs::create_dir_all(site.join(folder)).expect("writable");
         }
         fs::write(site.join("story/a1.png"), b"\x89PNG").expect("writable");
         let meta = |url: &str| format!("<meta property=\"og:image\" content=\"{url}\" />");
@@ -162,7 +153,7 @@ mod tests {
             set_preview_address(&site, address).expect("rewritten");
             for (page, _, image) in pages {
                 let expected = meta(&format!("https://example.org/vsr/{image}"));
-                assert_eq!(read(&site.join(page)), Ok(expected));
+                assert_eq!(fs::read_to_string(site.join(page)).unwrap(), expected);
             }
         }
         files::remove(&site).expect("removable");

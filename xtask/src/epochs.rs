@@ -7,8 +7,7 @@ mod patches;
 
 use crate::cache;
 use crate::cargo;
-use crate::failure::Failure;
-use crate::files::{self, io_failure};
+use crate::files;
 use crate::process::{self, stdout_of};
 use crate::program;
 use crate::project::Project;
@@ -17,8 +16,10 @@ use crate::site::{EMBEDS_ZIP, EPOCHS};
 use crate::tally::Tally;
 use crate::test::history;
 use crate::trunk;
+use anyhow::{Context, Result, bail};
+use fs_err as fs;
 use std::env;
-use std::fs;
+use std::fmt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -44,36 +45,22 @@ const QUICK_PROFILE: [(&str, &str); 3] = [
     ("CARGO_PROFILE_WASM_OPT_LEVEL", "1"),
 ];
 
-/// Why the site of an earlier engine version could not be built.
+/// This copy of the source lacks an epoch's commit. The message says how to fetch it.
 #[derive(Debug)]
-enum Missing {
-    /// This copy of the source lacks the commit. The message says how to fetch it.
-    History(String),
-    Broken(Failure),
-}
+struct MissingHistory(String);
 
-impl From<Failure> for Missing {
-    fn from(failure: Failure) -> Self {
-        Self::Broken(failure)
-    }
-}
-
-impl From<Missing> for Failure {
-    fn from(missing: Missing) -> Self {
-        match missing {
-            Missing::History(sentence) => Self::work(sentence),
-            Missing::Broken(failure) => failure,
-        }
+impl fmt::Display for MissingHistory {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.0)
     }
 }
 
 /// Reads the earlier engine versions from `engine/epochs.txt`.
-fn released_epochs(project: &Project) -> Result<Vec<Epoch>, Failure> {
+fn released_epochs(project: &Project) -> Result<Vec<Epoch>> {
     let path = project.root().join("engine/epochs.txt");
-    let text = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
-    read_list(&text).ok_or_else(|| {
-        Failure::work("engine/epochs.txt has a line that is not `EPOCH COMMIT`, as `1 ad4e52...`")
-    })
+    let text = fs::read_to_string(&path)?;
+    read_list(&text)
+        .context("engine/epochs.txt has a line that is not `EPOCH COMMIT`, as `1 ad4e52...`")
 }
 
 /// Whether the git history lacks the first epoch. A later one may be the copy's own release.
@@ -83,57 +70,50 @@ pub(crate) fn is_first_missing(project: &Project) -> bool {
 }
 
 /// Copies the sites of all earlier engine versions to `dist/v/`, skipping any missing commits.
-pub(crate) fn publish_all(project: &Project, dist: &Path, kind: Build) -> Result<Tally, Failure> {
+pub(crate) fn publish_all(project: &Project, dist: &Path, kind: Build) -> Result<Tally> {
     publish_each(project, &released_epochs(project)?, dist, kind)
 }
 
 /// Copies a quick build of the newest earlier engine version to `dist/v/`, for tests.
-pub(crate) fn publish_newest(project: &Project) -> Result<Tally, Failure> {
+pub(crate) fn publish_newest(project: &Project) -> Result<Tally> {
     let newest = Vec::from_iter(released_epochs(project)?.pop());
     publish_each(project, &newest, &project.dist(), Build::Quick)
 }
 
-fn publish_each(
-    project: &Project,
-    epochs: &[Epoch],
-    dist: &Path,
-    kind: Build,
-) -> Result<Tally, Failure> {
+fn publish_each(project: &Project, epochs: &[Epoch], dist: &Path, kind: Build) -> Result<Tally> {
     let mut tally = Tally::default();
     for epoch in epochs {
         tally += match publish(project, epoch, dist, kind) {
             Ok(()) => Tally::ONE_PASSED,
-            Err(Missing::History(sentence)) => {
-                eprintln!("skipped: {sentence}");
+            Err(error) if error.is::<MissingHistory>() => {
+                eprintln!("skipped: {error}");
                 history::skip(&format!("epoch {}", epoch.number), "its commit is missing")
             }
-            Err(Missing::Broken(failure)) => return Err(failure),
+            Err(error) => return Err(error),
         };
     }
     Ok(tally)
 }
 
 /// Puts the build of epoch `number` under `dist/v/`.
-pub(crate) fn publish_one(project: &Project, number: u32) -> Result<(), Failure> {
+pub(crate) fn publish_one(project: &Project, number: u32) -> Result<()> {
     let epochs = released_epochs(project)?;
     let Some(epoch) = epochs.iter().find(|epoch| epoch.number == number) else {
-        return Err(Failure::work(format!(
-            "there is no page of epoch {number}: engine/epochs.txt names no commit for it"
-        )));
+        bail!("there is no page of epoch {number}: engine/epochs.txt names no commit for it");
     };
-    publish(project, epoch, &project.dist(), Build::Release).map_err(Failure::from)
+    publish(project, epoch, &project.dist(), Build::Release)
 }
 
 /// Returns the release site of `commit`, if it is listed in `engine/epochs.txt`.
-pub(crate) fn site_of(project: &Project, commit: &str) -> Result<Option<PathBuf>, Failure> {
+pub(crate) fn site_of(project: &Project, commit: &str) -> Result<Option<PathBuf>> {
     let epochs = released_epochs(project)?;
     let epoch = epochs.iter().find(|epoch| epoch.commit == commit);
-    Ok(epoch
+    epoch
         .map(|epoch| cached_site(project, epoch, Build::Release))
-        .transpose()?)
+        .transpose()
 }
 
-fn cached_site(project: &Project, epoch: &Epoch, kind: Build) -> Result<PathBuf, Missing> {
+fn cached_site(project: &Project, epoch: &Epoch, kind: Build) -> Result<PathBuf> {
     let mut name = format!("{}-{}-{}", epoch.number, epoch.commit, patches::VERSION);
     let is_site = |folder: &Path| folder.join("index.html").is_file();
     if kind == Build::Quick && !is_site(&cache::root()?.join("epochs").join(&name)) {
@@ -141,15 +121,15 @@ fn cached_site(project: &Project, epoch: &Epoch, kind: Build) -> Result<PathBuf,
     }
     cache::folder("epochs", &name, is_site, |source| {
         require_history(project, epoch)?;
-        Ok::<_, Missing>(build(project, epoch, source, kind)?)
+        build(project, epoch, source, kind)
     })
 }
 
 /// Copies the epoch's site into `dist` atomically.
-fn publish(project: &Project, epoch: &Epoch, dist: &Path, kind: Build) -> Result<(), Missing> {
+fn publish(project: &Project, epoch: &Epoch, dist: &Path, kind: Build) -> Result<()> {
     let site = cached_site(project, epoch, kind)?;
     let folder = dist.join(EPOCHS);
-    files::create_dir(&folder)?;
+    fs::create_dir_all(&folder)?;
     let part = folder.join(format!("{}.part", epoch.number));
     files::remove(&part)?;
     files::copy(&site, &part)?;
@@ -158,7 +138,7 @@ fn publish(project: &Project, epoch: &Epoch, dist: &Path, kind: Build) -> Result
 }
 
 /// Builds an earlier engine version's site in `source` with its own xtask, and returns the path.
-fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result<PathBuf, Failure> {
+fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result<PathBuf> {
     let number = epoch.number;
     program::export(project, &epoch.commit, source)?;
     patches::apply(number, source)?;
@@ -207,7 +187,7 @@ fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result
     Ok(site)
 }
 
-fn require_history(project: &Project, epoch: &Epoch) -> Result<(), Missing> {
+fn require_history(project: &Project, epoch: &Epoch) -> Result<()> {
     let git = |arguments: &[&str]| {
         stdout_of(
             Command::new("git")
@@ -220,7 +200,7 @@ fn require_history(project: &Project, epoch: &Epoch) -> Result<(), Missing> {
         return Ok(());
     }
     let short = &commit[..12];
-    Err(Missing::History(
+    bail!(MissingHistory(
         match git(&["rev-parse", "--is-shallow-repository"]).as_deref() {
             Some("true") => format!(
                 "the page of epoch {number} is built from commit {short}, which this shallow clone lacks: `git fetch --unshallow` downloads it"
@@ -231,7 +211,7 @@ fn require_history(project: &Project, epoch: &Epoch) -> Result<(), Missing> {
             None => format!(
                 "the page of epoch {number} is built from commit {short}, and there is no git history here: build in a `git clone` to have it"
             ),
-        },
+        }
     ))
 }
 

@@ -1,19 +1,18 @@
 //! Lists the source files, with or without a git repository.
 
-use crate::failure::Failure;
-use crate::files::{io_failure, names};
+use crate::files::names;
 use crate::process::stdout_of;
-use std::fs;
+use anyhow::Result;
+use fs_err as fs;
 use std::path::Path;
 use std::process::Command;
 
 /// Returns the files that git tracks or would track, relative to `root` and with `/` between folders.
-pub(crate) fn files(root: &Path) -> Result<Vec<String>, Failure> {
+pub(crate) fn files(root: &Path) -> Result<Vec<String>> {
     if let Some(listed) = from_git(root) {
         return Ok(listed);
     }
-    let path = root.join(".gitignore");
-    let ignored = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
+    let ignored = fs::read_to_string(root.join(".gitignore"))?;
     walk(root, "", &ignored)
 }
 
@@ -29,7 +28,7 @@ fn from_git(root: &Path) -> Option<Vec<String>> {
     Some(text.split_terminator('\0').map(str::to_owned).collect())
 }
 
-fn walk(root: &Path, folder: &str, ignored: &str) -> Result<Vec<String>, Failure> {
+fn walk(root: &Path, folder: &str, ignored: &str) -> Result<Vec<String>> {
     let mut found = Vec::new();
     for name in names(&root.join(folder))? {
         let path = format!("{folder}{name}");
@@ -64,7 +63,7 @@ fn matches(pattern: &str, text: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::files::{create_dir, remove};
+    use crate::files::remove;
 
     #[test]
     fn a_download_is_listed_without_what_any_pattern_ignores() {
@@ -78,7 +77,7 @@ mod tests {
         });
         for path in ignored.chain(kept.map(str::to_owned)) {
             let path = root.join(path);
-            create_dir(path.parent().unwrap()).unwrap();
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
             fs::write(path, patterns).unwrap();
         }
         assert_eq!(files(&root).unwrap(), kept);

@@ -1,6 +1,6 @@
 //! `cargo xtask COMMAND`: installs tools, builds, serves, tests and benchmarks the project.
 //!
-//! This crate must depend only on `std`, so that it compiles in seconds on a fresh machine.
+//! Every command waits for this crate to compile, so a dependency may cost about a second of CPU time.
 
 mod against;
 mod arguments;
@@ -10,7 +10,6 @@ mod cargo;
 mod counts;
 mod dist;
 mod epochs;
-mod failure;
 mod files;
 mod golden;
 mod listing;
@@ -30,8 +29,9 @@ mod tidy;
 mod trunk;
 mod watch;
 
-use arguments::Arguments;
-use failure::Failure;
+use anyhow::Result;
+use arguments::usage_error;
+use lexopt::Parser;
 use project::Project;
 use std::process::ExitCode;
 
@@ -39,7 +39,7 @@ struct Command {
     name: &'static str,
     summary: &'static str,
     help: &'static str,
-    run: fn(&Project, Arguments) -> Result<(), Failure>,
+    run: fn(&Project, Parser) -> Result<()>,
 }
 
 const COMMANDS: [Command; 11] = [
@@ -112,21 +112,21 @@ const COMMANDS: [Command; 11] = [
 ];
 
 fn main() -> ExitCode {
-    match dispatch(std::env::args().skip(1).collect()) {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(failure) => {
-            eprintln!("error: {failure}");
-            ExitCode::from(failure.exit_code())
-        }
+    let Err(error) = dispatch(std::env::args().skip(1).collect()) else {
+        return ExitCode::SUCCESS;
+    };
+    if error.is::<lexopt::Error>() {
+        // Without its cause, which repeats the message.
+        eprintln!("error: {error}");
+        return ExitCode::from(2);
     }
+    eprintln!("error: {error:#}");
+    ExitCode::FAILURE
 }
 
-fn dispatch(mut words: Vec<String>) -> Result<(), Failure> {
+fn dispatch(mut words: Vec<String>) -> Result<()> {
     if words.is_empty() {
-        return Err(Failure::usage(format!(
-            "no command given\n\n{}",
-            overview()
-        )));
+        return Err(usage_error(format!("no command given\n\n{}", overview())));
     }
     let name = words.remove(0);
     if matches!(name.as_str(), "--help" | "-h" | "help") {
@@ -134,16 +134,20 @@ fn dispatch(mut words: Vec<String>) -> Result<(), Failure> {
         return Ok(());
     }
     let Some(command) = COMMANDS.iter().find(|command| command.name == name) else {
-        return Err(Failure::usage(format!(
+        return Err(usage_error(format!(
             "unknown command `{name}`; `cargo xtask --help` lists the commands"
         )));
     };
-    let mut arguments = Arguments::new(command.name, words);
-    if arguments.flag("--help") || arguments.flag("-h") {
+    if words.iter().any(|word| word == "--help" || word == "-h") {
         println!("{}", command.help);
         return Ok(());
     }
-    (command.run)(&Project::locate()?, arguments)
+    match (command.run)(&Project::locate()?, Parser::from_args(words)) {
+        Err(error) if error.is::<lexopt::Error>() => Err(usage_error(format!(
+            "{error}; see `cargo xtask {name} --help`"
+        ))),
+        outcome => outcome,
+    }
 }
 
 fn overview() -> String {
@@ -157,17 +161,7 @@ fn overview() -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{COMMANDS, dispatch, overview};
-
-    #[test]
-    fn an_unknown_command_is_a_usage_error_of_one_line() {
-        let failure = dispatch(vec!["sevre".to_owned()]).expect_err("no such command");
-        assert_eq!(failure.exit_code(), 2);
-        assert_eq!(
-            failure.to_string(),
-            "unknown command `sevre`; `cargo xtask --help` lists the commands"
-        );
-    }
+    use super::{COMMANDS, overview};
 
     #[test]
     fn the_overview_and_each_help_name_the_command() {

@@ -1,10 +1,11 @@
 //! `mutants`: runs mutation testing through `workload-fuzz mutants`.
 
-use crate::arguments::Arguments;
+use crate::arguments::number;
 use crate::cargo;
-use crate::failure::Failure;
 use crate::process;
 use crate::project::Project;
+use anyhow::{Result, bail};
+use lexopt::{Arg::Long, Parser};
 
 pub(crate) const HELP: &str = "\
 cargo xtask mutants [--sweep SEEDS] [--seconds SECONDS] [--json]
@@ -16,21 +17,18 @@ enabled, and violate an invariant with the rule disabled.
   --seconds SECONDS  start no new seeds after this time (default 480)
   --json             print JSON Lines";
 
-pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
-    let sweep = arguments.number("--sweep")?;
-    let seconds = arguments.number("--seconds")?;
-    let is_json = arguments.flag("--json");
-    arguments.finish()?;
+pub(crate) fn run(project: &Project, mut parser: Parser) -> Result<()> {
     let mut command = cargo::in_workspace(project);
     let build = "run --quiet --release --package cli --bin workload-fuzz -- mutants";
     command.args(build.split(' '));
-    for (flag, number) in [("--sweep", sweep), ("--seconds", seconds)] {
-        if let Some(number) = number {
-            command.args([flag, &number.to_string()]);
-        }
-    }
-    if is_json {
-        command.arg("--json");
+    while let Some(argument) = parser.next()? {
+        let flag = match argument {
+            Long("sweep") => format!("--sweep={}", number(&mut parser, "--sweep")?),
+            Long("seconds") => format!("--seconds={}", number(&mut parser, "--seconds")?),
+            Long("json") => "--json".to_owned(),
+            _ => bail!(argument.unexpected()),
+        };
+        command.arg(flag);
     }
     process::run("the table of mutants", &mut command)
 }

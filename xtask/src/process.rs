@@ -1,7 +1,7 @@
 //! Runs child processes with inherited, captured or logged output.
 
-use crate::failure::Failure;
-use std::fs::{self, File};
+use anyhow::{Context, Result, anyhow, bail};
+use fs_err::{self as fs, File};
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Stdio};
@@ -14,10 +14,10 @@ const POLL: Duration = Duration::from_millis(100);
 const LOG_TAIL_LINES: usize = 40;
 
 /// Runs `command` to completion. `what` names it in errors.
-pub(crate) fn run(what: &str, command: &mut Command) -> Result<(), Failure> {
+pub(crate) fn run(what: &str, command: &mut Command) -> Result<()> {
     let status = command
         .status()
-        .map_err(|error| cannot_start(what, command, &error))?;
+        .with_context(|| cannot_start(what, command))?;
     check_status(what, command, status)
 }
 
@@ -37,21 +37,19 @@ pub(crate) fn run_reading(
     what: &str,
     command: &mut Command,
     mut each: impl FnMut(&str),
-) -> Result<(), Failure> {
+) -> Result<()> {
     let mut child = command
         .stdout(Stdio::piped())
         .spawn()
-        .map_err(|error| cannot_start(what, command, &error))?;
+        .with_context(|| cannot_start(what, command))?;
     if let Some(stdout) = child.stdout.take() {
         for line in BufReader::new(stdout).lines() {
-            let line =
-                line.map_err(|error| Failure::work(format!("{what}: unreadable output: {error}")))?;
-            each(&line);
+            each(&line.with_context(|| format!("{what}: unreadable output"))?);
         }
     }
     let status = child
         .wait()
-        .map_err(|error| Failure::work(format!("{what} cannot be waited for: {error}")))?;
+        .with_context(|| format!("{what} cannot be waited for"))?;
     check_status(what, command, status)
 }
 
@@ -62,7 +60,7 @@ pub(crate) fn run_captured(
     command: &mut Command,
     log: &Path,
     limit: Duration,
-) -> Result<(String, Result<(), Failure>), Failure> {
+) -> Result<(String, Result<()>)> {
     let started = Instant::now();
     let mut child = spawn_logged(what, command, log)?;
     let status = loop {
@@ -72,24 +70,25 @@ pub(crate) fn run_captured(
         if started.elapsed() > limit {
             let _ = child.kill().and_then(|()| child.wait());
             let limit = format_duration(limit);
-            break Err(Failure::work(format!("{what} was killed after {limit}")));
+            break Err(anyhow!("{what} was killed after {limit}"));
         }
     };
     Ok((tail(log, usize::MAX), status))
 }
 
-fn spawn_logged(what: &str, command: &mut Command, log: &Path) -> Result<Child, Failure> {
-    let file = create(log)?;
-    command.stderr(duplicate(&file, log)?).stdout(file);
+fn spawn_logged(what: &str, command: &mut Command, log: &Path) -> Result<Child> {
+    log.parent().map_or(Ok(()), fs::create_dir_all)?;
+    let file = File::create(log)?.into_file();
+    command.stderr(file.try_clone()?).stdout(file);
     let child = command.stdin(Stdio::null()).spawn();
-    child.map_err(|error| cannot_start(what, command, &error))
+    child.with_context(|| cannot_start(what, command))
 }
 
 /// Returns the child's exit status, or `None` after a short sleep if it is still running.
-fn poll(what: &str, child: &mut Child) -> Result<Option<ExitStatus>, Failure> {
+fn poll(what: &str, child: &mut Child) -> Result<Option<ExitStatus>> {
     let status = child
         .try_wait()
-        .map_err(|error| Failure::work(format!("{what} cannot be waited for: {error}")))?;
+        .with_context(|| format!("{what} cannot be waited for"))?;
     if status.is_none() {
         thread::sleep(POLL);
     }
@@ -97,11 +96,7 @@ fn poll(what: &str, child: &mut Child) -> Result<Option<ExitStatus>, Failure> {
 }
 
 /// Runs `command` with its output in `log`. Prints progress, and the end of the log on failure.
-pub(crate) fn run_logged(
-    what: &str,
-    command: &mut Command,
-    log: &Path,
-) -> Result<Duration, Failure> {
+pub(crate) fn run_logged(what: &str, command: &mut Command, log: &Path) -> Result<Duration> {
     let started = Instant::now();
     eprintln!("{what} ...");
     let mut child = spawn_logged(what, command, log)?;
@@ -124,7 +119,12 @@ pub(crate) fn run_logged(
         eprintln!("{what}: done in {}", format_duration(started.elapsed()));
         return Ok(started.elapsed());
     }
-    Err(failed_with_log(what, command, &status, log))
+    bail!(
+        "{what} failed ({status}): {}\n{}\n(the whole log: {})",
+        command_line(command),
+        tail(log, LOG_TAIL_LINES),
+        log.display()
+    )
 }
 
 /// Formats a duration, such as `1.5 s` or `2 min 05 s`.
@@ -137,27 +137,6 @@ pub(crate) fn format_duration(span: Duration) -> String {
     }
 }
 
-fn create(log: &Path) -> Result<File, Failure> {
-    log.parent()
-        .map_or(Ok(()), fs::create_dir_all)
-        .and_then(|()| File::create(log))
-        .map_err(|error| Failure::work(format!("cannot write {}: {error}", log.display())))
-}
-
-fn duplicate(file: &File, log: &Path) -> Result<File, Failure> {
-    file.try_clone()
-        .map_err(|error| Failure::work(format!("cannot write {}: {error}", log.display())))
-}
-
-fn failed_with_log(what: &str, command: &Command, status: &ExitStatus, log: &Path) -> Failure {
-    Failure::work(format!(
-        "{what} failed ({status}): {}\n{}\n(the whole log: {})",
-        command_line(command),
-        tail(log, LOG_TAIL_LINES),
-        log.display()
-    ))
-}
-
 fn tail(log: &Path, lines: usize) -> String {
     let text = fs::read(log).map(String::from_utf8_lossy_owned);
     let text = text.unwrap_or_default();
@@ -165,19 +144,16 @@ fn tail(log: &Path, lines: usize) -> String {
     all[all.len().saturating_sub(lines)..].join("\n")
 }
 
-fn check_status(what: &str, command: &Command, status: ExitStatus) -> Result<(), Failure> {
+fn check_status(what: &str, command: &Command, status: ExitStatus) -> Result<()> {
     if status.success() {
         return Ok(());
     }
     let line = command_line(command);
-    Err(Failure::work(format!("{what} failed ({status}): {line}")))
+    bail!("{what} failed ({status}): {line}")
 }
 
-fn cannot_start(what: &str, command: &Command, error: &std::io::Error) -> Failure {
-    Failure::work(format!(
-        "{what}: cannot start `{}`: {error}",
-        command.get_program().display()
-    ))
+fn cannot_start(what: &str, command: &Command) -> String {
+    format!("{what}: cannot start `{}`", command.get_program().display())
 }
 
 fn command_line(command: &Command) -> String {
@@ -205,8 +181,12 @@ mod tests {
         let mut command = Command::new("sh");
         command.args(["-c", "echo started; exec sleep 60"]);
         let outcome = run_captured("the test", &mut command, &log, Duration::from_secs(5));
-        let killed = Failure::work("the test was killed after 5.0 s");
-        assert_eq!(outcome, Ok(("started".to_owned(), Err(killed))));
+        let (output, status) = outcome.expect("started");
+        assert_eq!(output, "started");
+        assert_eq!(
+            status.unwrap_err().to_string(),
+            "the test was killed after 5.0 s"
+        );
         fs::remove_file(log).expect("removable");
     }
 

@@ -1,13 +1,13 @@
 //! Builds the `workload-fuzz` binary of this checkout or of another commit.
 
+use crate::arguments::usage_error;
 use crate::cache;
 use crate::cargo;
-use crate::failure::Failure;
-use crate::files::{self, io_failure};
 use crate::process::{self, stdout_of};
 use crate::project::Project;
 use crate::setup;
-use std::fs;
+use anyhow::{Context, Result, anyhow};
+use fs_err as fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -21,22 +21,22 @@ pub(crate) fn path_in(folder: &Path) -> PathBuf {
 }
 
 /// Builds this checkout's binary and returns its path.
-pub(crate) fn build_current(project: &Project) -> Result<PathBuf, Failure> {
+pub(crate) fn build_current(project: &Project) -> Result<PathBuf> {
     build_with_profile(project, "release")
 }
 
 /// Like [`build_current`], with fat LTO. The binary is faster, and its instruction counts do not depend on how the
 /// compiler happens to split the engine into codegen units.
-pub(crate) fn build_fastest(project: &Project) -> Result<PathBuf, Failure> {
+pub(crate) fn build_fastest(project: &Project) -> Result<PathBuf> {
     build_with_profile(project, "release-lto")
 }
 
-fn build_with_profile(project: &Project, profile: &str) -> Result<PathBuf, Failure> {
+fn build_with_profile(project: &Project, profile: &str) -> Result<PathBuf> {
     let mut command = cargo::in_workspace(project);
     command.args(["build", "--quiet", "--profile", profile, "--package", "cli"]);
     command.args(["--message-format=json-render-diagnostics"]);
     let output = command.stderr(std::process::Stdio::inherit()).output();
-    let output = output.map_err(|error| Failure::work(format!("cannot start cargo: {error}")))?;
+    let output = output.context("cannot start cargo")?;
     let text = String::from_utf8_lossy(&output.stdout);
     // Take the path from cargo's output, since the user's settings may move the target folder.
     let mut paths = text
@@ -45,18 +45,18 @@ fn build_with_profile(project: &Project, profile: &str) -> Result<PathBuf, Failu
     let path = paths.find_map(|(_, rest)| rest.split_once('"'));
     match path {
         Some((path, _)) if output.status.success() => Ok(PathBuf::from(path.replace("\\\\", "\\"))),
-        _ => Err(Failure::work(format!("{NAME} could not be built"))),
+        _ => Err(anyhow!("{NAME} could not be built")),
     }
 }
 
 /// Resolves `named`, a file or a commit, to a binary. A commit's binary is built once and cached.
-pub(crate) fn resolve(project: &Project, named: &str) -> Result<PathBuf, Failure> {
+pub(crate) fn resolve(project: &Project, named: &str) -> Result<PathBuf> {
     let path = Path::new(named);
     if path.is_file() {
-        return fs::canonicalize(path).map_err(|error| io_failure("read", path, &error));
+        return Ok(fs::canonicalize(path)?);
     }
     let Some(commit) = resolve_commit(project, named) else {
-        return Err(Failure::usage(format!(
+        return Err(usage_error(format!(
             "`{named}` is neither a program nor a commit of this repository"
         )));
     };
@@ -76,7 +76,7 @@ pub(crate) fn resolve_commit(project: &Project, named: &str) -> Option<String> {
     stdout_of(&mut git)
 }
 
-fn build(project: &Project, commit: &str, source: &Path) -> Result<PathBuf, Failure> {
+fn build(project: &Project, commit: &str, source: &Path) -> Result<PathBuf> {
     export(project, commit, source)?;
     let mut command = cargo::isolated(source);
     command.args(["build", "--release", "--package", "cli"]);
@@ -85,15 +85,14 @@ fn build(project: &Project, commit: &str, source: &Path) -> Result<PathBuf, Fail
     let log = project.scratch().join("other-program.log");
     process::run_logged(&format!("building {NAME} of {commit}"), &mut command, &log)?;
     let kept = source.join("kept");
-    files::create_dir(&kept)?;
-    let (from, to) = (path_in(&source.join("target/release")), path_in(&kept));
-    fs::copy(&from, &to).map_err(|error| io_failure("copy", &from, &error))?;
+    fs::create_dir_all(&kept)?;
+    fs::copy(path_in(&source.join("target/release")), path_in(&kept))?;
     Ok(kept)
 }
 
 /// Writes a commit's files into `folder` without touching the index or the working tree, and
 /// installs the toolchain that they pin.
-pub(crate) fn export(project: &Project, commit: &str, folder: &Path) -> Result<(), Failure> {
+pub(crate) fn export(project: &Project, commit: &str, folder: &Path) -> Result<()> {
     let git = |arguments: &[&str]| {
         let mut command = Command::new("git");
         command.args(arguments).current_dir(project.root());

@@ -1,8 +1,8 @@
 //! Paths in the repository, and the tool versions that it pins.
 
-use crate::failure::Failure;
+use anyhow::{Context, Result};
+use fs_err as fs;
 use std::env;
-use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The compilation target of the wasm modules.
@@ -15,12 +15,12 @@ pub(crate) struct Project {
 
 impl Project {
     /// Locates the repository from `CARGO_MANIFEST_DIR`, which `cargo run` sets.
-    pub(crate) fn locate() -> Result<Self, Failure> {
+    pub(crate) fn locate() -> Result<Self> {
         let manifest_dir = env::var_os("CARGO_MANIFEST_DIR")
-            .ok_or_else(|| Failure::work("run this tool through cargo: `cargo xtask COMMAND`"))?;
+            .context("run this tool through cargo: `cargo xtask COMMAND`")?;
         let root = Path::new(&manifest_dir)
             .parent()
-            .ok_or_else(|| Failure::work("the folder of the crate xtask has no parent"))?;
+            .context("the folder of the crate xtask has no parent")?;
         Ok(Self {
             root: root.to_path_buf(),
         })
@@ -50,12 +50,10 @@ impl Project {
 }
 
 /// Reads the wasm-bindgen version from the `Cargo.lock` in `root`. Its CLI must match the crate exactly.
-pub(crate) fn wasm_bindgen_version(root: &Path) -> Result<String, Failure> {
-    let lock = fs::read_to_string(root.join("Cargo.lock"))
-        .map_err(|error| Failure::work(format!("cannot read Cargo.lock: {error}")))?;
-    locked_version(&lock, "wasm-bindgen").ok_or_else(|| {
-        Failure::work("Cargo.lock names no wasm-bindgen: does sim-wasm still depend on it?")
-    })
+pub(crate) fn wasm_bindgen_version(root: &Path) -> Result<String> {
+    let lock = fs::read_to_string(root.join("Cargo.lock"))?;
+    locked_version(&lock, "wasm-bindgen")
+        .context("Cargo.lock names no wasm-bindgen: does sim-wasm still depend on it?")
 }
 
 fn locked_version(lock: &str, package: &str) -> Option<String> {

@@ -1,14 +1,14 @@
 //! `release`: builds what people download. `web/tools/release.mjs` does the packaging.
 
-use crate::arguments::Arguments;
 use crate::dist;
-use crate::failure::Failure;
 use crate::files;
 use crate::process;
 use crate::program;
 use crate::project::Project;
 use crate::setup::{self, Needs};
 use crate::test::soak;
+use anyhow::{Result, bail};
+use lexopt::{Arg::Long, Parser};
 
 pub(crate) const HELP: &str = "\
 cargo xtask release [--address URL] [--cli-only]
@@ -21,10 +21,15 @@ shell completions. It needs the whole git history, and uploads nothing. It first
   --address URL  the URL where the site will be hosted; link previews need it for their image
   --cli-only     add another machine's CLI to a release: no site, npm tarball or soak";
 
-pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
-    let address = dist::address(&mut arguments)?;
-    let has_site = !arguments.flag("--cli-only");
-    arguments.finish()?;
+pub(crate) fn run(project: &Project, mut parser: Parser) -> Result<()> {
+    let (mut address, mut has_site) = (None, true);
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("address") => address = Some(dist::site_url(&mut parser, "--address")?),
+            Long("cli-only") => has_site = false,
+            _ => bail!(argument.unexpected()),
+        }
+    }
     if has_site {
         soak::require(project)?;
     }

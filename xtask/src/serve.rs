@@ -1,11 +1,12 @@
 //! `serve`: installs missing tools, builds the site and serves it locally.
 
-use crate::arguments::Arguments;
-use crate::failure::Failure;
+use crate::arguments::number;
 use crate::project::Project;
 use crate::setup::{self, Needs};
 use crate::site::{self, Profile, Server};
 use crate::watch::Watch;
+use anyhow::{Context, Result, bail, ensure};
+use lexopt::{Arg::Long, Parser};
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::thread;
@@ -26,16 +27,18 @@ const FETCH_TIMEOUT: Duration = Duration::from_secs(10);
 /// The paths that `--check` fetches. The empty path is the page itself.
 const CHECKED_PATHS: [&str; 4] = ["", "embed.js", "sim-wasm.js", "sim-wasm_bg.wasm"];
 
-pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
-    let port = arguments.number("--port")?.unwrap_or(PORT);
-    let profile = if arguments.flag("--debug") {
-        Profile::Debug
-    } else {
-        Profile::Release
-    };
-    let is_watching = arguments.flag("--watch");
-    let is_check = arguments.flag("--check");
-    arguments.finish()?;
+pub(crate) fn run(project: &Project, mut parser: Parser) -> Result<()> {
+    let (mut port, mut profile) = (PORT, Profile::Release);
+    let (mut is_watching, mut is_check) = (false, false);
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("port") => port = number(&mut parser, "--port")?,
+            Long("debug") => profile = Profile::Debug,
+            Long("watch") => is_watching = true,
+            Long("check") => is_check = true,
+            _ => bail!(argument.unexpected()),
+        }
+    }
 
     // The build installs the npm packages while the engine compiles.
     let needs = Needs {
@@ -51,7 +54,8 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     }
     if is_check {
         for part in CHECKED_PATHS {
-            fetch(server.address(), part)?;
+            fetch(server.address(), part)
+                .with_context(|| format!("cannot fetch {}{part}", server.address()))?;
         }
         println!("OK: {} answers", server.address());
         return Ok(());
@@ -67,7 +71,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
             loop {
                 watch.wait();
                 if let Err(failure) = site::build(&project, &tools, profile) {
-                    eprintln!("error: {failure}");
+                    eprintln!("error: {failure:#}");
                 }
             }
         });
@@ -76,27 +80,16 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
 }
 
 /// Requests the path `part` from the server at `address`, and fails unless the status is 200.
-fn fetch(address: &str, part: &str) -> Result<(), Failure> {
-    let failed = |error: &dyn std::fmt::Display| {
-        Failure::work(format!("cannot fetch {address}{part}: {error}"))
-    };
+fn fetch(address: &str, part: &str) -> Result<()> {
     let host = address.trim_start_matches("http://").trim_end_matches('/');
-    let mut stream = TcpStream::connect(host).map_err(|error| failed(&error))?;
-    stream
-        .set_read_timeout(Some(FETCH_TIMEOUT))
-        .map_err(|error| failed(&error))?;
+    let mut stream = TcpStream::connect(host)?;
+    stream.set_read_timeout(Some(FETCH_TIMEOUT))?;
     let request = format!("GET /{part} HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n");
-    stream
-        .write_all(request.as_bytes())
-        .map_err(|error| failed(&error))?;
+    stream.write_all(request.as_bytes())?;
     let mut reply = Vec::new();
-    stream
-        .read_to_end(&mut reply)
-        .map_err(|error| failed(&error))?;
-    if reply.starts_with(b"HTTP/1.1 200 ") {
-        Ok(())
-    } else {
-        let head = String::from_utf8_lossy(&reply);
-        Err(failed(&head.lines().next().unwrap_or("no answer")))
-    }
+    stream.read_to_end(&mut reply)?;
+    let head = String::from_utf8_lossy(&reply);
+    let status = head.lines().next().unwrap_or("no answer");
+    ensure!(status.starts_with("HTTP/1.1 200 "), "{status}");
+    Ok(())
 }

@@ -3,11 +3,12 @@
 mod stamp;
 
 use crate::cargo;
-use crate::failure::Failure;
 use crate::files;
 use crate::process;
 use crate::project::{Project, WASM_TARGET};
 use crate::setup::{ToolPaths, bindgen, npm};
+use anyhow::{Context, Result, bail, ensure};
+use fs_err as fs;
 use stamp::{Part, Stamp};
 use std::env;
 use std::io::{BufRead, BufReader};
@@ -61,16 +62,12 @@ pub(crate) enum Profile {
 }
 
 /// Builds the current site into `dist/`, keeping the sites of earlier epochs.
-pub(crate) fn build(project: &Project, tools: &ToolPaths, profile: Profile) -> Result<(), Failure> {
+pub(crate) fn build(project: &Project, tools: &ToolPaths, profile: Profile) -> Result<()> {
     build_reusing(project, tools, profile, &[])
 }
 
 /// Like `build`, but keeps each part that is up to date, and was built with `profile` or for release.
-pub(crate) fn refresh(
-    project: &Project,
-    tools: &ToolPaths,
-    profile: Profile,
-) -> Result<(), Failure> {
+pub(crate) fn refresh(project: &Project, tools: &ToolPaths, profile: Profile) -> Result<()> {
     build_reusing(project, tools, profile, &[Profile::Release, profile])
 }
 
@@ -79,7 +76,7 @@ fn build_reusing(
     tools: &ToolPaths,
     profile: Profile,
     reusable: &[Profile],
-) -> Result<(), Failure> {
+) -> Result<()> {
     let modules = Stamp::take(project, Part::Modules)?;
     let page = Stamp::take(project, Part::Page)?;
     let reused = reusable
@@ -93,7 +90,7 @@ fn build_reusing(
     let dist = project.dist();
     let stage = dist.join(STAGE);
     files::remove(&stage)?;
-    files::create_dir(&stage)?;
+    fs::create_dir_all(&stage)?;
     if reused.is_some() {
         copy_modules(&dist, &stage)?;
     } else {
@@ -111,12 +108,12 @@ pub(crate) fn build_into(
     tools: &ToolPaths,
     profile: Profile,
     stage: &Path,
-) -> Result<(), Failure> {
+) -> Result<()> {
     build_modules(project, tools, profile, stage)?;
     bundle(project, tools, profile, stage)
 }
 
-fn copy_modules(from: &Path, to: &Path) -> Result<(), Failure> {
+fn copy_modules(from: &Path, to: &Path) -> Result<()> {
     for module in MODULES {
         for name in [format!("{module}.js"), format!("{module}_bg.wasm")] {
             files::copy(&from.join(&name), &to.join(&name))?;
@@ -130,7 +127,7 @@ fn build_modules(
     tools: &ToolPaths,
     profile: Profile,
     stage: &Path,
-) -> Result<(), Failure> {
+) -> Result<()> {
     eprintln!("building the engine ...");
     // Most of the engine's build uses one core, which leaves another for installing the tools.
     let (built, program) = thread::scope(|scope| {
@@ -167,12 +164,7 @@ fn build_modules(
     Ok(())
 }
 
-fn bundle(
-    project: &Project,
-    tools: &ToolPaths,
-    profile: Profile,
-    stage: &Path,
-) -> Result<(), Failure> {
+fn bundle(project: &Project, tools: &ToolPaths, profile: Profile, stage: &Path) -> Result<()> {
     eprintln!("building the page ...");
     let mut bundle = tools.node(project);
     bundle.arg("web/tools/build.mjs").arg(stage);
@@ -185,7 +177,7 @@ fn bundle(
 }
 
 /// Replaces the contents of `dist` with those of `stage`, keeping the sites of earlier epochs.
-fn promote_stage(dist: &Path, stage: &Path) -> Result<(), Failure> {
+fn promote_stage(dist: &Path, stage: &Path) -> Result<()> {
     for name in files::names(dist)? {
         if name != EPOCHS && name != STAGE {
             files::remove(&dist.join(name))?;
@@ -194,11 +186,11 @@ fn promote_stage(dist: &Path, stage: &Path) -> Result<(), Failure> {
     for name in files::names(stage)? {
         files::replace(&dist.join(&name), &stage.join(&name))?;
     }
-    files::remove(stage)
+    Ok(files::remove(stage)?)
 }
 
 /// Compiles the wasm modules and returns their folder.
-fn compile(project: &Project, profile: Profile) -> Result<PathBuf, Failure> {
+fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
     let name = match profile {
         Profile::Release => "wasm",
         Profile::Incremental | Profile::Debug => "wasm-incremental",
@@ -232,7 +224,7 @@ pub(crate) struct Server {
 
 impl Server {
     /// Serves `dist/` at `port`, or at the next free one.
-    pub(crate) fn start(project: &Project, tools: &ToolPaths, port: u16) -> Result<Self, Failure> {
+    pub(crate) fn start(project: &Project, tools: &ToolPaths, port: u16) -> Result<Self> {
         let mut command = tools.node(project);
         command.arg("web/tools/server.mjs").arg(port.to_string());
         // The server calls xtask to build the sites of earlier epochs on demand.
@@ -241,7 +233,7 @@ impl Server {
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
-            .map_err(|error| Failure::work(format!("cannot start the server: {error}")))?;
+            .context("cannot start the server")?;
         let mut notice = None;
         if let Some(stdout) = child.stdout.take() {
             for line in BufReader::new(stdout).lines().map_while(Result::ok) {
@@ -259,9 +251,7 @@ impl Server {
             }
         }
         let _ = child.wait();
-        Err(Failure::work(
-            "the server did not start; its message is above",
-        ))
+        bail!("the server did not start; its message is above")
     }
 
     pub(crate) fn address(&self) -> &str {
@@ -273,18 +263,13 @@ impl Server {
         self.notice.as_deref()
     }
 
-    pub(crate) fn wait(mut self) -> Result<(), Failure> {
+    pub(crate) fn wait(mut self) -> Result<()> {
         // `Child::wait` closes the server's standard input, which would end it: keep that open.
         let stdin = self.child.stdin.take();
-        let status = self.child.wait();
+        let status = self.child.wait().context("cannot wait for the server")?;
         drop(stdin);
-        match status {
-            Ok(status) if status.success() => Ok(()),
-            Ok(status) => Err(Failure::work(format!("the server ended ({status})"))),
-            Err(error) => Err(Failure::work(format!(
-                "the server cannot be waited for: {error}"
-            ))),
-        }
+        ensure!(status.success(), "the server ended ({status})");
+        Ok(())
     }
 }
 
@@ -303,13 +288,10 @@ mod tests {
     fn new_build_replaces_site_but_keeps_earlier_epochs() {
         let dist = std::env::temp_dir().join(format!("vsr-site-{}", std::process::id()));
         for folder in ["v/1", "fonts", "gone", ".stage/fonts", ".stage/new"] {
-            files::create_dir(&dist.join(folder)).expect("writable");
+            fs::create_dir_all(dist.join(folder)).expect("writable");
         }
         promote_stage(&dist, &dist.join(STAGE)).expect("promoted");
-        assert_eq!(
-            files::names(&dist),
-            Ok(["fonts", "new", "v"].map(str::to_owned).to_vec())
-        );
+        assert_eq!(files::names(&dist).unwrap(), ["fonts", "new", "v"]);
         assert!(dist.join("v/1").is_dir());
         files::remove(&dist).expect("removable");
     }

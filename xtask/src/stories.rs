@@ -1,12 +1,13 @@
 //! `stories`: runs every built-in story with its rules enabled and disabled, natively and in wasm.
 
-use crate::arguments::Arguments;
-use crate::failure::Failure;
+use crate::arguments::expect_end;
 use crate::program;
 use crate::project::Project;
 use crate::setup::{self, Needs};
 use crate::site::{self, Profile};
 use crate::table;
+use anyhow::{Result, bail};
+use lexopt::Parser;
 
 pub(crate) const HELP: &str = "\
 cargo xtask stories
@@ -17,8 +18,8 @@ two platforms give different hashes.
 
 `workload-fuzz story NAME` prints one story card by card, and explains a failure.";
 
-pub(crate) fn run(project: &Project, arguments: Arguments) -> Result<(), Failure> {
-    arguments.finish()?;
+pub(crate) fn run(project: &Project, parser: Parser) -> Result<()> {
+    expect_end(parser)?;
     let tools = setup::prepare(project, Needs::PAGE)?;
     site::build(project, &tools, Profile::Release)?;
     let cli = program::build_current(project)?;
@@ -26,6 +27,6 @@ pub(crate) fn run(project: &Project, arguments: Arguments) -> Result<(), Failure
     if tally.failed == 0 {
         Ok(())
     } else {
-        Err(Failure::work(format!("{} stories failed", tally.failed)))
+        bail!("{} stories failed", tally.failed)
     }
 }

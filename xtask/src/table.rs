@@ -1,14 +1,14 @@
 //! Compares native and wasm results. The native binary prints a JSON line per run; a Node script
 //! repeats the runs in wasm and prints a comparison table.
 
-use crate::failure::Failure;
 use crate::process::{self, run_reading};
 use crate::program;
 use crate::project::Project;
 use crate::setup::ToolPaths;
 use crate::tally::Tally;
+use anyhow::{Result, anyhow, bail};
+use fs_err::{self as fs, File};
 use std::ffi::OsStr;
-use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -20,13 +20,11 @@ pub(crate) fn compare(
     program: &Path,
     subcommand: &str,
     flags: &[&str],
-) -> Result<Tally, Failure> {
+) -> Result<Tally> {
     let (path, native) = run_native(project, program, subcommand)?;
     if fs::metadata(&path).is_ok_and(|rows| rows.len() == 0) {
         native?;
-        return Err(Failure::work(format!(
-            "workload-fuzz {subcommand} played nothing"
-        )));
+        bail!("workload-fuzz {subcommand} played nothing");
     }
     let mut arguments = vec![path.as_os_str()];
     arguments.extend(flags.iter().map(OsStr::new));
@@ -43,7 +41,7 @@ pub(crate) fn run_in_wasm(
     tools: &ToolPaths,
     name: &str,
     arguments: &[&OsStr],
-) -> Result<Tally, Failure> {
+) -> Result<Tally> {
     let tool = format!("web/tools/{name}.mjs");
     let mut command = tools.node(project);
     command.arg(&tool).args(arguments);
@@ -53,13 +51,13 @@ pub(crate) fn run_in_wasm(
         tally = Tally::parse_table_line(line).or(tally.take());
     });
     match tally {
-        None => outcome.and(Err(Failure::work(format!("{tool} gave no verdict")))),
+        None => outcome.and(Err(anyhow!("{tool} gave no verdict"))),
         Some(tally) => Ok(tally),
     }
 }
 
 /// Runs `workload-fuzz SUBCOMMAND --json` and returns the path of a file with its output.
-pub(crate) fn native_output(project: &Project, subcommand: &str) -> Result<PathBuf, Failure> {
+pub(crate) fn native_output(project: &Project, subcommand: &str) -> Result<PathBuf> {
     let (path, outcome) = run_native(project, &program::build_current(project)?, subcommand)?;
     outcome.map(|()| path)
 }
@@ -69,12 +67,10 @@ fn run_native(
     project: &Project,
     program: &Path,
     subcommand: &str,
-) -> Result<(PathBuf, Result<(), Failure>), Failure> {
+) -> Result<(PathBuf, Result<()>)> {
     let path = project.scratch().join(format!("{subcommand}-native.jsonl"));
-    let cannot_write =
-        |error: std::io::Error| Failure::work(format!("cannot write {}: {error}", path.display()));
-    fs::create_dir_all(project.scratch()).map_err(cannot_write)?;
-    let file = File::create(&path).map_err(cannot_write)?;
+    fs::create_dir_all(project.scratch())?;
+    let file = File::create(&path)?.into_file();
     let mut command = Command::new(program);
     command.current_dir(project.root());
     command.args([subcommand, "--json"]).stdout(file);

@@ -1,13 +1,14 @@
 //! Trunk support: the build hook that `Trunk.toml` calls, and a Trunk binary for the test of it.
 
-use crate::arguments::Arguments;
+use crate::arguments::{expect_end, usage_error};
 use crate::epochs;
-use crate::failure::Failure;
 use crate::project::Project;
 use crate::setup::conda;
 use crate::setup::tool::Tool;
 use crate::setup::{self, Needs};
 use crate::site::{self, Profile};
+use anyhow::Result;
+use lexopt::Parser;
 use std::env;
 use std::path::PathBuf;
 
@@ -26,11 +27,11 @@ const TRUNK: Tool<'static> = Tool {
     version: "0.21.14",
 };
 
-pub(crate) fn hook(project: &Project, arguments: Arguments) -> Result<(), Failure> {
+pub(crate) fn hook(project: &Project, parser: Parser) -> Result<()> {
     let Some(stage) = env::var_os("TRUNK_STAGING_DIR").map(PathBuf::from) else {
-        return Err(arguments.usage_error("only Trunk can run this command"));
+        return Err(usage_error("only Trunk can run this command"));
     };
-    arguments.finish()?;
+    expect_end(parser)?;
     let tools = setup::prepare(project, Needs::PAGE)?;
     if env::var("TRUNK_PROFILE").as_deref() != Ok("release") {
         return site::build_into(project, &tools, Profile::Debug, &stage);
@@ -51,7 +52,7 @@ pub(crate) fn prebuilt(project: &Project) -> Option<PathBuf> {
 }
 
 /// Finds Trunk on PATH, or installs it into the cache folder.
-pub(crate) fn find_or_install(project: &Project) -> Result<PathBuf, Failure> {
+pub(crate) fn find_or_install(project: &Project) -> Result<PathBuf> {
     TRUNK
         .on_path()
         .or_else(|| Some(prebuilt(project)?.join(TRUNK.program)))

@@ -2,15 +2,15 @@
 //!
 //! `web/tools/site/live.mjs` makes the requests, since `std` has no HTTPS.
 
-use super::{Build, Missing, patches, publish, released_epochs};
-use crate::failure::Failure;
-use crate::files::{self, io_failure};
+use super::{Build, MissingHistory, patches, publish, released_epochs};
+use crate::files;
 use crate::process::{self, stdout_of};
 use crate::project::Project;
 use crate::setup::ToolPaths;
 use crate::site::EPOCHS;
 use crate::test::history;
-use std::fs;
+use anyhow::{Context, Result, anyhow, bail};
+use fs_err as fs;
 use std::path::Path;
 use std::process::Command;
 
@@ -49,10 +49,10 @@ pub(crate) fn collect(
     tools: &ToolPaths,
     address: &str,
     stage: &Path,
-) -> Result<(), Failure> {
+) -> Result<()> {
     let folder = stage.join(EPOCHS);
     files::remove(stage)?;
-    files::create_dir(&folder)?;
+    fs::create_dir_all(&folder)?;
     let (hosted, why_built) = match download(project, tools, address, &folder)? {
         Some(hosted) => (hosted, "serves it without a list of files"),
         None => {
@@ -73,22 +73,20 @@ pub(crate) fn collect(
                 let site = folder.join(number.to_string());
                 list_files(project, tools, &site, number, patches::version_of(number))?;
             }
-            Err(Missing::History(reason)) if epoch.copied_patches.is_some() => {
+            Err(error) if !error.is::<MissingHistory>() => return Err(error),
+            Err(reason) if epoch.copied_patches.is_some() => {
                 eprintln!("warning: epoch {number} is copied without its newest patch: {reason}");
             }
-            Err(Missing::History(reason)) => {
-                return Err(Failure::work(format!(
-                    "epoch {number} must be built, because {address} {why_built}, but {reason}"
-                )));
+            Err(reason) => {
+                bail!("epoch {number} must be built, because {address} {why_built}, but {reason}");
             }
-            Err(Missing::Broken(failure)) => return Err(failure),
         }
     }
     Ok(())
 }
 
 /// The released epochs that these sources may have had. A copy from a template or a ZIP began with a later one.
-fn possibly_published(project: &Project) -> Result<Vec<Hosted>, Failure> {
+fn possibly_published(project: &Project) -> Result<Vec<Hosted>> {
     let first = match history::is_absent(project) {
         true => first_epoch(project.root()).unwrap_or(current_epoch(project)?),
         false => 1,
@@ -110,7 +108,7 @@ fn first_epoch(root: &Path) -> Option<u32> {
 }
 
 /// Replaces the earlier epochs in `dist/` with the collected ones, and lists the site's own files.
-pub(crate) fn install(project: &Project, tools: &ToolPaths, stage: &Path) -> Result<(), Failure> {
+pub(crate) fn install(project: &Project, tools: &ToolPaths, stage: &Path) -> Result<()> {
     let dist = project.dist();
     files::remove(&dist.join(EPOCHS))?;
     // The target folder may be on another file system, which rules out a rename.
@@ -125,7 +123,7 @@ fn download(
     tools: &ToolPaths,
     address: &str,
     folder: &Path,
-) -> Result<Option<Vec<Hosted>>, Failure> {
+) -> Result<Option<Vec<Hosted>>> {
     let mut command = tools.node(project);
     command.args([TOOL, "copy", address, &current_epoch(project)?.to_string()]);
     let mut lines = Vec::new();
@@ -133,29 +131,27 @@ fn download(
         lines.push(line.to_owned());
     });
     outcome.map_err(|failure| {
-        Failure::work(format!(
-            "{failure}\nThe site was not built, because it might lack an epoch that {address} serves. \
+        anyhow!(
+            "{failure:#}\nThe site was not built, because it might lack an epoch that {address} serves. \
              Try again, or leave out --epochs-from to build every epoch from the git history."
-        ))
+        )
     })?;
     if lines == [UNKNOWN] {
         return Ok(None);
     }
     Option::from_iter(lines.iter().map(|line| Hosted::parse(line)))
         .map(Some)
-        .ok_or_else(|| Failure::work(format!("{TOOL} printed an invalid line")))
+        .with_context(|| format!("{TOOL} printed an invalid line"))
 }
 
-fn build(project: &Project, number: u32, stage: &Path) -> Result<(), Missing> {
+fn build(project: &Project, number: u32, stage: &Path) -> Result<()> {
     let released = released_epochs(project)?;
-    let epoch = released.iter().find(|epoch| epoch.number == number);
-    let unreleased = || Missing::History("engine/epochs.txt names no commit for it".to_owned());
-    publish(
-        project,
-        epoch.ok_or_else(unreleased)?,
-        stage,
-        Build::Release,
-    )
+    let Some(epoch) = released.iter().find(|epoch| epoch.number == number) else {
+        bail!(MissingHistory(
+            "engine/epochs.txt names no commit for it".to_owned()
+        ));
+    };
+    publish(project, epoch, stage, Build::Release)
 }
 
 fn list_files(
@@ -164,7 +160,7 @@ fn list_files(
     site: &Path,
     epoch: u32,
     patches: u32,
-) -> Result<(), Failure> {
+) -> Result<()> {
     let mut command = tools.node(project);
     command.args([TOOL, "list"]).arg(site);
     command.args([epoch, patches].map(|number| number.to_string()));
@@ -172,10 +168,10 @@ fn list_files(
 }
 
 /// Reads the epoch from the engine's source, so that an unreachable host fails before the build.
-fn current_epoch(project: &Project) -> Result<u32, Failure> {
+fn current_epoch(project: &Project) -> Result<u32> {
     let path = project.root().join(EPOCH_SOURCE);
-    let source = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
-    epoch_in(&source).ok_or_else(|| Failure::work(format!("{EPOCH_SOURCE} does not define EPOCH")))
+    let source = fs::read_to_string(&path)?;
+    epoch_in(&source).with_context(|| format!("{EPOCH_SOURCE} does not define EPOCH"))
 }
 
 fn epoch_in(source: &str) -> Option<u32> {
@@ -194,14 +190,14 @@ mod tests {
         let project = Project::locate().expect("cargo runs the test");
         let released = released_epochs(&project).expect("well formed");
         let newest = released.last().expect("a release").number;
-        assert_eq!(current_epoch(&project), Ok(newest + 1));
+        assert_eq!(current_epoch(&project).unwrap(), newest + 1);
     }
 
     #[test]
     fn a_copy_from_a_template_begins_with_the_epoch_of_its_first_engine() {
         let root = std::env::temp_dir().join(format!("vsr-template-{}", std::process::id()));
         let source = root.join(EPOCH_SOURCE);
-        files::create_dir(source.parent().expect("a folder")).expect("writable");
+        fs::create_dir_all(source.parent().expect("a folder")).expect("writable");
         let git = |line: &str| {
             let mut git = Command::new("git");
             git.args(["-c", "user.name=a", "-c", "user.email=a@example.org"]);

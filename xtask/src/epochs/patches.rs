@@ -1,8 +1,7 @@
 //! Fixes that the page of an earlier epoch needs in today's browsers. None changes a run.
 
-use crate::failure::Failure;
-use crate::files::io_failure;
-use std::fs;
+use anyhow::{Result, bail};
+use fs_err as fs;
 use std::path::Path;
 
 /// Part of a cached site's name, and of a published site's list of files. Raise it with each new
@@ -15,21 +14,19 @@ pub(super) fn version_of(epoch: u32) -> u32 {
 }
 
 /// Patches the exported sources of `epoch` in the folder `source`.
-pub(super) fn apply(epoch: u32, source: &Path) -> Result<(), Failure> {
+pub(super) fn apply(epoch: u32, source: &Path) -> Result<()> {
     if version_of(epoch) == 0 {
         return Ok(());
     }
     let path = source.join("web/sim/packs.js");
-    let text = fs::read_to_string(&path).map_err(|error| io_failure("read", &path, &error))?;
+    let text = fs::read_to_string(&path)?;
     let lines = text.split_inclusive('\n');
     let patched =
         String::from_iter(lines.map(|line| unchain_fill(line).unwrap_or_else(|| line.to_owned())));
     if patched == text {
-        return Err(Failure::work(format!(
-            "the patch for Firefox does not fit web/sim/packs.js of epoch {epoch}"
-        )));
+        bail!("the patch for Firefox does not fit web/sim/packs.js of epoch {epoch}");
     }
-    fs::write(&path, patched).map_err(|error| io_failure("write", &path, &error))
+    Ok(fs::write(&path, patched)?)
 }
 
 /// Splits `const a = b.subarray(…).fill(…)` into two statements. Firefox's optimising compiler

@@ -1,8 +1,8 @@
 //! Installs system packages with apt, the only source of browsers.
 
-use crate::failure::Failure;
 use crate::process::{run_logged, stdout_of};
 use crate::project::Project;
+use anyhow::Result;
 use std::path::Path;
 use std::process::Command;
 
@@ -12,7 +12,7 @@ pub(super) fn is_allowed() -> bool {
         && stdout_of(Command::new("id").arg("-u")).as_deref() == Some("0")
 }
 
-pub(super) fn update(project: &Project) -> Result<(), Failure> {
+pub(super) fn update(project: &Project) -> Result<()> {
     let log = project.scratch().join("apt-update.log");
     run_logged("updating apt's lists", apt_get().arg("update"), &log).map(drop)
 }
@@ -21,7 +21,7 @@ pub(super) fn has(package: &str) -> bool {
     stdout_of(Command::new("apt-cache").args(["show", package])).is_some()
 }
 
-pub(super) fn install(project: &Project, what: &str, packages: &[&str]) -> Result<(), Failure> {
+pub(super) fn install(project: &Project, what: &str, packages: &[&str]) -> Result<()> {
     let mut command = apt_get();
     command.args(["install", "-y", "--no-install-recommends"]);
     let log = project.scratch().join("apt-install.log");

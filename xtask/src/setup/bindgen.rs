@@ -2,13 +2,12 @@
 
 use crate::cache;
 use crate::cargo;
-use crate::failure::Failure;
-use crate::files::{self, io_failure};
 use crate::process::run_logged;
 use crate::project::{Project, wasm_bindgen_version};
 use crate::setup::tool::{FAST_PROFILE, has_version};
+use anyhow::Result;
+use fs_err as fs;
 use std::env::consts::EXE_EXTENSION;
-use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
@@ -18,7 +17,7 @@ const SOURCE: &str = include_str!("../../bindgen/src/main.rs");
 
 /// Returns a `wasm-bindgen` command whose version matches the `Cargo.lock` in `sources`, which is
 /// this checkout or an earlier epoch's.
-pub(crate) fn find_or_install(project: &Project, sources: &Path) -> Result<PathBuf, Failure> {
+pub(crate) fn find_or_install(project: &Project, sources: &Path) -> Result<PathBuf> {
     let version = wasm_bindgen_version(sources)?;
     let program = Path::new(PROGRAM).with_extension(EXE_EXTENSION);
     if has_version(&program, &version) {
@@ -40,17 +39,16 @@ pub(crate) fn find_or_install(project: &Project, sources: &Path) -> Result<PathB
         run_logged(&what, &mut command, &project.scratch().join("bindgen.log"))?;
         let built = scratch.join("release").join(PACKAGE);
         let (built, home) = (built.with_extension(EXE_EXTENSION), scratch.join("home"));
-        files::create_dir(&home)?;
-        fs::rename(&built, home.join(&program))
-            .map_err(|error| io_failure("move", &built, &error))?;
-        Ok::<_, Failure>(home)
+        fs::create_dir_all(&home)?;
+        fs::rename(&built, home.join(&program))?;
+        Ok(home)
     })?;
     Ok(home.join(program))
 }
 
 /// Writes `xtask/bindgen` into `folder`, for `version` of its library, and returns its manifest.
 /// The workspace's lock file pins every crate that need not change with that version.
-fn write_package(project: &Project, version: &str, folder: &Path) -> Result<PathBuf, Failure> {
+fn write_package(project: &Project, version: &str, folder: &Path) -> Result<PathBuf> {
     let manifest = format!(
         r#"
         package = {{ name = "{PACKAGE}", edition = "2024" }}
@@ -63,10 +61,9 @@ fn write_package(project: &Project, version: &str, folder: &Path) -> Result<Path
         "#
     );
     let path = folder.join("Cargo.toml");
-    files::create_dir(folder)?;
-    fs::write(&path, manifest)
-        .and_then(|()| fs::write(folder.join("main.rs"), SOURCE))
-        .and_then(|()| fs::copy(project.root().join("Cargo.lock"), folder.join("Cargo.lock")))
-        .map_err(|error| io_failure("write", folder, &error))?;
+    fs::create_dir_all(folder)?;
+    fs::write(&path, manifest)?;
+    fs::write(folder.join("main.rs"), SOURCE)?;
+    fs::copy(project.root().join("Cargo.lock"), folder.join("Cargo.lock"))?;
     Ok(path)
 }

@@ -1,9 +1,9 @@
 //! Finds Chromium for the browser tests, or installs it with apt and from no other source.
 
 use super::apt;
-use crate::failure::Failure;
 use crate::process::stdout_of;
 use crate::project::Project;
+use anyhow::{Context, Result, anyhow, bail};
 use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -17,26 +17,21 @@ const LOCATIONS: &str = include_str!("browsers.txt");
 const HEADLESS_PACKAGE: &str = "chromium-headless-shell";
 
 /// Returns the path of Chromium, installing it with apt if it is missing.
-pub(crate) fn find_or_install(project: &Project) -> Result<PathBuf, Failure> {
+pub(crate) fn find_or_install(project: &Project) -> Result<PathBuf> {
     if let Some(named) = env::var_os(VARIABLE).filter(|value| !value.is_empty()) {
         let path = PathBuf::from(named);
         return if path.is_file() {
             Ok(path)
         } else {
-            Err(Failure::work(format!(
-                "{VARIABLE} names no file: {}",
-                path.display()
-            )))
+            bail!("{VARIABLE} names no file: {}", path.display())
         };
     }
     if let Some(found) = find() {
         return Ok(found);
     }
     install(project)?;
-    find().ok_or_else(|| {
-        Failure::work(format!(
-            "apt installed chromium, and yet no browser of that name runs: {ADVICE}"
-        ))
+    find().with_context(|| {
+        format!("apt installed chromium, and yet no browser of that name runs: {ADVICE}")
     })
 }
 
@@ -75,11 +70,9 @@ fn is_browser(program: &Path) -> bool {
         .is_some_and(|version| version.contains("Chrom") || version.contains("Edge"))
 }
 
-fn install(project: &Project) -> Result<(), Failure> {
+fn install(project: &Project) -> Result<()> {
     if !apt::is_allowed() {
-        return Err(Failure::work(format!(
-            "the browser tests need Chromium: {ADVICE}"
-        )));
+        bail!("the browser tests need Chromium: {ADVICE}");
     }
     apt::update(project)?;
     // Not every Debian release has the headless shell package.
@@ -89,7 +82,7 @@ fn install(project: &Project) -> Result<(), Failure> {
         "chromium"
     };
     apt::install(project, "Chromium", &[package, "fonts-dejavu-core"])
-        .map_err(|failure| Failure::work(format!("{failure}\n{ADVICE}")))
+        .map_err(|failure| anyhow!("{failure:#}\n{ADVICE}"))
 }
 
 #[cfg(test)]

@@ -1,11 +1,11 @@
 //! Installs prebuilt tools from conda-forge into the cache folder.
 
 use crate::cache;
-use crate::failure::Failure;
 use crate::files;
 use crate::process::{run_logged, stdout_of};
 use crate::project::Project;
-use std::fs::File;
+use anyhow::{Result, bail};
+use fs_err::File;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -19,11 +19,7 @@ pub(crate) fn install(project: &Project, package: &str, version: &str) -> Option
 }
 
 /// Returns the program on PATH, or else installs the package of that name.
-pub(crate) fn find_or_install(
-    project: &Project,
-    program: &str,
-    version: &str,
-) -> Result<PathBuf, Failure> {
+pub(crate) fn find_or_install(project: &Project, program: &str, version: &str) -> Result<PathBuf> {
     if runs(Path::new(program)) {
         return Ok(program.into());
     }
@@ -42,13 +38,11 @@ pub(crate) fn create(
     package: &str,
     version: &str,
     is_good: impl Fn(&Path) -> bool,
-) -> Result<PathBuf, Failure> {
+) -> Result<PathBuf> {
     let name = format!("{package}-{version}-conda");
     cache::folder("tools", &name, is_good, |temporary| {
         let Some(installer) = INSTALLERS.into_iter().find(|name| runs(Path::new(name))) else {
-            return Err(Failure::work(format!(
-                "{package} is missing: install it, or put micromamba, mamba or conda on PATH"
-            )));
+            bail!("{package} is missing: install it, or put micromamba, mamba or conda on PATH");
         };
         // Steps run in parallel, and conda clients share a package cache.
         let _turn = File::create(temporary.with_file_name("conda.lock"))

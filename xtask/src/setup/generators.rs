@@ -39,7 +39,7 @@ pub(super) fn install(project: &Project) -> Vec<PathBuf> {
         folders.extend(prebuilt.or_else(|| {
             let compiled = MDBOOK.install(project);
             let program = compiled
-                .inspect_err(|failure| eprintln!("{failure}"))
+                .inspect_err(|failure| eprintln!("{failure:#}"))
                 .ok()?;
             program.parent().map(Path::to_owned)
         }));

@@ -12,11 +12,10 @@ pub(crate) mod npm;
 mod other_browsers;
 pub(crate) mod tool;
 
-use crate::failure::Failure;
-
 use crate::process::{self, format_duration, stdout_of};
 use crate::project::{Project, WASM_TARGET};
 use crate::trunk;
+use anyhow::{Result, anyhow, bail};
 use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -106,7 +105,7 @@ impl ToolPaths {
 }
 
 /// Installs the missing prerequisites in parallel, and prints the time taken if it was noticeable.
-pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths, Failure> {
+pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths> {
     let started = Instant::now();
     if needs.npm || needs.wasm_target {
         require_node()?;
@@ -138,8 +137,8 @@ pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths, Fail
         }
     });
     if !failures.is_empty() {
-        let texts: Vec<String> = failures.iter().map(ToString::to_string).collect();
-        return Err(Failure::work(texts.join("\n")));
+        let texts: Vec<String> = failures.iter().map(|it| format!("{it:#}")).collect();
+        bail!("{}", texts.join("\n"));
     }
     if started.elapsed() > Duration::from_secs(2) {
         eprintln!("set-up took {}", format_duration(started.elapsed()));
@@ -149,12 +148,12 @@ pub(crate) fn prepare(project: &Project, needs: Needs) -> Result<ToolPaths, Fail
 
 /// Waits for an optional job and returns its result. A failure is added to `failures`.
 fn join_job<T>(
-    job: Option<ScopedJoinHandle<'_, Result<T, Failure>>>,
-    failures: &mut Vec<Failure>,
+    job: Option<ScopedJoinHandle<'_, Result<T>>>,
+    failures: &mut Vec<anyhow::Error>,
 ) -> Option<T> {
     let outcome = job?.join();
     outcome
-        .unwrap_or_else(|_| Err(Failure::work("a set-up step panicked")))
+        .unwrap_or_else(|_| Err(anyhow!("a set-up step panicked")))
         .map_err(|failure| failures.push(failure))
         .ok()
 }
@@ -166,7 +165,7 @@ fn has_target(project: &Project, target: &str) -> bool {
     stdout_of(command.current_dir(project.root())).is_some_and(|dir| Path::new(&dir).is_dir())
 }
 
-pub(crate) fn install_target(project: &Project, target: &str) -> Result<(), Failure> {
+pub(crate) fn install_target(project: &Project, target: &str) -> Result<()> {
     if has_target(project, target) {
         return Ok(());
     }
@@ -181,7 +180,7 @@ pub(crate) fn install_target(project: &Project, target: &str) -> Result<(), Fail
 }
 
 /// Installs the toolchain that `rust-toolchain.toml` in `sources` pins, if it is missing.
-pub(crate) fn install_toolchain(project: &Project, sources: &Path) -> Result<(), Failure> {
+pub(crate) fn install_toolchain(project: &Project, sources: &Path) -> Result<()> {
     let command = |program: &str| {
         let mut command = Command::new(program);
         command.current_dir(sources).env_remove("RUSTUP_TOOLCHAIN");
@@ -201,15 +200,13 @@ pub(crate) fn install_toolchain(project: &Project, sources: &Path) -> Result<(),
 /// The oldest major version of Node that the build and the tests support.
 const NODE_NEEDED: u32 = 26;
 
-fn require_node() -> Result<(), Failure> {
+fn require_node() -> Result<()> {
     let problem = match stdout_of(Command::new("node").arg("--version")) {
         Some(output) if major_version(&output) >= Some(NODE_NEEDED) => return Ok(()),
         Some(output) => format!("this is {output}"),
         None => "and no `node` is on PATH".to_owned(),
     };
-    Err(Failure::work(format!(
-        "Node {NODE_NEEDED} or later is needed, {problem}"
-    )))
+    bail!("Node {NODE_NEEDED} or later is needed, {problem}")
 }
 
 fn major_version(output: &str) -> Option<u32> {

@@ -1,17 +1,16 @@
 //! Installs the npm packages of `web/` from the lock file, without changing it.
 
-use crate::failure::Failure;
 use crate::process::{run_logged, stdout_of};
 use crate::project::Project;
-use std::fs;
+use anyhow::Result;
+use fs_err as fs;
 use std::process::Command;
 
 /// Runs `npm ci`, unless `node_modules` already matches the lock file and the Node version.
-pub(crate) fn install(project: &Project) -> Result<(), Failure> {
+pub(crate) fn install(project: &Project) -> Result<()> {
     let web = project.web();
     let lock_path = web.join("package-lock.json");
-    let lock = fs::read_to_string(&lock_path)
-        .map_err(|error| Failure::work(format!("cannot read web/package-lock.json: {error}")))?;
+    let lock = fs::read_to_string(&lock_path)?;
     let node = stdout_of(Command::new("node").arg("--version")).unwrap_or_default();
     let wanted = format!("{node}\n{lock}");
     let stamp = web.join("node_modules").join(".installed-from");
@@ -34,6 +33,5 @@ pub(crate) fn install(project: &Project) -> Result<(), Failure> {
         &mut command,
         &project.scratch().join("npm.log"),
     )?;
-    fs::write(&stamp, wanted)
-        .map_err(|error| Failure::work(format!("cannot write {}: {error}", stamp.display())))
+    Ok(fs::write(&stamp, wanted)?)
 }

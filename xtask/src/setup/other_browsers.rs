@@ -1,8 +1,8 @@
 //! Installs Firefox and WebKitGTK, which `web/e2e/browsers/launchers.mjs` finds on PATH.
 
 use super::apt;
-use crate::failure::Failure;
 use crate::project::Project;
+use anyhow::Result;
 use std::env;
 
 /// Each Debian package, and the programs of which one makes it unnecessary.
@@ -14,7 +14,7 @@ const PACKAGES: [(&str, &[&str]); 4] = [
 ];
 
 /// Where it may not install them, their tests are skipped, and name the packages.
-pub(super) fn install(project: &Project) -> Result<(), Failure> {
+pub(super) fn install(project: &Project) -> Result<()> {
     let path = env::var_os("PATH").unwrap_or_default();
     let is_on_path =
         |program: &&str| env::split_paths(&path).any(|folder| folder.join(program).is_file());

@@ -2,9 +2,9 @@
 
 use crate::cache;
 use crate::cargo;
-use crate::failure::Failure;
 use crate::process::{run_logged, stdout_of};
 use crate::project::Project;
+use anyhow::Result;
 use std::env;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -32,7 +32,7 @@ impl Tool<'_> {
     }
 
     /// Returns the program in the cache folder, compiling it on first use.
-    pub(crate) fn install(&self, project: &Project) -> Result<PathBuf, Failure> {
+    pub(crate) fn install(&self, project: &Project) -> Result<PathBuf> {
         let program = Path::new("bin")
             .join(self.program)
             .with_extension(env::consts::EXE_EXTENSION);
@@ -45,7 +45,7 @@ impl Tool<'_> {
         Ok(home.join(program))
     }
 
-    fn compile(&self, project: &Project, scratch: &Path) -> Result<PathBuf, Failure> {
+    fn compile(&self, project: &Project, scratch: &Path) -> Result<PathBuf> {
         let Self {
             program, version, ..
         } = self;

@@ -1,12 +1,11 @@
 //! Records what `dist/` was built from, so that the tests build only what is out of date.
 
 use super::Profile;
-use crate::failure::Failure;
-use crate::files::{self, io_failure};
 use crate::listing;
 use crate::project::Project;
+use anyhow::Result;
+use fs_err as fs;
 use std::env;
-use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::PathBuf;
 
@@ -66,7 +65,7 @@ pub(super) struct Stamp {
 }
 
 impl Stamp {
-    pub(super) fn take(project: &Project, part: Part) -> Result<Self, Failure> {
+    pub(super) fn take(project: &Project, part: Part) -> Result<Self> {
         let mut paths = listing::files(project.root())?;
         paths.retain(|path| part.is_built_from(path));
         paths.sort();
@@ -87,11 +86,9 @@ impl Stamp {
         fs::read_to_string(self.path(project)).is_ok_and(|text| text == self.text(project, profile))
     }
 
-    pub(super) fn record(&self, project: &Project, profile: Profile) -> Result<(), Failure> {
-        files::create_dir(&project.scratch())?;
-        let path = self.path(project);
-        fs::write(&path, self.text(project, profile))
-            .map_err(|error| io_failure("write", &path, &error))
+    pub(super) fn record(&self, project: &Project, profile: Profile) -> Result<()> {
+        fs::create_dir_all(project.scratch())?;
+        Ok(fs::write(self.path(project), self.text(project, profile))?)
     }
 
     fn text(&self, project: &Project, profile: Profile) -> String {

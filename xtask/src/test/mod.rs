@@ -10,12 +10,13 @@ mod schedule;
 pub(crate) mod soak;
 mod steps;
 
-use crate::arguments::Arguments;
-use crate::failure::Failure;
+use crate::arguments::usage_error;
 use crate::process::{format_duration, run_captured};
 use crate::project::Project;
 use crate::setup::{self, Needs};
 use crate::tally::Tally;
+use anyhow::{Context, Result, bail, ensure};
+use lexopt::{Arg::Long, Arg::Value, Parser, ValueExt};
 use report::{Ending, Entry, Skips};
 use std::env;
 use std::process::Command;
@@ -66,27 +67,32 @@ No test is retried. The last line is `N passed, N failed, N skipped`.
   --strict     fail if a test is skipped that .ci/allowed-skips does not list. In a copy from a
                template or a ZIP, the tests that need the git history may be skipped too";
 
-/// Runs one step on behalf of a parent process, which captures its output.
-const CHILD_FLAG: &str = "--child";
-
-pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Failure> {
-    if let Some(name) = arguments.value("--only")? {
-        if name.trim().is_empty() {
-            return Err(arguments.usage_error("--only takes a part of a test's name"));
+pub(crate) fn run(project: &Project, mut parser: Parser) -> Result<()> {
+    let (mut is_child, mut is_strict) = (false, false);
+    let (mut only, mut names) = (None, Vec::new());
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("only") => only = Some(parser.value()?.string()?),
+            Long("strict") => is_strict = true,
+            // Runs one step on behalf of a parent process, which captures its output.
+            Long("child") => is_child = true,
+            Value(name) => names.push(name.string()?),
+            _ => bail!(argument.unexpected()),
         }
-        arguments.finish()?;
+    }
+    if let Some(name) = only {
+        if name.trim().is_empty() {
+            return Err(usage_error("--only takes a part of a test's name"));
+        }
+        if is_strict || !names.is_empty() {
+            return Err(usage_error("--only takes neither steps nor --strict"));
+        }
         let tally = only::run(project, name.trim())?;
         println!("{tally}");
-        return match tally.failed {
-            0 => Ok(()),
-            _ => Err(Failure::work(format!("failed: {name}"))),
-        };
+        ensure!(tally.failed == 0, "failed: {name}");
+        return Ok(());
     }
-    let is_child = arguments.flag(CHILD_FLAG);
-    let is_strict = arguments.flag("--strict");
-    let names = arguments.positionals();
-    let steps = select_steps(&names, &arguments)?;
-    arguments.finish()?;
+    let steps = select_steps(&names)?;
     if is_child {
         println!("{}", tally_or_failure(run_in_process(steps[0], project)));
         return Ok(());
@@ -94,11 +100,7 @@ pub(crate) fn run(project: &Project, mut arguments: Arguments) -> Result<(), Fai
     run_and_report(&steps, project, is_strict)
 }
 
-fn run_and_report(
-    steps: &[&'static Step],
-    project: &Project,
-    is_strict: bool,
-) -> Result<(), Failure> {
+fn run_and_report(steps: &[&'static Step], project: &Project, is_strict: bool) -> Result<()> {
     let commit = soak::clean_commit(project);
     let skips = match is_strict {
         true if history::is_absent(project) => Skips::ListedOrNoHistory,
@@ -111,10 +113,10 @@ fn run_and_report(
     report::print(&entries, started.elapsed(), skips)
 }
 
-fn select_steps(names: &[String], arguments: &Arguments) -> Result<Vec<&'static Step>, Failure> {
+fn select_steps(names: &[String]) -> Result<Vec<&'static Step>> {
     for name in names {
         if !STEPS.iter().any(|step| step.is_selected_by(name)) {
-            return Err(arguments.usage_error(&format!("unknown step `{name}`")));
+            return Err(usage_error(format!("unknown step `{name}`")));
         }
     }
     let is_chosen = |step: &&Step| match names {
@@ -131,8 +133,11 @@ fn run_all(steps: &[&'static Step], project: &Project, started: Instant) -> Vec<
     let set_up = |needs| match setup::prepare(project, needs) {
         Ok(_) => (Tally::default(), Ending::Ran),
         Err(failure) => {
-            println!("{failure}");
-            (Tally::ONE_FAILED, Ending::SetupFailed(failure))
+            println!("{failure:#}");
+            (
+                Tally::ONE_FAILED,
+                Ending::SetupFailed(format!("{failure:#}")),
+            )
         }
     };
     run_steps(steps, started, |step| {
@@ -204,11 +209,10 @@ fn run_in_child(step: &Step, project: &Project) -> Outcome {
     let log = project.scratch().join(format!("test-{name}.log"));
     println!("-- {name} started, logging to {}", log.display());
     let started = Instant::now();
-    let program = env::current_exe()
-        .map_err(|error| Failure::work(format!("cannot start {name}: {error}")))?;
+    let program = env::current_exe().with_context(|| format!("cannot start {name}"))?;
     let (output, status) = run_captured(
         name,
-        Command::new(program).args(["test", CHILD_FLAG, name]),
+        Command::new(program).args(["test", "--child", name]),
         &log,
         Duration::MAX,
     )?;
@@ -217,13 +221,13 @@ fn run_in_child(step: &Step, project: &Project) -> Outcome {
         format_duration(started.elapsed())
     );
     status?;
-    Tally::parse_summary(&output).ok_or_else(|| Failure::work(format!("{name} reported no result")))
+    Tally::parse_summary(&output).with_context(|| format!("{name} reported no result"))
 }
 
 /// Prints a failure, and counts it as one failed test.
 fn tally_or_failure(outcome: Outcome) -> Tally {
     outcome.unwrap_or_else(|failure| {
-        println!("{failure}");
+        println!("{failure:#}");
         Tally::ONE_FAILED
     })
 }
@@ -234,25 +238,24 @@ mod tests {
 
     #[test]
     fn steps_run_in_table_order_and_unknown_names_are_rejected() {
-        let arguments = Arguments::new("test", Vec::new());
         let names = ["browser", "build", "format"].map(str::to_owned);
-        let steps = select_steps(&names, &arguments).expect("all are steps");
+        let steps = select_steps(&names).expect("all are steps");
         assert_eq!(
             steps.iter().map(|step| step.name).collect::<Vec<_>>(),
             ["format", "site", "epochs", "cli", "journeys", "page"]
         );
-        assert!(select_steps(&["brwoser".to_owned()], &arguments).is_err());
+        assert!(select_steps(&["brwoser".to_owned()]).is_err());
     }
 
     fn selected(names: &str) -> Vec<&'static str> {
         let names: Vec<String> = names.split_whitespace().map(str::to_owned).collect();
-        let steps = select_steps(&names, &Arguments::new("test", Vec::new()));
+        let steps = select_steps(&names);
         Vec::from_iter(steps.expect("all are steps").iter().map(|step| step.name))
     }
 
     /// Runs the default tier, in which only the step `broken` fails. Returns the report's error.
     fn error_with_broken(broken: &str) -> String {
-        let steps = select_steps(&[], &Arguments::new("test", Vec::new())).expect("the default");
+        let steps = select_steps(&[]).expect("the default");
         let entries = run_steps(&steps, Instant::now(), |step| match step.name == broken {
             true => (Tally::ONE_FAILED, Ending::Ran),
             false => (Tally::ONE_PASSED, Ending::Ran),

@@ -3,12 +3,12 @@
 use super::node_tests::check_tally;
 use super::steps::Outcome;
 use crate::cargo;
-use crate::failure::Failure;
 use crate::process::{run, run_reading};
 use crate::program;
 use crate::project::Project;
 use crate::setup::ToolPaths;
 use crate::tally::Tally;
+use anyhow::Result;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -87,7 +87,7 @@ pub(super) fn in_shell(project: &Project, shell: &Path) -> Outcome {
 }
 
 /// Builds the CLI, and returns its path.
-pub(super) fn build_cli(project: &Project) -> Result<PathBuf, Failure> {
+pub(super) fn build_cli(project: &Project) -> Result<PathBuf> {
     // An example brings in the features of the dev-dependencies, so the tests reuse this build.
     let targets = ["--bin=workload-fuzz", "--example=crash_primary"];
     run("building the CLI", cargo_in(project, "build").args(targets))?;

@@ -2,14 +2,14 @@
 
 use super::schedule;
 use super::steps::Outcome;
-use crate::failure::Failure;
 use crate::files;
 use crate::process::{format_duration, run_captured};
 use crate::project::Project;
 use crate::setup::ToolPaths;
 use crate::tally::Tally;
+use anyhow::{Result, anyhow};
+use fs_err as fs;
 use std::cmp::Reverse;
-use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
@@ -187,16 +187,16 @@ fn run_file(project: &Project, mut command: Command, file: &Path, limit: Duratio
 }
 
 /// Fails if the runner failed without counting a failed test, or ran no test at all.
-pub(crate) fn check_tally(outcome: Result<(), Failure>, tally: Tally) -> Result<Tally, Failure> {
+pub(crate) fn check_tally(outcome: Result<()>, tally: Tally) -> Result<Tally> {
     match outcome {
         Err(failure) if tally.failed == 0 => Err(failure),
-        Ok(()) if tally.passed + tally.failed == 0 => Err(Failure::work("no test ran")),
+        Ok(()) if tally.passed + tally.failed == 0 => Err(anyhow!("no test ran")),
         Ok(()) | Err(_) => Ok(tally),
     }
 }
 
 /// Returns the test files below `folder`. Paths are relative to the repository.
-fn test_files(project: &Project, folder: &Path) -> Result<Vec<PathBuf>, Failure> {
+fn test_files(project: &Project, folder: &Path) -> Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     for name in files::names(&project.root().join(folder))? {
         let path = folder.join(&name);
@@ -229,10 +229,10 @@ mod tests {
 
     #[test]
     fn a_failed_run_without_a_failed_test_is_a_failure() {
-        let crashed = check_tally(Err(Failure::work("it crashed")), Tally::ONE_PASSED);
-        assert_eq!(crashed, Err(Failure::work("it crashed")));
-        let failed = check_tally(Err(Failure::work("a test failed")), Tally::ONE_FAILED);
-        assert_eq!(failed, Ok(Tally::ONE_FAILED));
+        let crashed = check_tally(Err(anyhow!("it crashed")), Tally::ONE_PASSED);
+        assert_eq!(crashed.unwrap_err().to_string(), "it crashed");
+        let failed = check_tally(Err(anyhow!("a test failed")), Tally::ONE_FAILED);
+        assert_eq!(failed.unwrap(), Tally::ONE_FAILED);
         assert!(check_tally(Ok(()), Tally::default()).is_err());
     }
 }

@@ -4,13 +4,13 @@ use super::native_tests::{self, SOAK_TESTS};
 use super::node_tests::{self, Suite};
 use super::steps::Outcome;
 use super::tally_or_failure;
-use crate::failure::Failure;
+use crate::arguments::usage_error;
 use crate::listing;
 use crate::project::Project;
 use crate::setup::{self, Needs};
 use crate::site::{self, Profile};
 use crate::tally::Tally;
-use std::fs;
+use fs_err as fs;
 use std::path::Path;
 
 /// A JavaScript test that runs the CLI reads its path from this variable.
@@ -39,9 +39,7 @@ pub(super) fn run(project: &Project, name: &str) -> Outcome {
         }
     }
     if found.is_empty() {
-        return Err(Failure::usage(format!(
-            "no test has `{name}` in its name; see `cargo xtask test --help`"
-        )));
+        return Err(usage_error(format!("no test has `{name}` in its name")));
     }
     let filter: &[&str] = if name.contains(SOAK_TESTS) {
         &[name, "--include-ignored"]

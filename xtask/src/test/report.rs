@@ -2,9 +2,9 @@
 
 use super::history;
 use super::steps::Step;
-use crate::failure::Failure;
 use crate::process::format_duration;
 use crate::tally::Tally;
+use anyhow::{Result, bail};
 use std::time::Duration;
 
 #[derive(Debug, PartialEq, Eq)]
@@ -12,7 +12,7 @@ pub(super) enum Ending {
     Ran,
     /// It did not run, because a step that it needs failed.
     Blocked,
-    SetupFailed(Failure),
+    SetupFailed(String),
 }
 
 /// The result of one step.
@@ -48,7 +48,7 @@ impl Skips {
 }
 
 /// Prints the summary, and fails if a step did, or if a skip is not allowed.
-pub(super) fn print(entries: &[Entry], elapsed: Duration, skips: Skips) -> Result<(), Failure> {
+pub(super) fn print(entries: &[Entry], elapsed: Duration, skips: Skips) -> Result<()> {
     println!(
         "\n== report\n{:<14} {:>12} {:>12}   passed   failed  skipped",
         "step", "start", "duration"
@@ -80,7 +80,7 @@ pub(super) fn print(entries: &[Entry], elapsed: Duration, skips: Skips) -> Resul
     if total.failed == 0 {
         return Ok(());
     }
-    Err(Failure::work(explain_failure(entries)))
+    bail!(explain_failure(entries))
 }
 
 /// Names the steps that failed or did not run. It repeats a set-up error, which has scrolled away.
@@ -154,8 +154,8 @@ mod tests {
             print(&entries, Duration::ZERO, skips)
         };
         let listed = ALLOWED_SKIPS.lines().last().expect("a name");
-        assert_eq!(report(listed, Skips::Listed), Ok(()));
-        assert_eq!(report("epoch 4", Skips::Any), Ok(()));
+        assert!(report(listed, Skips::Listed).is_ok());
+        assert!(report("epoch 4", Skips::Any).is_ok());
         for unlisted in ["epoch 4", &format!("{listed} too"), ""] {
             for skips in [Skips::Listed, Skips::ListedOrNoHistory] {
                 assert!(report(unlisted, skips).is_err(), "{unlisted}");
@@ -167,7 +167,7 @@ mod tests {
     fn only_a_copy_without_the_history_may_skip_the_tests_that_need_it() {
         let entries = [entry("epochs", history::skip("epoch 4", "a reason"))];
         let report = |skips| print(&entries, Duration::ZERO, skips);
-        assert_eq!(report(Skips::ListedOrNoHistory), Ok(()));
+        assert!(report(Skips::ListedOrNoHistory).is_ok());
         assert!(report(Skips::Listed).is_err());
     }
 

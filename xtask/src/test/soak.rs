@@ -3,12 +3,13 @@
 use super::history;
 use super::report::{self, Entry, Skips};
 use super::steps::{STEPS, Step};
-use crate::arguments::Arguments;
-use crate::failure::Failure;
-use crate::files::{self, io_failure};
+use crate::arguments::expect_end;
+use crate::files;
 use crate::process::stdout_of;
 use crate::project::Project;
-use std::fs;
+use anyhow::{Result, bail};
+use fs_err as fs;
+use lexopt::Parser;
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -33,17 +34,17 @@ names them. `cargo xtask test STEP` runs one step.
   epochs          build the sites of all earlier epochs
   hosting         those sites, the site generators, Trunk, and the npm package built from a git URL";
 
-pub(crate) fn run(project: &Project, arguments: Arguments) -> Result<(), Failure> {
-    arguments.finish()?;
+pub(crate) fn run(project: &Project, parser: Parser) -> Result<()> {
+    expect_end(parser)?;
     super::run_and_report(&steps(), project, true)
 }
 
 /// Runs the soak, unless it has already passed on this commit and no file has changed.
-pub(crate) fn require(project: &Project) -> Result<(), Failure> {
+pub(crate) fn require(project: &Project) -> Result<()> {
     if history::is_absent(project) {
-        return Err(Failure::work(
-            "a release needs the git history of the earlier ones: build it in a fork or a `git clone`",
-        ));
+        bail!(
+            "a release needs the git history of the earlier ones: build it in a fork or a `git clone`"
+        );
     }
     let passed = fs::read_to_string(record_path(project)).ok();
     if passed.is_some() && passed == clean_commit(project) {
@@ -75,11 +76,7 @@ pub(super) fn clean_commit(project: &Project) -> Option<String> {
 }
 
 /// Records the result of a run that started on `commit`, if it included the whole soak.
-pub(super) fn record(
-    project: &Project,
-    commit: Option<String>,
-    entries: &[Entry],
-) -> Result<(), Failure> {
+pub(super) fn record(project: &Project, commit: Option<String>, entries: &[Entry]) -> Result<()> {
     let ran = |step: &&Step| entries.iter().any(|entry| entry.step.name == step.name);
     if !steps().iter().all(ran) {
         return Ok(());
@@ -88,7 +85,7 @@ pub(super) fn record(
     files::remove(&path)?;
     match commit.filter(|it| clean_commit(project).as_ref() == Some(it)) {
         Some(commit) if report::total(entries, Skips::Listed).failed == 0 => {
-            fs::write(&path, commit).map_err(|error| io_failure("write", &path, &error))
+            Ok(fs::write(&path, commit)?)
         }
         _ => Ok(()),
     }

@@ -6,7 +6,6 @@ use super::portability;
 use crate::cargo;
 use crate::counts;
 use crate::epochs;
-use crate::failure::Failure;
 use crate::files;
 use crate::process::{run, stdout_of};
 use crate::program;
@@ -17,10 +16,11 @@ use crate::table;
 use crate::tally::Tally;
 use crate::tidy;
 use Tier::{Ci, Quick, Soak};
+use anyhow::{Result, bail};
 use std::process::Command;
 
 /// A step's test counts, or the error that kept it from running.
-pub(crate) type Outcome = Result<Tally, Failure>;
+pub(crate) type Outcome = Result<Tally>;
 
 /// Which command runs a step. `ci` includes `quick`, and the soak only the builds that it needs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -274,7 +274,7 @@ fn check_types(project: &Project, _: &ToolPaths) -> Outcome {
         match run("the type check", command.current_dir(project.web())) {
             Ok(()) => tally += Tally::ONE_PASSED,
             Err(failure) => {
-                println!("{failure}");
+                println!("{failure:#}");
                 tally += Tally::ONE_FAILED;
             }
         }
@@ -322,9 +322,7 @@ fn install_cli(project: &Project, _: &ToolPaths) -> Outcome {
             .map(str::to_owned)
     });
     if found.is_none() || found != expected {
-        return Err(Failure::work(format!(
-            "the installed workload-fuzz printed {found:?}, expected {expected:?}"
-        )));
+        bail!("the installed workload-fuzz printed {found:?}, expected {expected:?}");
     }
     Ok(Tally::ONE_PASSED)
 }

@@ -11,13 +11,14 @@ mod specification;
 #[cfg(test)]
 mod tests;
 
-use crate::arguments::Arguments;
-use crate::failure::Failure;
+use crate::arguments::expect_end;
 use crate::listing;
 use crate::project::Project;
+use anyhow::{Result, bail};
+use fs_err as fs;
+use lexopt::Parser;
 use rules::Source;
 use std::fmt;
-use std::fs;
 
 pub(crate) const HELP: &str = "\
 cargo xtask tidy
@@ -49,18 +50,17 @@ impl fmt::Display for Finding {
     }
 }
 
-pub(crate) fn run(project: &Project, arguments: Arguments) -> Result<(), Failure> {
-    arguments.finish()?;
+pub(crate) fn run(project: &Project, parser: Parser) -> Result<()> {
+    expect_end(parser)?;
     let files = check(project)?;
     println!("tidy: {files} files, no findings");
     Ok(())
 }
 
 /// Checks the whole repo and returns how many files it looked at.
-pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
+pub(crate) fn check(project: &Project) -> Result<usize> {
     let paths = listing::files(project.root())?;
-    let protocol = fs::read_to_string(project.root().join(citations::PAGE))
-        .map_err(|error| Failure::work(format!("cannot read {}: {error}", citations::PAGE)))?;
+    let protocol = fs::read_to_string(project.root().join(citations::PAGE))?;
     let sections = citations::sections(&protocol);
     let mut findings = layout::check_folder_sizes(&paths);
     let mut texts = Vec::new();
@@ -69,7 +69,7 @@ pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
             Ok(bytes) => bytes,
             // Deleted, but still in git's index.
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => continue,
-            Err(error) => return Err(Failure::work(format!("cannot read {path}: {error}"))),
+            Err(error) => return Err(error.into()),
         };
         findings.extend(rules::check_size(path, bytes.len()));
         if let Ok(text) = String::from_utf8(bytes) {
@@ -87,9 +87,5 @@ pub(crate) fn check(project: &Project) -> Result<usize, Failure> {
         return Ok(paths.len());
     }
     let lines: Vec<String> = findings.iter().map(ToString::to_string).collect();
-    Err(Failure::work(format!(
-        "tidy has {} findings\n{}",
-        lines.len(),
-        lines.join("\n")
-    )))
+    bail!("tidy has {} findings\n{}", lines.len(), lines.join("\n"))
 }
