@@ -52,6 +52,7 @@ fn walk(root: &Path, folder: &str, ignored: &str) -> Result<Vec<String>> {
 }
 
 /// Supports the patterns of this repository's `.gitignore`, which have at most one `*`.
+/// The `ignore` crate takes three times as long to compile as xtask itself.
 fn matches(pattern: &str, text: &str) -> bool {
     let Some((start, end)) = pattern.split_once('*') else {
         return pattern == text;

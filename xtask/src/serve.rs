@@ -46,7 +46,7 @@ pub(crate) fn run(project: &Project, mut parser: Parser) -> Result<()> {
         ..Needs::PAGE
     };
     let tools = setup::prepare(project, needs)?;
-    let watch = is_watching.then(|| Watch::start(project));
+    let watch = is_watching.then(|| Watch::start(project.root()));
     site::build(project, &tools, profile)?;
     let server = Server::start(project, &tools, port)?;
     if let Some(notice) = server.notice() {
