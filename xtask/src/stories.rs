@@ -6,7 +6,7 @@ use crate::project::Project;
 use crate::setup::{self, Needs};
 use crate::site::{self, Profile};
 use crate::table;
-use anyhow::{Result, bail};
+use anyhow::{Result, ensure};
 use lexopt::Parser;
 
 pub(crate) const HELP: &str = "\
@@ -24,9 +24,6 @@ pub(crate) fn run(project: &Project, parser: Parser) -> Result<()> {
     site::build(project, &tools, Profile::Release)?;
     let cli = program::build_current(project)?;
     let tally = table::compare(project, &tools, &cli, "story", &[])?;
-    if tally.failed == 0 {
-        Ok(())
-    } else {
-        bail!("{} stories failed", tally.failed)
-    }
+    ensure!(tally.failed == 0, "{} stories failed", tally.failed);
+    Ok(())
 }

@@ -20,11 +20,10 @@ const HEADLESS_PACKAGE: &str = "chromium-headless-shell";
 pub(crate) fn find_or_install(project: &Project) -> Result<PathBuf> {
     if let Some(named) = env::var_os(VARIABLE).filter(|value| !value.is_empty()) {
         let path = PathBuf::from(named);
-        return if path.is_file() {
-            Ok(path)
-        } else {
-            bail!("{VARIABLE} names no file: {}", path.display())
-        };
+        if !path.is_file() {
+            bail!("{VARIABLE} names no file: {}", path.display());
+        }
+        return Ok(path);
     }
     if let Some(found) = find() {
         return Ok(found);
