@@ -11,11 +11,10 @@ use crate::files;
 use crate::process::{self, stdout_of};
 use crate::program;
 use crate::project::Project;
-use crate::setup::bindgen;
+use crate::setup::{bindgen, conda};
 use crate::site::{EMBEDS_ZIP, EPOCHS};
 use crate::tally::Tally;
 use crate::test::history;
-use crate::trunk;
 use anyhow::{Context, Result, bail};
 use fs_err as fs;
 use std::env;
@@ -44,6 +43,9 @@ const QUICK_PROFILE: [(&str, &str); 3] = [
     ("CARGO_PROFILE_WASM_LTO", "off"),
     ("CARGO_PROFILE_WASM_OPT_LEVEL", "1"),
 ];
+
+/// The `Trunk.toml` of epoch 1 rejects later versions.
+const EPOCH_1_TRUNK: &str = "0.21.14";
 
 /// This copy of the source lacks an epoch's commit. The message says how to fetch it.
 #[derive(Debug)]
@@ -167,7 +169,9 @@ fn build(project: &Project, epoch: &Epoch, source: &Path, kind: Build) -> Result
             .parent()
             .filter(|it| it.is_dir())
             .map(Path::to_owned),
-        (number == 1).then(|| trunk::prebuilt(project)).flatten(),
+        (number == 1)
+            .then(|| conda::install(project, "trunk", EPOCH_1_TRUNK))
+            .flatten(),
     ];
     let inherited = env::var_os("PATH").unwrap_or_default();
     let paths = folders.into_iter().flatten();

@@ -24,7 +24,9 @@ pub(crate) const VARIABLE: &str = "VSR_TRUNK";
 const TRUNK: Tool<'static> = Tool {
     package: "trunk",
     program: "trunk",
-    version: "0.21.14",
+    version: "0.22.1",
+    // Trunk does not compile without a TLS library.
+    features: "rustls",
 };
 
 pub(crate) fn hook(project: &Project, parser: Parser) -> Result<()> {
@@ -46,15 +48,12 @@ pub(crate) fn hook(project: &Project, parser: Parser) -> Result<()> {
     epochs::publish_all(project, &stage, kind).map(drop)
 }
 
-/// Returns the folder of a prebuilt Trunk from conda-forge, if a conda client is available.
-pub(crate) fn prebuilt(project: &Project) -> Option<PathBuf> {
-    conda::install(project, TRUNK.package, TRUNK.version)
-}
-
 /// Finds Trunk on PATH, or installs it into the cache folder.
 pub(crate) fn find_or_install(project: &Project) -> Result<PathBuf> {
     TRUNK
         .on_path()
-        .or_else(|| Some(prebuilt(project)?.join(TRUNK.program)))
+        .or_else(|| {
+            Some(conda::install(project, TRUNK.package, TRUNK.version)?.join(TRUNK.program))
+        })
         .map_or_else(|| TRUNK.install(project), Ok)
 }

@@ -22,8 +22,7 @@ after(() => rm(scratch, { recursive: true }));
 /** Other tests read dist/ meanwhile, so Trunk gets an output folder of its own. */
 async function outputFolder() {
   const folder = await mkdtemp(join(scratch, "site-"));
-  // Trunk rejects NO_COLOR=1, the usual value.
-  return { folder, env: { ...process.env, NO_COLOR: "true", TRUNK_BUILD_DIST: folder, VSR_TEST_EPOCHS: "quick" } };
+  return { folder, env: { ...process.env, NO_COLOR: "1", TRUNK_BUILD_DIST: folder, VSR_TEST_EPOCHS: "quick" } };
 }
 
 async function verifyGoldenUrl(page, url) {
@@ -57,7 +56,7 @@ test("the hook in Trunk.toml builds the site into Trunk's staging folder", async
 soakTest("`trunk build --release` builds the whole site, and a golden URL verifies on it", async (t) => {
   const { folder, env } = await outputFolder();
   await promisify(execFile)(trunk, ["build", "--release"], { cwd: root, env });
-  await assertSameAsDist(folder, () => true);
+  await assertSameAsDist(folder, (path) => path !== ".trunk-lock");
   const site = await openSite({ root: folder });
   t.after(site.close);
   const { page, close } = await site.open();

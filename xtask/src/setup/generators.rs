@@ -15,6 +15,7 @@ const MDBOOK: Tool<'static> = Tool {
     package: "mdbook",
     program: "mdbook",
     version: "0.5.2",
+    features: "",
 };
 
 /// Returns the folders of the programs that are not on PATH. Without a conda client, mdBook is

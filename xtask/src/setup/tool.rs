@@ -23,6 +23,8 @@ pub(crate) struct Tool<'a> {
     pub(crate) package: &'a str,
     pub(crate) program: &'a str,
     pub(crate) version: &'a str,
+    /// Comma-separated. The default features are off.
+    pub(crate) features: &'a str,
 }
 
 impl Tool<'_> {
@@ -55,6 +57,7 @@ impl Tool<'_> {
         let mut command = cargo::isolated(scratch);
         command.args(["install", self.package, "--bin", program]);
         command.args(["--no-default-features", "--version", &format!("={version}")]);
+        command.args(["--features", self.features]);
         command.args(["--locked", "--root"]).arg(&home);
         command.envs(FAST_PROFILE);
         command.env("CARGO_TARGET_DIR", scratch.join("target"));
