@@ -36,11 +36,11 @@ jobs:
         with:
           # Needed only to build an epoch that the live site serves without a list of files, or behind a login.
           fetch-depth: 0
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       # This only saves time. The live site decides which epochs are published.
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: ~/.cache/vsr-playground
           key: vsr-playground-site-${{ hashFiles('Cargo.lock', 'engine/epochs.txt', 'xtask/src/epochs/*') }}

@@ -24,7 +24,7 @@ jobs:
         with:
           # Earlier epochs are built from their own commits.
           fetch-depth: 0
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - name: Check that the tag names this version

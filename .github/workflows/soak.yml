@@ -17,10 +17,10 @@ jobs:
         with:
           # Earlier epochs are built from their own commits. A copy from a template lacks those, and skips their tests.
           fetch-depth: 0
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: ~/.cache/vsr-playground
           key: vsr-playground-soak-${{ hashFiles('Cargo.lock', 'engine/epochs.txt', 'xtask/src/epochs/*') }}

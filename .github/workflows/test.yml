@@ -40,12 +40,12 @@ jobs:
         with:
           # Earlier epochs are built from their own commits.
           fetch-depth: 0
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
           cache-dependency-path: web/package-lock.json
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           # Tools, earlier epochs and compiled dependencies. The workspace's own crates compile again.
           path: |
