@@ -306,7 +306,7 @@ soakTest("VitePress renders on the server, and plays a post from Share and the a
   });
 });
 
-const REACT = { react: "19.3.1", "react-dom": "19.3.1", "@types/react": "19.3.4" };
+const REACT = { react: "19.3.1", "react-dom": "19.3.1", "@types/react": "19.3.5" };
 const REACT_APP = {
   "public/index.html": '<!doctype html><main></main><script type="module" src="main.js"></script>',
   "src/main.jsx":
@@ -380,7 +380,7 @@ soakTest("MkDocs plays the author's story, in every documented form", needsPytho
 
 soakTest("Material for MkDocs plays the author's story, in every documented form", needsPython, () =>
   checkMkDocs(
-    `${MKDOCS} mkdocs-material==9.8.3`,
+    `${MKDOCS} mkdocs-material==9.8.4`,
     "theme: { name: material, font: false, features: [content.code.copy] }\nmarkdown_extensions: [pymdownx.superfences]\n",
   ),
 );
