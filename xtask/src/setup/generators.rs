@@ -14,7 +14,7 @@ const NGINX_VERSION: &str = "1.31.1";
 const MDBOOK: Tool<'static> = Tool {
     package: "mdbook",
     program: "mdbook",
-    version: "0.5.2",
+    version: "0.5.4",
     features: "",
 };
 
