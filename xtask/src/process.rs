@@ -96,7 +96,7 @@ fn poll(what: &str, child: &mut Child) -> Result<Option<ExitStatus>> {
 }
 
 /// Runs `command` with its output in `log`. Prints progress, and the end of the log on failure.
-pub(crate) fn run_logged(what: &str, command: &mut Command, log: &Path) -> Result<Duration> {
+pub(crate) fn run_logged(what: &str, command: &mut Command, log: &Path) -> Result<()> {
     let started = Instant::now();
     eprintln!("{what} ...");
     let mut child = spawn_logged(what, command, log)?;
@@ -117,7 +117,7 @@ pub(crate) fn run_logged(what: &str, command: &mut Command, log: &Path) -> Resul
     };
     if status.success() {
         eprintln!("{what}: done in {}", format_duration(started.elapsed()));
-        return Ok(started.elapsed());
+        return Ok(());
     }
     bail!(
         "{what} failed ({status}): {}\n{}\n(the whole log: {})",

@@ -14,7 +14,7 @@ pub(super) fn is_allowed() -> bool {
 
 pub(super) fn update(project: &Project) -> Result<()> {
     let log = project.scratch().join("apt-update.log");
-    run_logged("updating apt's lists", apt_get().arg("update"), &log).map(drop)
+    run_logged("updating apt's lists", apt_get().arg("update"), &log)
 }
 
 pub(super) fn has(package: &str) -> bool {
@@ -30,7 +30,6 @@ pub(super) fn install(project: &Project, what: &str, packages: &[&str]) -> Resul
         command.args(packages),
         &log,
     )
-    .map(drop)
 }
 
 fn apt_get() -> Command {

@@ -176,7 +176,7 @@ pub(crate) fn install_target(project: &Project, target: &str) -> Result<()> {
         .args(["target", "add", target])
         .current_dir(project.root());
     let log = project.scratch().join("rustup.log");
-    process::run_logged(&format!("adding the target {target}"), &mut command, &log).map(|_| ())
+    process::run_logged(&format!("adding the target {target}"), &mut command, &log)
 }
 
 /// Installs the toolchain that `rust-toolchain.toml` in `sources` pins, if it is missing.
@@ -194,7 +194,7 @@ pub(crate) fn install_toolchain(project: &Project, sources: &Path) -> Result<()>
     let mut install = command("rustup");
     install.args(["toolchain", "install", "--no-self-update"]);
     let log = project.scratch().join("rustup-toolchain.log");
-    process::run_logged("installing that commit's Rust", &mut install, &log).map(|_| ())
+    process::run_logged("installing that commit's Rust", &mut install, &log)
 }
 
 /// The oldest major version of Node that the build and the tests support.
