@@ -6,36 +6,15 @@
  */
 
 import { once } from "node:events";
-import { createReadStream } from "node:fs";
-import { stat } from "node:fs/promises";
+import { existsSync } from "node:fs";
 import { createServer } from "node:http";
-import { basename, extname, join, normalize, relative, resolve, sep } from "node:path";
+import { basename, join, resolve, sep } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { createGzip } from "node:zlib";
 import { buildWith, epochsOnDemand } from "./epochs.mjs";
 
 /** Hyper-V reserves ports in blocks of 100, often several in a row. */
 const portAttempts = 2000;
-
-/** @type {Record<string, string>} */
-const mediaTypes = {
-  ".css": "text/css; charset=utf-8",
-  ".gif": "image/gif",
-  ".html": "text/html; charset=utf-8",
-  ".ico": "image/x-icon",
-  ".js": "text/javascript; charset=utf-8",
-  ".json": "application/json",
-  ".map": "application/json",
-  ".png": "image/png",
-  ".svg": "image/svg+xml",
-  ".txt": "text/plain; charset=utf-8",
-  ".wasm": "application/wasm",
-  ".woff2": "font/woff2",
-  ".xz": "application/x-xz",
-};
-
-const COMPRESSED = [".gif", ".png", ".woff2", ".xz"];
 
 /** The built site: the folder that `cargo xtask` builds into, unless `VSR_SITE` names another. */
 export const dist = process.env.VSR_SITE ? resolve(process.env.VSR_SITE) + sep : fileURLToPath(new URL("../../dist/", import.meta.url));
@@ -59,11 +38,18 @@ export const dist = process.env.VSR_SITE ? resolve(process.env.VSR_SITE) + sep :
  * @returns {Promise<{url: string, port: number, close: () => Promise<void>}>}
  */
 export async function serve({ root = dist, port = 0, bring = async () => null, compresses = false, headers = {}, delayMs = () => 0 } = {}) {
+  // `package.mjs` imports this module in a fresh clone, before the build has installed any package.
+  const [{ default: sirv }, { default: compression }] = await Promise.all([import("sirv"), import("@polka/compression")]);
+  // `dev` looks for a file at each request. Without `extensions`, /page would be rewritten to /page.html.
+  const files = sirv(root, { dev: true, extensions: [], setHeaders: setXzType });
+  const gzip = compression({ threshold: 0 });
   const server = createServer(async (request, response) => {
     const ms = delayMs();
     if (ms > 0) await sleep(ms);
-    response.setHeaders(new Map(Object.entries(headers)));
-    answer({ root, bring, compresses }, request, response).catch((error) => {
+    // What is being worked on must never be shown as it was.
+    response.setHeaders(new Map(Object.entries({ ...headers, "Cache-Control": "no-cache" })));
+    if (compresses) gzip(request, response);
+    answer({ root, bring, files }, request, response).catch((error) => {
       if (!response.headersSent) response.writeHead(500);
       response.end(String(error));
     });
@@ -100,45 +86,35 @@ async function listen(server, wanted) {
 }
 
 /**
- * @param {{root: string, bring: (path: string) => Promise<Refusal | null>, compresses: boolean}} site
+ * @param {{root: string, bring: (path: string) => Promise<Refusal | null>, files: import("sirv").RequestHandler}} site
  * @param {import("node:http").IncomingMessage} request
  * @param {import("node:http").ServerResponse} response
  */
-async function answer({ root, bring, compresses }, request, response) {
+async function answer({ root, bring, files }, request, response) {
   if (request.method !== "GET" && request.method !== "HEAD") {
     response.writeHead(405, { Allow: "GET, HEAD" }).end();
     return;
   }
-  const path = pathWithin(root, request.url ?? "/");
-  if (path === null) return refuse(response, notFound);
-  let file = await fileAt(path);
-  if (file === null) {
-    const refusal = await bring(relative(root, path).split(sep).join("/"));
-    file = refusal === null ? await fileAt(path) : null;
-    if (file === null) return refuse(response, refusal ?? notFound);
-  }
-  if (file.path !== path && !path.endsWith(sep)) {
-    // The page's addresses are relative to its folder.
-    const { search } = new URL(request.url ?? "/", "http://localhost");
-    response.writeHead(301, { Location: `./${encodeURIComponent(basename(path))}/${search}` }).end();
-    return;
-  }
-  const isGzipped = compresses && !COMPRESSED.includes(extname(file.path)) && acceptsGzip(request);
-  response.writeHead(200, {
-    "Content-Type": mediaTypes[extname(file.path)] ?? "application/octet-stream",
-    ...(isGzipped ? { "Content-Encoding": "gzip" } : { "Content-Length": file.bytes }),
-    ...(compresses && { Vary: "Accept-Encoding" }),
-    // What is being worked on must never be shown as it was.
-    "Cache-Control": "no-cache",
+  const { pathname, search } = new URL(`http://localhost${request.url}`);
+  request.url = pathname.endsWith("/") ? `${pathname}index.html` : pathname;
+  // sirv returns the result of its callback, which it calls where no file is.
+  await files(request, response, async () => {
+    const refusal = await bring(pathname.slice(1));
+    if (refusal) return refuse(response, refusal);
+    if (!pathname.endsWith("/") && existsSync(join(root, pathname, "index.html"))) {
+      // The page's addresses are relative to its folder.
+      response.writeHead(301, { Location: `./${basename(pathname)}/${search}` }).end();
+    } else files(request, response, () => refuse(response, notFound));
   });
-  if (request.method === "HEAD") response.end();
-  else if (isGzipped) createReadStream(file.path).pipe(createGzip()).pipe(response);
-  else createReadStream(file.path).pipe(response);
 }
 
-/** @param {import("node:http").IncomingMessage} request */
-function acceptsGzip({ headers }) {
-  return /\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))/i.test(String(headers["accept-encoding"]));
+/**
+ * sirv does not know this type, and a file without one would be gzipped again.
+ * @param {import("node:http").ServerResponse} response
+ * @param {string} path
+ */
+function setXzType(response, path) {
+  if (path.endsWith(".xz")) response.setHeader("Content-Type", "application/x-xz");
 }
 
 /** @type {Refusal} */
@@ -150,32 +126,6 @@ const notFound = { status: 404, text: "Not found" };
  */
 function refuse(response, { status, text, headers }) {
   response.writeHead(status, { "Content-Type": "text/plain; charset=utf-8", ...headers }).end(`${text}\n`);
-}
-
-/**
- * @param {string} root
- * @param {string} target
- * @returns {string | null} null for what cannot be read as an address, or lies outside `root`
- */
-function pathWithin(root, target) {
-  try {
-    const path = normalize(join(root, decodeURIComponent(new URL(target, "http://localhost").pathname)));
-    return path === normalize(root) || path.startsWith(normalize(root + sep)) ? path : null;
-  } catch {
-    return null;
-  }
-}
-
-/**
- * @param {string} path
- * @returns {Promise<{path: string, bytes: number} | null>}
- */
-async function fileAt(path) {
-  for (const candidate of [path, join(path, "index.html")]) {
-    const found = await stat(candidate).catch(() => null);
-    if (found?.isFile()) return { path: candidate, bytes: found.size };
-  }
-  return null;
 }
 
 /**

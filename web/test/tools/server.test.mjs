@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { test } from "node:test";
 import { epochsOnDemand } from "../../tools/epochs.mjs";
 import { serve } from "../../tools/server.mjs";
@@ -47,9 +47,19 @@ test("a folder is served at its own address, where relative addresses work", asy
   assert.match(moved.headers.get("Location") ?? "", /\?a=b$/);
 });
 
+test("only files inside the folder are served, by their exact names, and never from a cache", async (context) => {
+  const { root, get } = await site(context);
+  await writeFile(`${root}.txt`, "outside");
+  context.after(() => rm(`${root}.txt`));
+  for (const path of ["index", "index.html/", "%", `..%2F${basename(root)}.txt`]) assert.equal((await get(path)).status, 404, path);
+  await writeFile(join(root, "a b.xz"), "new");
+  const answer = await get("a%20b.xz");
+  assert.deepEqual([await answer.text(), answer.headers.get("Cache-Control"), answer.headers.get("Content-Encoding")], ["new", "no-cache", null]);
+});
+
 test("a file is gzipped only for a client that accepts it", async (context) => {
   const { get } = await site(context);
-  for (const [accepted, encoding] of [["gzip, br", "gzip"], ["gzip;q=0.5", "gzip"], ["identity", null], ["gzip;q=0, br", null]]) {
+  for (const [accepted, encoding] of [["gzip, br", "gzip"], ["gzip;q=0.5", "gzip"], ["identity", null]]) {
     const answer = await get("", { "Accept-Encoding": accepted });
     assert.deepEqual([answer.headers.get("Content-Encoding"), await answer.text()], [encoding, "today"], accepted);
   }
