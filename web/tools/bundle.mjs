@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { build } from "esbuild";
+import { build, transformSync } from "esbuild";
 
 /** @import { Plugin } from "esbuild" */
 /** @typedef {{ isRelease: boolean, define: Record<string, string> }} Options */
@@ -56,18 +56,25 @@ const oneMainChunk = {
 const compactStyles = {
   name: "compact-styles",
   setup(plugin) {
-    const compact = (/** @type {string} */ styles) =>
-      styles
-        .replace(/\/\*.*?\*\//gs, "")
-        .replace(/\s*\n\s*/g, " ")
-        .replace(/([{;]) /g, "$1")
-        .replace(/([{;][\w-]+:) /g, "$1")
-        .replace(/(?<=\S) \{/g, "{");
     plugin.onLoad({ filter: /panels.*\.js$/, namespace: "file" }, ({ path }) => ({
-      contents: readFileSync(path, "utf8").replace(/\bcss`[^`]*`/g, compact),
+      contents: readFileSync(path, "utf8").replace(/(?<=\bcss`)[^`]*/g, minifyTemplate),
     }));
   },
 };
+
+/** @param {string} template the text of a `css` template. Placeholders stand for its expressions while esbuild reads it */
+function minifyTemplate(template) {
+  // esbuild reads style sheets, which start with a rule. Other templates are values, media queries or declarations.
+  if (!/^[^;]*(?<!\$)\{/.test(template)) return template;
+  /** @type {string[]} */
+  const expressions = [];
+  const sheet = template
+    .replace(/\$\{[^}]*\}/g, (expression) => `__${expressions.push(expression) - 1}__`)
+    // On a line of its own, an expression inserts rules or declarations.
+    .replace(/^ *(__\d+__)$/gm, "@$1;");
+  const { code } = transformSync(sheet, { loader: "css", minifyWhitespace: true, charset: "utf8", logLevel: "warning" });
+  return code.trim().replace(/@__(\d+)__;?|__(\d+)__/g, (_, rules, value) => expressions[rules ?? value]);
+}
 
 /**
  * Redirects each dynamic import to a module that exports everything in its chunk.
