@@ -3,7 +3,6 @@
 import xz from "xz-decompress";
 import { BROWSERS } from "../pure/browsers.js";
 import { checkBrowser, downloadModule } from "./download.js";
-import { joinStreams } from "./wasm-streams.js";
 
 /** @typedef {import("./download.js").Download} Download */
 
@@ -44,11 +43,11 @@ export async function compileModule(module, early) {
 /** Decompresses a module while it downloads. @param {Promise<Download>} download */
 async function decompress(download) {
   const { body, verified } = await download;
-  const split = new Response(new xz.XzReadableStream(body)).arrayBuffer();
+  const bytes = new Response(new xz.XzReadableStream(body)).arrayBuffer();
   // A corrupt download fails both decompression and verification. Report the latter, whose message is clearer.
-  split.catch(() => {});
+  bytes.catch(() => {});
   await verified;
-  return joinStreams(await split);
+  return bytes;
 }
 
 /** @param {WasmFile} module @param {RequestCache} cache */

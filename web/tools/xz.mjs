@@ -4,13 +4,12 @@ import { readdir, readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import xz from "xz-decompress";
-import { splitStreams } from "../sim/wasm-streams.js";
 import { ASSETS, integrityOf, writeAsset } from "./site/assets.mjs";
 
 const LAST_BUILD = new URL(`../../dist/${ASSETS}/`, import.meta.url);
 
-/** Wasm has no alignment (`pb=0`), and its streams compress best with little context (`lc=1`). The page allocates the dictionary. */
-const OPTIONS = ["-txz", "-mx=9", "-m0=LZMA2:d=2m:lc=1:pb=0:fb=273"];
+/** Wasm has no alignment (`pb=0`). The page allocates the dictionary. */
+const OPTIONS = ["-txz", "-mx=9", "-m0=LZMA2:d=2m:pb=0:fb=273"];
 const QUICK_OPTIONS = ["-txz", "-mx=1"];
 
 /**
@@ -34,13 +33,12 @@ export async function compressModule(folder, name, isQuick) {
 }
 
 /**
- * @param {Buffer} wasm
+ * @param {Buffer} bytes
  * @param {Buffer | null} existing an earlier result, which is reused if it has the same contents
  * @param {boolean} isQuick
- * @returns {Promise<Uint8Array>} the module, split into streams and compressed
+ * @returns {Promise<Uint8Array>}
  */
-async function compress(wasm, existing, isQuick) {
-  const bytes = Buffer.from(splitStreams(wasm));
+async function compress(bytes, existing, isQuick) {
   if (existing && (await decompressesTo(existing, bytes))) return existing;
 
   /** @type {(options: { print: () => void }) => Promise<import("7z-wasm").SevenZipModule>} */
