@@ -7,6 +7,4 @@ declare const TABLE_STORIES: string;
 /** The parsed stories of the articles' figures, as JSON. */
 declare const ARTICLE_STORIES: string;
 /** The files in `assets/` that an embed loads on demand. */
-declare const EMBED_FILES: { app: string; style: string; languages: string };
-/** Set once `EMBED_FILES.languages` has loaded. */
-declare var languageTable: typeof import("./stated-language.js") | undefined;
+declare const EMBED_FILES: { app: string; style: string };

@@ -18,7 +18,6 @@ import { parseTable } from "../pure/table/choice.js";
 import { mergeLink, pairsOf } from "../pure/link.js";
 import { APP, written } from "../pure/messages.js";
 import { drawPoster } from "./poster.js";
-import { skimStory } from "./skim.js";
 import { surroundingsOf } from "./surroundings.js";
 import { fragmentForm, runIn } from "../pure/share/url-forms.js";
 
@@ -30,16 +29,28 @@ const [picture, caption, play, leave] = [part("picture"), part("caption"), part(
 
 /** The options that the full page also reads from its URL. */
 const PAGE_KEYS = /^(poll|table|ops|group|follow|range|bug|first|rule|expr|review|attack|vary|seeds|ticks|threshold|measure|base)$/;
+/** An inline story that matches may not start with the default cluster. Only the parser can tell. */
+const OWN_CLUSTER = /\b(replicas|clients|members)\W+\d|\bat=/i;
+/** The outline of a story that has not been parsed. @type {import("./surroundings.js").StoryLayout} */
+const UNPARSED = {
+  title: "",
+  language: { tag: "", direction: "auto" },
+  hasLogs: false,
+  opensWithLogs: false,
+  hasDecision: false,
+  isWalkthrough: false,
+  isChallenge: false,
+};
 
 const isFigure = isOn(query, "figure");
 /** The author's poster, which replaces ours once it has loaded. */
 const poster = new Image();
-const languageScript = document.createElement("script");
 
 let options = optionsOf(`${query}`, runInUrl());
 let views = embedViews(options, null);
-/** The text that has the run's URL keys: its link, or its story's settings. */
+/** The text that has the run's URL keys. Empty for an inline story. */
 let link = "";
+let hasOwnCluster = false;
 /** The run that "Open in the playground" opens. */
 let leaveRun = "";
 let still = query.get("still") ?? "";
@@ -97,8 +108,10 @@ function draw() {
   const problem = error || (still ? "" : sizeError("replicas", 9) || sizeError("clients", 8));
   if (problem && problem !== reported) report({ type: "failed", reason: problem });
   reported = problem;
-  const isUnknown = isFigure ? views[0] !== "cluster" || query.has("adjust") || (!still && (tick !== 0 || isOn(query, "steps"))) : !still && tick !== 0;
-  const placeholder = isFigure ? caption.textContent || "Loading…" : `Press Play to open the run at ${tick ? secondsText(tick) : at}`;
+  const isClusterUnknown = !still && (tick !== 0 || hasOwnCluster || (isFigure && isOn(query, "steps")));
+  const isUnknown = isClusterUnknown || (isFigure && (views[0] !== "cluster" || query.has("adjust")));
+  const target = tick === 0 ? "the story" : `the run at ${tick ? secondsText(tick) : at}`;
+  const placeholder = isFigure ? caption.textContent || "Loading…" : `Press Play to open ${target}`;
   const note = !runInUrl() ? "This embed is empty" : problem || (isUnknown ? placeholder : "");
   if (!isFigure) leaveRoom();
   picture.toggleAttribute("data-written", setting("rule-[a-z-]+") !== "");
@@ -125,39 +138,35 @@ function setCaption(title) {
   draw();
 }
 
-/** The table of languages loads on demand, to keep other posters under 45 kB. @param {string} value */
-function parseLanguage(value) {
-  if (!languageScript.src) {
-    Object.assign(languageScript, { src: `assets/${EMBED_FILES.languages}`, onload: () => isStarted || show() });
-    document.head.append(languageScript);
-  }
-  return globalThis.languageTable?.statedLanguage(value);
+/** @param {string} markdown @returns {string | undefined} as it is written, except for backslash escapes */
+function firstHeading(markdown) {
+  // A `#` in front matter or in a comment starts no heading.
+  const body = markdown.replace(/^(---|\+\+\+)\s.*?\n\1|<!--.*?-->/gs, "");
+  return /^#+ +(.+)/m.exec(body)?.[1].replace(/\\([\p{P}\p{S}])/gu, "$1");
 }
 
 async function show() {
   const run = runInUrl();
   const source = sourceText(run);
-  const skimmed = isTitled(source) ? skimStory(source, parseLanguage) : null;
-  // Markdown without a title is read for the link in it.
-  const inline = skimmed?.title ? skimmed : null;
+  const isInline = isTitled(source);
   options = optionsOf(`${query}`, source);
-  link = inline?.settings ?? runIn(source.replace(/^\s*[^\s#]*#/, ""));
+  link = isInline ? "" : runIn(source.replace(/^\s*[^\s#]*#/, ""));
+  hasOwnCluster = isInline && OWN_CLUSTER.test(source);
   error = "";
   const kind = setting("story") ? "story" : "challenge";
-  const id = inline ? "" : setting(kind);
+  const id = isInline ? "" : setting(kind);
   const { packed } = splitStory(link);
   const changes = query.get("settings");
   leaveRun = changes ? mergeLink(run.replace(/^\S*#/, ""), { hash: null, ...Object.fromEntries(pairsOf(changes)) }) : run;
   // A story given as Markdown has no link until the engine has parsed it.
-  leave.hidden = Boolean(inline) || isEmbedsOnly;
-  setStory(inline ?? (id || packed ? { ...skimStory(""), isChallenge: Boolean(setting("challenge")) } : null));
-  setCaption(inline?.title);
+  leave.hidden = isInline || isEmbedsOnly;
+  setStory(isInline || id || packed ? { ...UNPARSED, isChallenge: Boolean(setting("challenge")) } : null);
+  setCaption(isInline ? firstHeading(source) : undefined);
   if (packed) {
     // The player reports a damaged text.
     const markdown = await unpackStory(packed).catch(() => "");
     if (!markdown || run !== runInUrl()) return;
-    setStory(skimStory(markdown, parseLanguage));
-    return setCaption(story?.title);
+    return setCaption(firstHeading(markdown));
   }
   if ((still && isFigure) || !id || isEmbedsOnly) return;
   const name = id.toLowerCase();

@@ -86,13 +86,12 @@ const app = await bundleApp(join(folder, ASSETS), { isRelease, define });
 const embed = await bundleEmbed(join(folder, ASSETS), { isRelease, define });
 const style = await writeAsset(folder, "style.css", await readSource("style.css"));
 const boot = await script("boot.js", "browser/boot.js", { define: constants({ ENGINE }) });
-const languages = await script("embed-languages.js", "embed/stated-language.js", { globalName: "languageTable" });
 // The poster's style is inlined, to save an unpressed embed a request.
 const posterStyle = viewLayout.cssText + (await readSource("embed/embed.css"));
 const posterConstants = constants({
   POSTER_CSS: (await transform(posterStyle, { loader: "css", minify: true })).code,
   "STILLS.posters": STILLS.posters,
-  EMBED_FILES: { app: embed.main, style, languages },
+  EMBED_FILES: { app: embed.main, style },
 });
 const still = await script("embed-still.js", "embed/still.js", { define: posterConstants });
 

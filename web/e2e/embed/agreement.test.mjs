@@ -1,4 +1,4 @@
-/** A poster cannot load the story parser or the engine, and must still agree with the player. `test/embed/skim.test.mjs` tries every spelling. */
+/** A poster cannot load the story parser or the engine, and must still not contradict the player. */
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
@@ -6,7 +6,8 @@ import { packStory } from "../../pure/story/url.js";
 import { dist } from "../../tools/server.mjs";
 import { storyParser } from "../../tools/story-files.mjs";
 import { eventually, expect } from "../expect.mjs";
-import { frameOf, idle, openHost, pressPlay } from "../host-page.mjs";
+import { idle, openHost, pressPlay, replica, STORY } from "../host-page.mjs";
+import { Person } from "../person.mjs";
 
 const host = await openHost();
 after(() => host.close());
@@ -14,7 +15,7 @@ const parser = await storyParser(dist);
 
 const escaped = (text) => text.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
 const CALM = { reducedMotion: "reduce" };
-const WITH_LOGS = `# When 1 < 2 at the caf&eacute;
+const WITH_LOGS = `# When 1 < 2 at the café
 
 The primary crashes.
 
@@ -36,9 +37,10 @@ const CASES = [
   ["controls that are off", 'seed="7" controls="off"'],
   ["controls in capitals", 'seed="7" controls="SEND" show="Cluster,Logs"'],
   ["a link with other spellings", 'link="https://example.org/?table=disk#v=1&amp;amp;Replicas=5" controls="0"'],
-  ["a story in Markdown", "", `<pre>${escaped(WITH_LOGS)}</pre>`],
-  ["a story that was rendered", "", "<h1>A <em>new</em> &lt;b&gt;</h1><h2>One</h2><pre>0.warm.1</pre><p><strong>Show:</strong> logs</p>"],
-  ["a story in a link", `link="${escaped(PACKED)}"`],
+  ["a story in Markdown", "", `<pre>${escaped(STORY)}</pre>`],
+  ["a story with front matter", "", `<pre>---\n# draft\nlevel: beginner\n---\n${escaped(STORY)}</pre>`],
+  ["a story that was rendered", 'show="cluster logs"', "<h1>A new &lt;b&gt;</h1><h2>One</h2><pre>0.warm.1</pre><p><strong>Show:</strong> logs</p>"],
+  ["a story in a link", `link="${escaped(PACKED)}" show="cluster logs"`],
 ];
 
 test("the player has its poster's title, views and replicas", async () => {
@@ -72,14 +74,33 @@ test("the player has its poster's title, views and replicas", async () => {
   }
 });
 
-test("a caption takes its direction from its story's language, and keeps its own in a view that hides the run", async () => {
-  const story = escaped(WITH_LOGS.replace(/.*/, "# Raft vs VSR\n\nLanguage: Arabic"));
-  const { page, embed, close } = await host.shared(
-    `<vsr-playground seed="7" show="bug" caption="R0 يتعطل"></vsr-playground>
-    <vsr-playground id="story"><pre>${story}</pre></vsr-playground>`,
-    CALM,
-  );
-  await frameOf(page, "#story").locator('#caption[lang="ar"][dir="rtl"]').waitFor();
+test("a story with its own cluster has no picture without `still`, and plays whole", async () => {
+  const { embed, close } = await host.shared(`<vsr-playground><pre>${escaped(WITH_LOGS)}</pre></vsr-playground>`, CALM);
+  await embed.getByText("Press Play to open the story").waitFor();
+  await expect(embed.locator("#caption")).toHaveText("When 1 < 2 at the café");
+  await expect(embed.getByRole("img"), "three replicas are not passed off as its five").toHaveCount(0);
+  await pressPlay(embed);
+  await replica(embed, 4).waitFor();
+  await embed.locator("vsr-logs").waitFor();
+  await close();
+});
+
+test("Share's code for an author's story has its cluster and its views", async () => {
+  const person = await Person.calm(host.site);
+  await person.open(PACKED);
+  const field = (await person.share("Playground")).getByLabel("Code", { exact: true });
+  await expect(field).toHaveValue(/ still="[^"]*\*logs\..*<pre hidden>/s);
+  const code = await field.inputValue();
+  await person.close();
+  const { embed, close } = await host.shared(code.replace(/^<script.*/, ""), CALM);
+  await embed.getByRole("img", { name: /Replica 4/ }).waitFor();
+  await embed.getByRole("img", { name: "logs" }).waitFor();
+  await expect(embed.locator("#picture")).toHaveAttribute("data-title", "When 1 < 2 at the café");
+  await close();
+});
+
+test("a caption takes its direction from its own letters, also in a view that hides the run", async () => {
+  const { embed, close } = await host.shared('<vsr-playground seed="7" show="bug" caption="R0 يتعطل"></vsr-playground>', CALM);
   await embed.getByText("يتعطل").waitFor();
   await expect(embed.locator("#caption")).toHaveCSS("direction", "rtl");
   await pressPlay(embed);

@@ -9,7 +9,7 @@ const RIGHT_TO_LEFT = /[\p{sc=Hebrew}\p{sc=Arabic}\p{sc=Syriac}\p{sc=Thaana}\p{s
 const NAMES = /\b(?:[RC]|[Oo]ps? ?)\d+|“[^”]*”|«[^»]*»|"[^"]*"/g;
 
 /** Decides by the first letter, as `dir="auto"` does, but skips names such as R0. @param {string} text */
-export function isRightToLeft(text) {
+function isRightToLeft(text) {
   const [letter = ""] = /\p{L}/u.exec(text.replace(NAMES, "")) ?? /\p{L}/u.exec(text) ?? [];
   return RIGHT_TO_LEFT.test(letter);
 }
