@@ -17,14 +17,16 @@ export const OWN_DRAG = "application/x-vsr-playground";
 /**
  * @param {File} file
  * @param {Store} store
- * @returns {Promise<string>}
+ * @returns {Promise<string | null>} null if it is not text, which a notice then says
  */
 export async function textOfFile(file, store) {
   // Decoded as UTF-16, a truncated file would shrink below the limit.
   if (file.size > BYTES_MAX) return file.slice(0, BYTES_MAX + 1).text();
   const notice = `${file.name} is not UTF-8, so it was read as Windows-1252. If letters look wrong, save it as UTF-8.`;
   // A warning would be dismissed as soon as the file had opened.
-  return decodeText(new Uint8Array(await file.arrayBuffer()), () => store.notices.notify(notice));
+  const text = decodeText(new Uint8Array(await file.arrayBuffer()), () => store.notices.notify(notice));
+  if (text === null) store.notices.notify(`${file.name} was not opened: it is not text, or it is damaged. Save it as UTF-8 text.`, "bad");
+  return text;
 }
 
 /**
@@ -76,5 +78,5 @@ export function listenToGifts(store, open) {
  */
 async function textOf(data, store) {
   const [file] = data.files;
-  return file ? textOfFile(file, store) : data.getData("text/plain");
+  return file ? ((await textOfFile(file, store)) ?? "") : data.getData("text/plain");
 }

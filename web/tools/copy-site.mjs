@@ -71,6 +71,7 @@ if (words.includes("--help") || words.includes("-h")) {
     const { poster, decodeText } = await import(new URL("site/poster.mjs", import.meta.url).href);
     const [, story, query = ""] = /^([^?#]+\.md)(\?[^#]*)?$/i.exec(words[1]) ?? [];
     const text = story && decodeText(readFileSync(story), () => console.warn(`warning: ${story} is not UTF-8, so it was read as Windows-1252`));
+    if (text === null) throw new Error(`${story} is not text, or it is damaged. Save it as UTF-8 text`);
     if (story && !text.trim()) throw new Error(`${story} is empty`);
     writeFileSync(file, poster(story ? `${query}#${encodeURIComponent(text)}` : words[1]));
     console.log(`Saved the poster as ${file}`);

@@ -221,7 +221,8 @@ export class Runs extends Panel {
     const field = /** @type {HTMLInputElement} */ (event.target);
     const file = field.files?.[0];
     if (!file) return;
-    this.#open(await textOfFile(file, this.app.store));
+    const text = await textOfFile(file, this.app.store);
+    if (text !== null) this.#open(text);
     // Otherwise, choosing the same file again would fire no event.
     field.value = "";
   }

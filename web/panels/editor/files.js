@@ -15,21 +15,16 @@ import { isUnfinishedDraft } from "../../state/editor/epoch.js";
  */
 export async function openFiles(files, session, { store, commands }) {
   for (const file of files) {
-    const text = await textOfFile(file, store).catch(() => null);
+    const text = await textOfFile(file, store).catch(() => undefined);
+    if (text === null) continue;
     // A warning would be dismissed as soon as another of the files had opened.
     const refuse = (/** @type {string} */ reason) => store.notices.notify(`${file.name} was not opened: ${reason}.`, "bad");
     const create = (/** @type {string} */ draft) => session.create(draft.replace(/\r\n?/g, "\n"));
-    if (text === null) refuse("it could not be read");
+    if (text === undefined) refuse("it could not be read");
     else if (isUnfinishedDraft(text)) await create(text);
     else if (text.trim() === "") refuse("it is empty");
     else if (!isTitled(text) && hasRun(text)) await commands.open(text, { isCalm: true, isGiven: true });
-    else if (isBinary(text)) refuse("it is not text. Save the story as Markdown");
     else if (text.length > DRAFT_LENGTH_MAX) refuse(`a story can have at most ${STORY_BYTES_MAX / 1024} KiB`);
     else await create(text);
   }
-}
-
-/** Zero bytes make a binary file decode as UTF-16, which leaves control characters in it. @param {string} text */
-function isBinary(text) {
-  return (text.slice(0, 4096).match(/[^\P{Cc}\s]/gu)?.length ?? 0) > 2;
 }

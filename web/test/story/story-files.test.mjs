@@ -49,12 +49,23 @@ test("every form of title that the parser accepts is recognised when pasted", as
   }
 });
 
-test("files are decoded from UTF-8, UTF-16 and Windows-1252", () => {
-  const text = "# Café";
-  const utf16 = () => [Buffer.from(text, "utf16le"), Buffer.from(`\ufeff${text}`, "utf16le")];
-  for (const bytes of [Buffer.from(text), Buffer.from(text, "latin1"), ...utf16(), ...utf16().map((each) => each.swap16())])
-    assert.equal(decodeText(bytes), text);
-  assert.match(decodeText(Buffer.from("cff0e8e2e5f2", "hex")), /\ufffd/);
+test("a byte order mark decides a file's encoding, then valid UTF-8, and Windows-1252 gets a notice", () => {
+  const text = "# “Café”";
+  const utf16 = () => Buffer.from(`\ufeff${text}`, "utf16le");
+  for (const bytes of [Buffer.from(text), Buffer.from(`\ufeff${text}`), utf16(), utf16().swap16()]) {
+    assert.equal(decodeText(bytes, assert.fail), text);
+  }
+  let notices = 0;
+  const legacy = decodeText(Buffer.from("# \x93Caf\xe9\x94", "latin1"), () => (notices += 1));
+  assert.deepEqual([legacy, notices], [text, 1]);
+});
+
+test("a damaged or binary file is refused, and so is UTF-16 without a byte order mark", () => {
+  const damaged = [Buffer.from("\xef\xbb\xbf# Caf\xe9", "latin1"), Buffer.from("\ufeff# Café", "utf16le").subarray(0, -1)];
+  const unmarked = [Buffer.from("# Cafe", "utf16le"), Buffer.from("# Café", "utf16le").swap16()];
+  for (const bytes of [...damaged, ...unmarked, Buffer.from("504b0304140006", "hex")]) {
+    assert.equal(decodeText(bytes, assert.fail), null, bytes.toString("hex"));
+  }
 });
 
 test("two Chinese characters take as long to read as a word", () => {
