@@ -96,15 +96,16 @@ async function answer({ root, bring, files }, request, response) {
     return;
   }
   const { pathname, search } = new URL(`http://localhost${request.url}`);
-  request.url = pathname.endsWith("/") ? `${pathname}index.html` : pathname;
+  // The privacy test reads the request's own URL, so that must not change.
+  const forFile = Object.create(request, { url: { value: pathname.endsWith("/") ? `${pathname}index.html` : pathname } });
   // sirv returns the result of its callback, which it calls where no file is.
-  await files(request, response, async () => {
+  await files(forFile, response, async () => {
     const refusal = await bring(pathname.slice(1));
     if (refusal) return refuse(response, refusal);
     if (!pathname.endsWith("/") && existsSync(join(root, pathname, "index.html"))) {
       // The page's addresses are relative to its folder.
       response.writeHead(301, { Location: `./${basename(pathname)}/${search}` }).end();
-    } else files(request, response, () => refuse(response, notFound));
+    } else files(forFile, response, () => refuse(response, notFound));
   });
 }
 
