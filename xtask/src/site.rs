@@ -31,29 +31,16 @@ const MODULES: [&str; 2] = ["sim-wasm", "story-wasm"];
 
 const JOBS_MIN: usize = 6;
 
-/// Code generation flags for the release wasm; docs/performance.md has the measurements. A cargo
-/// profile cannot hold them, and a user's `RUSTFLAGS` would override them in `.cargo/config.toml`.
+/// Copies structs with loads and stores, since `memory.copy` is slow for a few bytes. A cargo profile
+/// cannot hold the flag, and a user's `RUSTFLAGS` would override it in `.cargo/config.toml`.
 ///
 /// SIMD stays off. WebKit cannot interpret a function that uses it, so the first call waits in the
 /// compiler's queue. While workers fill that queue with hot functions, the page would freeze.
-const RELEASE_FLAGS: [&str; 9] = [
-    // Inline less than the default: browsers inline hot calls themselves.
-    "-Cllvm-args=-inline-threshold=40",
-    "-Cllvm-args=-inlinehint-threshold=150",
-    "-Cllvm-args=-inlinecold-threshold=0",
-    "-Cllvm-args=-inline-cold-callsite-threshold=0",
-    // Copy structs with loads and stores, since `memory.copy` is slow for a few bytes.
-    "-Cllvm-args=-max-store-memcpy=16",
-    // The engine's loops are short.
-    "-Cno-vectorize-loops",
-    "-Cllvm-args=-unroll-runtime=false",
-    "-Cllvm-args=-unroll-allow-partial=false",
-    "-Cllvm-args=-unroll-allow-peeling=false",
-];
+const RELEASE_FLAG: &str = "-Cllvm-args=-max-store-memcpy=16";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Profile {
-    /// Optimised for speed and size, for hosting.
+    /// Fully optimised, for hosting.
     Release,
     /// The same page around an engine that is quick to build again, but slower and larger.
     Incremental,
@@ -143,23 +130,12 @@ fn build_modules(
         let module = built.join(name.replace('-', "_")).with_extension("wasm");
         let mut bindgen = Command::new(&program);
         bindgen.args(["--target=web", "--no-typescript", "--out-name", name]);
-        // wasm-opt sorts the engine's functions by name, and a debugger shows the names.
-        let is_sorted = profile == Profile::Release && name == "sim-wasm";
-        if !is_sorted && profile != Profile::Debug {
+        // A debugger shows the names.
+        if profile != Profile::Debug {
             bindgen.arg("--remove-name-section");
         }
         bindgen.arg("--out-dir").arg(stage).arg(module);
         process::run("making the wasm module", &mut bindgen)?;
-    }
-    if profile == Profile::Release {
-        let mut optimise = tools.node(project);
-        optimise
-            .arg("web/tools/wasm-opt.mjs")
-            .arg(stage.join("sim-wasm_bg.wasm"));
-        process::run(
-            "optimising the wasm module",
-            optimise.arg(project.scratch()),
-        )?;
     }
     Ok(())
 }
@@ -208,7 +184,7 @@ fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
     command.arg("--target-dir").arg(project.target());
     if profile == Profile::Release {
         let given = env::var("RUSTFLAGS").unwrap_or_default();
-        command.env("RUSTFLAGS", format!("{} {given}", RELEASE_FLAGS.join(" ")));
+        command.env("RUSTFLAGS", format!("{RELEASE_FLAG} {given}"));
     }
     process::run("compiling the engine", &mut command)?;
     Ok(project.target().join(WASM_TARGET).join(name))

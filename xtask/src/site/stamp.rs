@@ -10,7 +10,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::PathBuf;
 
 /// The beginnings of the paths from which the wasm modules are built.
-const MODULE_SOURCES: [&str; 11] = [
+const MODULE_SOURCES: [&str; 10] = [
     "vsr/",
     "engine/",
     "sim-wasm/",
@@ -21,7 +21,6 @@ const MODULE_SOURCES: [&str; 11] = [
     "xtask/bindgen/",
     "xtask/src/site.rs",
     "web/package-lock.json",
-    "web/tools/wasm-opt.mjs",
 ];
 
 /// Parts of the paths of tests.
