@@ -52,7 +52,8 @@ test("every form of title that the parser accepts is recognised when pasted", as
 test("a byte order mark decides a file's encoding, then valid UTF-8, and Windows-1252 gets a notice", () => {
   const text = "# “Café”";
   const utf16 = () => Buffer.from(`\ufeff${text}`, "utf16le");
-  for (const bytes of [Buffer.from(text), Buffer.from(`\ufeff${text}`), utf16(), utf16().swap16()]) {
+  const unmarked = [utf16().subarray(2), utf16().swap16().subarray(2)];
+  for (const bytes of [Buffer.from(text), Buffer.from(`\ufeff${text}`), utf16(), utf16().swap16(), ...unmarked]) {
     assert.equal(decodeText(bytes, assert.fail), text);
   }
   let notices = 0;
@@ -60,10 +61,9 @@ test("a byte order mark decides a file's encoding, then valid UTF-8, and Windows
   assert.deepEqual([legacy, notices], [text, 1]);
 });
 
-test("a damaged or binary file is refused, and so is UTF-16 without a byte order mark", () => {
+test("a damaged or binary file is refused", () => {
   const damaged = [Buffer.from("\xef\xbb\xbf# Caf\xe9", "latin1"), Buffer.from("\ufeff# Café", "utf16le").subarray(0, -1)];
-  const unmarked = [Buffer.from("# Cafe", "utf16le"), Buffer.from("# Café", "utf16le").swap16()];
-  for (const bytes of [...damaged, ...unmarked, Buffer.from("504b0304140006", "hex")]) {
+  for (const bytes of [...damaged, Buffer.from("504b0304140006", "hex")]) {
     assert.equal(decodeText(bytes, assert.fail), null, bytes.toString("hex"));
   }
 });
