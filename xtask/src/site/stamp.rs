@@ -10,7 +10,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::PathBuf;
 
 /// The beginnings of the paths from which the wasm modules are built.
-const MODULE_SOURCES: [&str; 10] = [
+const MODULE_SOURCES: [&str; 9] = [
     "vsr/",
     "engine/",
     "sim-wasm/",
@@ -20,7 +20,6 @@ const MODULE_SOURCES: [&str; 10] = [
     "rust-toolchain.toml",
     "xtask/bindgen/",
     "xtask/src/site.rs",
-    "web/package-lock.json",
 ];
 
 /// Parts of the paths of tests.
