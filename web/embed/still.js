@@ -50,7 +50,8 @@ let options = optionsOf(`${query}`, runInUrl());
 let views = embedViews(options, null);
 /** The text that has the run's URL keys. Empty for an inline story. */
 let link = "";
-let hasOwnCluster = false;
+/** The Markdown of a story that is given inline. */
+let inline = "";
 /** The run that "Open in the playground" opens. */
 let leaveRun = "";
 let still = query.get("still") ?? "";
@@ -108,13 +109,13 @@ function draw() {
   const problem = error || (still ? "" : sizeError("replicas", 9) || sizeError("clients", 8));
   if (problem && problem !== reported) report({ type: "failed", reason: problem });
   reported = problem;
-  const isClusterUnknown = !still && (tick !== 0 || hasOwnCluster || (isFigure && isOn(query, "steps")));
+  const isClusterUnknown = !still && (tick !== 0 || OWN_CLUSTER.test(inline) || (isFigure && isOn(query, "steps")));
   const isUnknown = isClusterUnknown || (isFigure && (views[0] !== "cluster" || query.has("adjust")));
   const target = tick === 0 ? "the story" : `the run at ${tick ? secondsText(tick) : at}`;
   const placeholder = isFigure ? caption.textContent || "Loading…" : `Press Play to open ${target}`;
   const note = !runInUrl() ? "This embed is empty" : problem || (isUnknown ? placeholder : "");
   if (!isFigure) leaveRoom();
-  picture.toggleAttribute("data-written", setting("rule-[a-z-]+") !== "");
+  picture.toggleAttribute("data-written", setting("rule-[a-z-]+") !== "" || /\brule-[a-z-]+=/.test(inline));
   drawPoster(picture, {
     views,
     still,
@@ -138,11 +139,11 @@ function setCaption(title) {
   draw();
 }
 
-/** @param {string} markdown @returns {string | undefined} as it is written, except for backslash escapes */
-function firstHeading(markdown) {
+/** @param {string} markdown @returns {string | undefined} its `#` heading as it is written, except for backslash escapes */
+function titleOf(markdown) {
   // A `#` in front matter or in a comment starts no heading.
   const body = markdown.replace(/^(---|\+\+\+)\s.*?\n\1|<!--.*?-->/gs, "");
-  return /^#+ +(.+)/m.exec(body)?.[1].replace(/\\([\p{P}\p{S}])/gu, "$1");
+  return /^# +(.+)/m.exec(body)?.[1].replace(/\\([\p{P}\p{S}])/gu, "$1");
 }
 
 async function show() {
@@ -151,7 +152,7 @@ async function show() {
   const isInline = isTitled(source);
   options = optionsOf(`${query}`, source);
   link = isInline ? "" : runIn(source.replace(/^\s*[^\s#]*#/, ""));
-  hasOwnCluster = isInline && OWN_CLUSTER.test(source);
+  inline = isInline ? source : "";
   error = "";
   const kind = setting("story") ? "story" : "challenge";
   const id = isInline ? "" : setting(kind);
@@ -161,12 +162,12 @@ async function show() {
   // A story given as Markdown has no link until the engine has parsed it.
   leave.hidden = isInline || isEmbedsOnly;
   setStory(isInline || id || packed ? { ...UNPARSED, isChallenge: Boolean(setting("challenge")) } : null);
-  setCaption(isInline ? firstHeading(source) : undefined);
+  setCaption(isInline ? titleOf(source) : undefined);
   if (packed) {
     // The player reports a damaged text.
     const markdown = await unpackStory(packed).catch(() => "");
     if (!markdown || run !== runInUrl()) return;
-    return setCaption(firstHeading(markdown));
+    return setCaption(titleOf(markdown));
   }
   if ((still && isFigure) || !id || isEmbedsOnly) return;
   const name = id.toLowerCase();

@@ -41,7 +41,7 @@ export async function serve({ root = dist, port = 0, bring = async () => null, c
   // `package.mjs` imports this module in a fresh clone, before the build has installed any package.
   const [{ default: sirv }, { default: compression }] = await Promise.all([import("sirv"), import("@polka/compression")]);
   // `dev` looks for a file at each request. Without `extensions`, /page would be rewritten to /page.html.
-  const files = sirv(root, { dev: true, extensions: [], setHeaders: setXzType });
+  const files = sirv(root, { dev: true, extensions: [], setHeaders: setType });
   const gzip = compression({ threshold: 0 });
   const server = createServer(async (request, response) => {
     const ms = delayMs();
@@ -110,12 +110,13 @@ async function answer({ root, bring, files }, request, response) {
 }
 
 /**
- * sirv does not know this type, and a file without one would be gzipped again.
+ * sirv does not know xz, which would then be gzipped again, and gives plain text no charset.
  * @param {import("node:http").ServerResponse} response
  * @param {string} path
  */
-function setXzType(response, path) {
+function setType(response, path) {
   if (path.endsWith(".xz")) response.setHeader("Content-Type", "application/x-xz");
+  if (path.endsWith(".txt")) response.setHeader("Content-Type", "text/plain; charset=utf-8");
 }
 
 /** @type {Refusal} */

@@ -85,6 +85,13 @@ test("a story with its own cluster has no picture without `still`, and plays who
   await close();
 });
 
+test("a poster takes no card's heading for the title, and marks a story's written rule", async () => {
+  const story = "---\ntitle: Failover\n---\n\nSettings: `rule-log=length`\n\n## The crash\n\n    a5.crash.0\n";
+  const { embed, close } = await host.shared(`<vsr-playground><pre>${story}</pre></vsr-playground>`, CALM);
+  await embed.locator('#picture[data-title=""][data-written]').waitFor();
+  await close();
+});
+
 test("Share's code for an author's story has its cluster and its views", async () => {
   const person = await Person.calm(host.site);
   await person.open(PACKED);
