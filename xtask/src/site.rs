@@ -31,12 +31,23 @@ const MODULES: [&str; 2] = ["sim-wasm", "story-wasm"];
 
 const JOBS_MIN: usize = 6;
 
-/// Copies structs with loads and stores, since `memory.copy` is slow for a few bytes. A cargo profile
-/// cannot hold the flag, and a user's `RUSTFLAGS` would override it in `.cargo/config.toml`.
+/// Code generation flags for the release wasm; docs/performance.md has the measurements. A cargo
+/// profile cannot hold them, and a user's `RUSTFLAGS` would override them in `.cargo/config.toml`.
 ///
 /// SIMD stays off. WebKit cannot interpret a function that uses it, so the first call waits in the
 /// compiler's queue. While workers fill that queue with hot functions, the page would freeze.
-const RELEASE_FLAG: &str = "-Cllvm-args=-max-store-memcpy=16";
+const RELEASE_FLAGS: [&str; 8] = [
+    // Copy structs with loads and stores, since `memory.copy` is slow for a few bytes.
+    "-Cllvm-args=-max-store-memcpy=16",
+    // The rest shorten a newcomer's first build, by skipping work that gains little speed.
+    "-Cllvm-args=-inline-threshold=100",
+    "-Cllvm-args=-inlinecold-threshold=0",
+    "-Cllvm-args=-inline-cold-callsite-threshold=0",
+    "-Cno-vectorize-loops",
+    "-Cllvm-args=-unroll-runtime=false",
+    "-Cllvm-args=-unroll-allow-partial=false",
+    "-Cllvm-args=-unroll-allow-peeling=false",
+];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Profile {
@@ -184,7 +195,7 @@ fn compile(project: &Project, profile: Profile) -> Result<PathBuf> {
     command.arg("--target-dir").arg(project.target());
     if profile == Profile::Release {
         let given = env::var("RUSTFLAGS").unwrap_or_default();
-        command.env("RUSTFLAGS", format!("{RELEASE_FLAG} {given}"));
+        command.env("RUSTFLAGS", format!("{} {given}", RELEASE_FLAGS.join(" ")));
     }
     process::run("compiling the engine", &mut command)?;
     Ok(project.target().join(WASM_TARGET).join(name))
