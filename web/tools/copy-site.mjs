@@ -11,7 +11,7 @@ const USAGE = `Usage: vsr-playground copy [--embeds-only] FOLDER
 
 copy    Copies the playground into your site's static files:
           vsr-playground copy public/vsr
-        --embeds-only copies only what embeds and figures need, which is about 3 MB.
+        --embeds-only copies only what embeds and figures need, which is about 3.6 MB.
 poster  Draws a run or a story file for a figure's poster attribute:
           vsr-playground poster "?to=90&hide=sessions#v=1&story=rescue" rescue.svg
           vsr-playground poster "clog.md?steps&step=2" clog.svg`;

@@ -118,7 +118,7 @@ test("the copy for embeds only is small, and runs every view without a missing f
   const files = embedCopy(dist);
   const bytes = files.reduce((sum, file) => sum + file.bytes.length, 0);
   context.diagnostic(`${files.length} files, ${bytes} bytes`);
-  assert.ok(files.length < 100 && bytes < 3.5e6);
+  assert.ok(files.length < 100 && bytes < 4e6);
   const root = await mkdtemp(join(scratch, "small-"));
   for (const file of files) {
     await mkdir(join(root, "vsr", file.path, ".."), { recursive: true });

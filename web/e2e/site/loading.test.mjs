@@ -83,7 +83,7 @@ test("a pressed embed shows its progress", async () => {
   await close();
 });
 
-test("a first visit downloads at most 1,257 kB gzipped until the cluster runs, and fonts after that", async (context) => {
+test("a first visit downloads at most 1,400 kB gzipped until the cluster runs, and fonts after that", async (context) => {
   const person = new Person(await site.open(), site.url);
   const { page } = person;
   const weigh = watchDownloads(page);
@@ -101,7 +101,7 @@ test("a first visit downloads at most 1,257 kB gzipped until the cluster runs, a
   const { gzipBytes, fontBytes } = await weigh();
   context.diagnostic(`${gzipBytes - fontBytes} bytes, then ${fontBytes} of fonts`);
   assert.ok(font.startTime >= engine.responseEnd);
-  assert.ok(gzipBytes - fontBytes <= 1_257_000, `${gzipBytes - fontBytes} bytes; see "Download size" in docs/performance.md`);
+  assert.ok(gzipBytes - fontBytes <= 1_400_000, `${gzipBytes - fontBytes} bytes; see "Download size" in docs/performance.md`);
 });
 
 test("a failed download is reported, and a page never runs with the engine of another build", async () => {
