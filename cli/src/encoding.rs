@@ -5,8 +5,8 @@ use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 /// Returns the text, and whether it was read as `legacy` because it is not Unicode.
 pub(crate) fn decode(bytes: &[u8], legacy: &'static Encoding) -> (String, bool) {
     let without_bom = match bytes {
-        [1.., 0, ..] => UTF_16LE,
-        [0, 1.., ..] => UTF_16BE,
+        [1..=255, 0, ..] => UTF_16LE,
+        [0, 1..=255, ..] => UTF_16BE,
         _ if str::from_utf8(bytes).is_ok() => UTF_8,
         _ => legacy,
     };
