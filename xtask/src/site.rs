@@ -92,7 +92,7 @@ fn build_reusing(
     if reused.is_some() {
         copy_modules(&dist, &stage)?;
     } else {
-        build_modules(project, tools, profile, &stage)?;
+        build_modules(project, profile, &stage)?;
     }
     bundle(project, tools, profile, &stage)?;
     promote_stage(&dist, &stage)?;
@@ -107,7 +107,7 @@ pub(crate) fn build_into(
     profile: Profile,
     stage: &Path,
 ) -> Result<()> {
-    build_modules(project, tools, profile, stage)?;
+    build_modules(project, profile, stage)?;
     bundle(project, tools, profile, stage)
 }
 
@@ -120,12 +120,7 @@ fn copy_modules(from: &Path, to: &Path) -> Result<()> {
     Ok(())
 }
 
-fn build_modules(
-    project: &Project,
-    tools: &ToolPaths,
-    profile: Profile,
-    stage: &Path,
-) -> Result<()> {
+fn build_modules(project: &Project, profile: Profile, stage: &Path) -> Result<()> {
     eprintln!("building the engine ...");
     // Most of the engine's build uses one core, which leaves another for installing the tools.
     let (built, program) = thread::scope(|scope| {
