@@ -105,7 +105,7 @@ function markBugSearch() {
     const { store } = /** @type {any} */ (document.querySelector("vsr-page")).app;
     store.subscribe((/** @type {any} */ { jobs }) => {
       if (jobs.plantedSweep?.found.length > 0) mark("failure");
-      if (jobs.selected.bug?.replay) mark("replay");
+      if (jobs.comparison) mark("replay");
     });
   });
 }
