@@ -77,15 +77,16 @@ export class ManualIndex {
     this.#definitions = terms.map((entry) => ({ entry, names: entry.heading.split(", ").map(stemsOf) }));
   }
 
-  /** @param {string} query @returns {Hit[]} the term's definitions, and then the best matches */
+  /** @param {string} query @returns {Hit[]} the term's definitions, the headings that match, and then the best other matches */
   search(query) {
     const wanted = stemsOf(query.replace(QUESTION, "")).join("");
     const named = (/** @type {(name: string[]) => boolean} */ isWanted) => this.#definitions.filter(({ names }) => names.some(isWanted));
     const exact = named((name) => name.join("") === wanted);
     // "Quiesce" is short for "quiesce phase".
     const defined = exact.length > 0 ? exact : named((name) => name.length === 2 && name.includes(wanted));
-    const matches = /** @type {Hit[]} */ (/** @type {unknown} */ (this.#index.search(query)));
-    return [...defined.map(({ entry }) => entry), ...matches.filter(({ id }) => defined.every(({ entry }) => entry.id !== id))];
+    const matches = [...this.#index.search(query, { fields: ["heading"] }), ...this.#index.search(query)];
+    const hits = [...defined.map(({ entry }) => entry), .../** @type {Hit[]} */ (/** @type {unknown} */ (matches))];
+    return hits.filter((hit, index) => hits.findIndex(({ id }) => id === hit.id) === index);
   }
 }
 
