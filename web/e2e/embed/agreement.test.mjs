@@ -86,7 +86,7 @@ test("a story with its own cluster has no picture without `still`, and plays who
 });
 
 test("a poster takes no card's heading for the title, and marks a story's written rule", async () => {
-  const story = "---\ntitle: Failover\n---\n\nSettings: `rule-log=length`\n\n## The crash\n\n    a5.crash.0\n";
+  const story = "Failover\n===\n\nSettings: `rule-log=length`\n\n## The crash\n\n    a5.crash.0\n";
   const { embed, close } = await host.shared(`<vsr-playground><pre>${story}</pre></vsr-playground>`, CALM);
   await embed.locator('#picture[data-title=""][data-written]').waitFor();
   await close();
