@@ -149,7 +149,7 @@ fn json_report(arguments: &str) -> (Option<i32>, Value) {
 fn iggys_nightly_commands_lose_disks_and_open_the_same_run_when_pasted() {
     let manual = include_str!("../../../docs/iggy.md");
     let (_, section) = manual.split_once("## Lost disks").unwrap();
-    let commands = section.split("```").nth(1).unwrap().replace("\\\n", "");
+    let commands = section.split("```").nth(1).unwrap();
     let commands = Vec::from_iter(commands.split("workload-fuzz --seed 1 ").skip(1));
     assert_eq!(commands.len(), 2);
     for (flags, vacuous) in commands.into_iter().zip([&[3, 7][..], &[3, 4, 7, 12]]) {
