@@ -50,7 +50,7 @@ const heightOf = ({ height, fluidHeight }) => fluidHeight ?? `${height}px`;
 
 /** @param {Figure} figure */
 function attributesOf({ address, markdown, image, fluidHeight, changes = {} }) {
-  const [, search, link] = /\?([^#]*)#(.*)/s.exec(queryForm(address)) ?? [];
+  const [, search, link] = /\?([^#]*)#?(.*)/s.exec(queryForm(address)) ?? [];
   const options = new URLSearchParams(search);
   if (!markdown) options.set("link", link);
   if (fluidHeight) options.set("height", fluidHeight);

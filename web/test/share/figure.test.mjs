@@ -228,6 +228,11 @@ test("sentences stay text in a Markdown post, also in a list or a quote", () => 
   }
 });
 
+test("a figure whose run is all in its Markdown keeps its attributes", () => {
+  const figure = { address: "/vsr/embed.html?figure=1&steps=1#", page: "/vsr/", image: "", caption: "A", markdown: "# A", height: 320 };
+  assert.match(figureCode("element", figure), /<vsr-playground figure steps>/);
+});
+
 test("in every format, the fallback image has the figure's box, and MDX has its styles as objects", () => {
   const figure = { address: "/vsr/embed.html?figure=1#v=1", page: "/vsr/", image: "a.svg", caption: "A", markdown: "", height: 320 };
   for (const format of ["element", "vue", "hugo"]) {
